@@ -25,6 +25,7 @@ VENV = os.path.join(ROOT, ".build/venv")
 # a test which starts itself again in another process does not install them a second time.
 PREPARED = "SYSTEM_TEST_PREPARED"
 EXPECTED_FAILURES = (CheckFailed, NodeFailure, Unanswered, Malformed)
+REPEATED_FAILURES, REPEATED_CHARACTERS = 5, 400
 
 
 class Test(namedtuple("Test", "name module summary parameters setup products needs_packages cuts_links "
@@ -152,9 +153,8 @@ def run(test, values):
         traceback.print_exc()
         failure = repr(error)
     if failure:
-        test_run.say(f"  FAILED: {failure}")
-    return report(test, settings, test_run, failure is None and test_run.checks.all_passed,
-                  time.monotonic() - began)
+        test_run.checks.expect(False, str(failure))
+    return report(test, settings, test_run, time.monotonic() - began)
 
 
 def written(value):
@@ -164,8 +164,8 @@ def written(value):
     return shlex.quote(str(value))
 
 
-def report(test, settings, test_run, has_passed, seconds):
-    if has_passed:
+def report(test, settings, test_run, seconds):
+    if test_run.checks.all_passed:
         if not test_run.keeps_folder:
             shutil.rmtree(test_run.folder, ignore_errors=True)
         kept = f"; logs are kept in {test_run.folder}" if test_run.keeps_folder else ""
@@ -174,4 +174,7 @@ def report(test, settings, test_run, has_passed, seconds):
     note = " (SEED repeats the choices, not the timing)" if "SEED=" in settings else ""
     test_run.say(f"{test.name}: FAILED after {seconds:.0f} s; stores and logs are kept in {test_run.folder}\n"
                  f"  repeat with: make {test.name}{settings}{note}")
+    # The failed checks are repeated at the end, because a log of CI may show only the last lines of a long output.
+    for sentence in test_run.checks.failures[:REPEATED_FAILURES]:
+        test_run.say(f"  FAILED: {sentence[:REPEATED_CHARACTERS]}")
     return 1
