@@ -13,6 +13,7 @@ import subprocess
 import threading
 import time
 
+from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import Unanswered
 from harness.node import BINARY
@@ -75,8 +76,7 @@ class Backups:
         writers = [Writer(number, source.nodes[number % 3]) for number in range(WRITERS)]
         for writer in writers:
             writer.start()
-        while any(writer.known.get(writer.keys[-1], 0) < 5 for writer in writers):
-            time.sleep(0.02)
+        wait_until(lambda: all(writer.known.get(writer.keys[-1], 0) >= 5 for writer in writers), "the writers write")
         known = {key: state for writer in writers for key, state in list(writer.known.items())}
         began = time.monotonic()
         done = self.control(source.nodes[0], "backup", self.folder)

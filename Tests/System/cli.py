@@ -13,12 +13,13 @@ import signal
 import subprocess
 import time
 
+from harness.checks import wait_until
 from harness.cluster import Cluster
-from harness.node import BINARY, ROOT, NodeFailure
+from harness.node import BINARY, ROOT
+from harness.node_queries import count_of
 
 # The time limit in seconds of the hedgehogctl commands that only read, when --timeout is not given.
 STANDARD_LIMIT = 5
-START_SECONDS = 60
 # For each task in the table of commands in docs/cli.md, a text that the output of its command must contain.
 EXPECTED = {
     "make a table": "table created", "list the tables": "users", "store an item": "saved ann",
@@ -54,6 +55,7 @@ class CommandLine:
     def __init__(self, test, nodes):
         self.checks = test.checks
         self.folder = test.folder
+        self.nodes = nodes
         path = f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"
         self.environment = {**os.environ, "PATH": path, "HEDGEHOG_URL": ",".join(node.url for node in nodes)}
 
@@ -83,9 +85,14 @@ class CommandLine:
             if "--watch" in command:
                 self.checks.expect(self.watch(command, EXPECTED[task]), f"{task}: {command} goes on")
                 continue
+            if task == "count the items":
+                self.wait_for_all_replicas("users")
             status, output, errors, _ = self.run(command)
             self.checks.expect(status == 0 and EXPECTED[task] in output,
                                f"{task}: {command} {errors or output[:200]!r}")
+
+    def wait_for_all_replicas(self, table):
+        wait_until(lambda: count_of(self.nodes[0], table)[1], f"all replicas of {table} are equal")
 
     def make_mistakes(self):
         for arguments in WRONG:
@@ -109,28 +116,17 @@ class CommandLine:
                            f"a strong write is refused, because two of three nodes are down: {errors}")
 
 
-def wait_for_conditional_writes(cluster):
-    """Returns when every node knows that all others support conditional writes, which they report after the start."""
-    deadline = time.monotonic() + START_SECONDS
-    for node in cluster.nodes:
-        connection = node.connect()
-        while connection.ask("PUT", "/api/v1/tables/notes/items/none", b"{}", ["If-Match: *"]).status != 412:
-            if time.monotonic() > deadline:
-                raise NodeFailure(f"{node.node_id} makes no conditional write {START_SECONDS} s after the start")
-            time.sleep(0.05)
-        connection.close()
-
-
 def run(test):
     cluster = Cluster(test.folder)
     test.at_end(cluster.end)
     cluster.start_all()
     cluster.make_table("notes")
-    wait_for_conditional_writes(cluster)
+    cluster.wait_for_conditional_writes()
     command_line = CommandLine(test, cluster.nodes)
     command_line.run_table()
     command_line.run("hedgehogctl put notes a '{\"n\":1}' --consistency strong")
     command_line.make_mistakes()
+    command_line.wait_for_all_replicas("notes")
     cluster.kill(1)
     cluster.node(2).pause()
     test.at_end(cluster.node(2).resume)

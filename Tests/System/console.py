@@ -11,8 +11,10 @@ import os
 from urllib.parse import quote
 
 from harness.browser import Browser
+from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.node import Node
+from harness.node_queries import count_of
 
 HOSTILE = {"text": "<script>attacked = 1</script><img src=x onerror='attacked = 1'> 🦔 \u202egnorw", "n": 2**60 + 1}
 HOSTILE_KEY = "<img src=x onerror='attacked = 1'> 🦔/%2F?#"
@@ -59,6 +61,7 @@ def run(test):
     cluster = Cluster(test.folder)
     test.at_end(cluster.end)
     cluster.start_all()
+    cluster.wait_for_conditional_writes()
     user = User(test, cluster.node(1), pictures)
     change_items(test, user, cluster)
     show_hostile_contents(test, user, cluster)
@@ -136,6 +139,7 @@ def lose_nodes(test, user, cluster):
     user.see("Writes waiting for nodes that were away", "down")
     test.checks.expect(True, "the killed node and the writes that wait for it are shown")
     user.open("tables/guests/items/guest-7")
+    user.see('"visits"')
     user.see("does not answer", "copies")
     test.checks.expect(True, "the copies of an item are shown, and which of them does not answer")
     user.open("activity")
@@ -146,6 +150,7 @@ def lose_nodes(test, user, cluster):
     user.open("")
     user.see("All 3 nodes are up")
     test.checks.expect(True, "the node that returned is shown")
+    wait_until(lambda: count_of(cluster.node(1), "guests") == (33, True), "node-3 has the writes that it missed")
     user.open("tables")
     user.browser.wait_for("[...document.querySelectorAll('td.number')].some((cell) => cell.innerText.trim() === '33')",
                           "the exact number of items")

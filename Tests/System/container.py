@@ -12,7 +12,7 @@ import subprocess
 import time
 
 from harness.http_client import ask_once
-from harness.node import BINARY, NodeFailure, free_port
+from harness.node import BINARY, PATIENT, NodeFailure, free_port
 from workloads.counting_clients import CountingClients
 
 USER = 65534
@@ -37,7 +37,7 @@ mount --rbind /dev "$ROOT/dev"
 mount -o remount,ro "$ROOT/mnt"
 mount -o remount,bind,ro "$ROOT"
 exec chroot "$ROOT" /usr/bin/env -i setpriv --reuid "$USER_ID" --regid "$USER_ID" --clear-groups \
-    /mnt/hedgehogdb --data-dir /mnt/data --bootstrap-expect 1 --bind "$BIND"
+    /mnt/hedgehogdb --data-dir /mnt/data --bootstrap-expect 1 --bind "$BIND" "$@"
 """
 
 
@@ -85,8 +85,8 @@ class Container:
                        "BIND": f"127.0.0.1:{self.address[1]}"}
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen(
-                ["unshare", "--mount", "--pid", "--fork", "--kill-child", "bash", "-c", PREPARE], env=environment,
-                stdout=log, stderr=log, preexec_fn=self.group.enter)
+                ["unshare", "--mount", "--pid", "--fork", "--kill-child", "bash", "-c", PREPARE, "bash", *PATIENT],
+                env=environment, stdout=log, stderr=log, preexec_fn=self.group.enter)
         test.at_end(self.end)
 
     def end(self):

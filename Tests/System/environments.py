@@ -12,6 +12,7 @@ import subprocess
 import time
 from collections import namedtuple
 
+from harness.checks import wait_until
 from harness.http_client import ask_once
 from harness.node import BINARY, NodeFailure, free_port
 
@@ -213,8 +214,8 @@ def on_read_only_mount(launch):
 
 def counts_lost_lines(environments, name):
     def check(launch):
-        lost = launch.metric("hedgehog_log_lines_dropped_total")
-        environments.expect(lost and lost > 0, f"{name}: {lost} lost log lines are counted")
+        lost = wait_until(lambda: launch.metric("hedgehog_log_lines_dropped_total"), "lost log lines are counted")
+        environments.expect(lost > 0, f"{name}: {lost} lost log lines are counted")
     return check
 
 
@@ -297,6 +298,7 @@ def reports(environments, manager):
 
 def is_warned(environments, limit):
     def check(launch):
+        launch.logs("limit on open files")
         with open(launch.log, encoding="utf-8") as file:
             warnings = [json.loads(line) for line in file if "limit on open files" in line]
         environments.expect(len(warnings) == 1 and warnings[0]["level"] == "warn"

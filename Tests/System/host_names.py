@@ -14,9 +14,10 @@ import socket
 import time
 
 from environments import mounts_are_permitted
+from harness.checks import wait_until
 from harness.cluster import Cluster
-from harness.node import NodeFailure, free_port
-from harness.node_queries import ask_json, item_target
+from harness.node import free_port
+from harness.node_queries import item_target, unequal_keys
 
 DOMAIN = "hedgehog.test"
 # How many seconds the nodes may take to react to a change of another node's address. After that, the test fails.
@@ -67,10 +68,11 @@ class HostNames:
             node.later_flags = own
 
     def _write_hosts(self):
-        """Writes the file in place, because the nodes see this file and not another one at the same path."""
-        with open(self.hosts_file, "w", encoding="ascii") as file:
-            file.write("127.0.0.1 localhost\n")
-            file.writelines(f"{host.address[0]} {host.name}\n" for host in self.hosts)
+        """Overwrites the hosts file in place, because the nodes see this file and not another one at the same path. It
+        keeps its length, so that no node ever reads an empty file."""
+        text = "127.0.0.1 localhost\n" + "".join(f"{host.address[0]} {host.name}\n" for host in self.hosts)
+        with open(os.open(self.hosts_file, os.O_WRONLY | os.O_CREAT, 0o644), "w", encoding="ascii") as file:
+            file.write(text.ljust(256, "\n"))
 
     def run(self):
         seconds = self.cluster.start_all()
@@ -124,29 +126,19 @@ class HostNames:
             self.checks.expect((status == 200) == expected, f"a request with Host: {host} is answered {status}")
 
     def _move(self, number):
-        """Restarts a node at another address. Returns after how many seconds all others see it alive."""
+        """Restarts a node at another address. Returns after how many seconds it answers the calls of all others."""
         node, host = self.cluster.node(number), self.hosts[number - 1]
         self.cluster.terminate(number)
         host.address = node.address = (f"127.81.0.{10 + number}", host.address[1])
         node.flags = node.later_flags
         self._write_hosts()
         node.start()
-        while "refused" in node.readiness():
-            time.sleep(0.01)
+        wait_until(lambda: "refused" not in node.readiness(), f"{node.node_id} listens")
         began = time.monotonic()
-        others = [other for other in self.cluster.nodes if other is not node]
-        while not all(self._sees(other, node) for other in others):
-            if time.monotonic() > began + PATIENCE_SECONDS:
-                raise NodeFailure(f"{node.node_id} was not found at its new address\n{others[0].log_tail()}")
-            time.sleep(0.05)
-        seconds = time.monotonic() - began
+        wait_until(lambda: not any(unequal_keys(other, "t", ["before"]) for other in self.cluster.nodes),
+                   f"{node.node_id} is found at its new address", PATIENCE_SECONDS)
         node.wait_until_ready()
-        return seconds
-
-    @staticmethod
-    def _sees(other, node):
-        members = ask_json(other, "/api/v1/cluster/status")["nodes"]
-        return any(member["id"] == node.node_id and member["state"] == "alive" for member in members)
+        return time.monotonic() - began
 
 
 def run(test):

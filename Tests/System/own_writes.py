@@ -8,6 +8,7 @@ does not.
 """
 
 import json
+import math
 import os
 import threading
 from collections import Counter
@@ -75,7 +76,7 @@ def clients_of(cluster, keys, holds, connections, tries, is_split):
         node = cluster.nodes[index % len(cluster.nodes)]
         own = [key for key in keys[node][holds] if key not in taken][:KEYS // 2 // connections]
         taken.update(own)
-        clients.append(Client(node, own, max(1, tries // connections), is_split))
+        clients.append(Client(node, own, math.ceil(tries / connections), is_split))
     return clients
 
 

@@ -14,17 +14,16 @@ import socket
 import subprocess
 import time
 
+from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.convergence import wait_until_settled
-from harness.node import ROOT, NodeFailure, free_port
+from harness.node import PATIENT, ROOT, free_port
 from harness.node_queries import metric
 from workloads.counting_clients import CountingClients
 
 TABLE = "items"
 RELOADED_TABLE = "reloaded"
 CLIENTS = 9
-# Time limits of the tested nodes, so long that no request fails only because the machine is slow.
-PATIENT = ["--operation-timeout-ms", "60000", "--replica-timeout-ms", "20000"]
 SETTLE_SECONDS = 120
 FILES = 10
 
@@ -52,7 +51,8 @@ class Balancer:
         self.process.wait()
 
     def state_of(self, node):
-        """Returns UP or DOWN as haproxy sees the node, or an empty text if haproxy does not answer yet."""
+        """Returns UP or DOWN as haproxy sees the node. Returns an empty text if haproxy does not answer yet, or
+        still has requests under way at a node that it sees as DOWN."""
         try:
             with socket.socket(socket.AF_UNIX) as connection:
                 connection.connect(self.socket)
@@ -62,14 +62,12 @@ class Balancer:
             return ""
         columns = lines[0].lstrip("# ").split(",")
         rows = [dict(zip(columns, line.split(","))) for line in lines[1:] if line]
-        return next(row["status"].split()[0] for row in rows if row["svname"] == node.node_id)
+        row = next(row for row in rows if row["svname"] == node.node_id)
+        state = row["status"].split()[0]
+        return "" if state == "DOWN" and row["scur"] != "0" else state
 
     def wait_for(self, node, state):
-        deadline = time.monotonic() + SETTLE_SECONDS
-        while self.state_of(node) != state:
-            if time.monotonic() > deadline:
-                raise NodeFailure(f"haproxy does not see {node.node_id} {state} after {SETTLE_SECONDS} s")
-            time.sleep(0.05)
+        wait_until(lambda: self.state_of(node) == state, f"haproxy sees {node.node_id} {state}", SETTLE_SECONDS)
 
 
 class RollingRestart:
@@ -106,8 +104,7 @@ class RollingRestart:
             problem = wait_until_settled(self.cluster, SETTLE_SECONDS)
             self.checks.expect(not problem, f"all nodes are ready before {node.node_id} is restarted {problem}")
             node.process.send_signal(signal.SIGTERM)
-            while node.is_ready():
-                time.sleep(0.02)
+            wait_until(lambda: "shutting down" in node.readiness(), f"{node.node_id} reports that it shuts down")
             after_signal(node)
             status = node.terminate(timeout_seconds=60)
             self.checks.expect(status == 0, f"{node.node_id} stops with status {status}")
@@ -127,7 +124,7 @@ class RollingRestart:
                 if number % (self.test.values.reloads // FILES or 1) == 0:
                     os.rename(path, f"{path}.{number}")
                 node.process.send_signal(signal.SIGHUP)
-                self._wait_for_file(path)
+                wait_until(lambda: os.path.exists(path), f"after SIGHUP there is a new log file {path}")
                 time.sleep(0.002)
         self._report(clients, f"{self.test.values.reloads} reloads")
         lost = metric(node, "hedgehog_log_lines_dropped_total")
@@ -139,14 +136,6 @@ class RollingRestart:
             time.sleep(0.1)
         self.checks.expect(logged == clients.requests and lost == 0,
                            f"{len(glob.glob(path + '*'))} log files have {logged} requests, lost {lost:.0f}")
-
-    @staticmethod
-    def _wait_for_file(path):
-        deadline = time.monotonic() + SETTLE_SECONDS
-        while not os.path.exists(path):
-            if time.monotonic() > deadline:
-                raise NodeFailure(f"after SIGHUP there is no new log file {path}")
-            time.sleep(0.002)
 
     @staticmethod
     def _count_requests(path):

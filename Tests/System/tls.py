@@ -11,6 +11,7 @@ The test fails if
 """
 
 import concurrent.futures
+import http.client
 import random
 import signal
 import socket
@@ -20,10 +21,11 @@ import threading
 import time
 
 from harness.certificates import Certificates
+from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import Connection, Unanswered, ask_once, request
 from harness.node import NodeFailure
-from harness.node_queries import item_target, long_iterations, metric
+from harness.node_queries import ask_json, item_target, long_iterations, metric
 
 TABLE = "secrets"
 MODES = ["accept", "prefer", "require"]
@@ -153,6 +155,7 @@ class TLSTest:
                 node.flags = [*self.plain_flags[node], *self.certificates.flags(node.node_id), "--tls-mode", mode]
                 node.tls = self.tls
                 node.start_and_wait()
+                wait_until(self._are_all_alive, f"all nodes see {node.node_id} again")
             if writer is None:
                 writer = Writer(self.cluster.nodes, self.tls)
                 writer.start()
@@ -163,6 +166,10 @@ class TLSTest:
         missing = [number for number in range(writer.written) if connection.ask(
             "GET", item_target(TABLE, f"item-{number}", "strong")).json().get("item") != {"n": number}]
         self.checks.expect(writer.written > 0 and not missing, f"none of them is missing {missing[:5] or ''}")
+
+    def _are_all_alive(self):
+        return all(member["state"] == "alive" for node in self.cluster.nodes
+                   for member in ask_json(node, "/api/v1/cluster/nodes")["nodes"])
 
     def _refusals(self, node):
         response = ask_once(node.address, "GET", "/readyz")
@@ -296,14 +303,9 @@ def receive_heartbeat(server, context, sender):
     with server.accept()[0] as plain:
         plain.settimeout(WAIT_SECONDS)
         try:
-            with context.wrap_socket(plain, server_side=True) as stream:
-                received = b""
-                while b"\r\n\r\n" not in received:
-                    received += stream.recv(65536)
-                head, _, body = received.partition(b"\r\n\r\n")
-                length = int(head.lower().partition(b"content-length: ")[2].partition(b"\r\n")[0])
-                while len(body) < length:
-                    body += stream.recv(65536)
+            with context.wrap_socket(plain, server_side=True) as stream, stream.makefile("rb") as received:
+                head = received.readline()
+                body = received.read(int(http.client.parse_headers(received).get("Content-Length", 0)))
         except OSError:
             return None
     # The test recognises a heartbeat of this node by the node id, which is the first field of the message.

@@ -1,5 +1,7 @@
 """Checks of a test. A check is a sentence, printed with `ok` or `FAILED`."""
 
+import time
+
 
 class CheckFailed(Exception):
     """A check failed without which the test cannot go on. The text is its sentence."""
@@ -10,6 +12,16 @@ def require(condition, sentence):
     if not condition:
         raise CheckFailed(sentence)
     print(f"  ok: {sentence}", flush=True)
+
+
+def wait_until(condition, sentence, seconds=60):
+    """Calls `condition` until its result is true, and returns that result. Raises CheckFailed after `seconds`."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        if time.monotonic() > deadline:
+            raise CheckFailed(f"{sentence}: not within {seconds} s")
+        time.sleep(0.02)
+    return result
 
 
 class Checks:

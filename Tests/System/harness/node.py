@@ -1,6 +1,8 @@
 """One hedgehogdb process under test, on a free port and with a store of its own. It is ended by its pid only."""
 
+import contextlib
 import os
+import random
 import shlex
 import signal
 import socket
@@ -13,7 +15,12 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
 BINARY = os.environ.get("HEDGEHOGDB") or os.path.join(ROOT, ".build/release/hedgehogdb")
 TICKS = os.sysconf("SC_CLK_TCK")
 PAGE = os.sysconf("SC_PAGE_SIZE")
+# The ports for servers under test lie below those that the system gives to outgoing connections. [A connection takes
+# the port of a node that was killed, and the node cannot start again.]
+PORTS = range(20000, 32000)
 RETURNED_PORTS = set()
+# Time limits for tested nodes, so long that no request fails only because the machine is slow.
+PATIENT = ["--operation-timeout-ms", "60000", "--replica-timeout-ms", "20000"]
 
 
 class NodeFailure(Exception):
@@ -21,13 +28,14 @@ class NodeFailure(Exception):
 
 
 def free_port():
-    """Returns another port each time: the system may offer a port again until a node listens on it."""
+    """Returns a port on which nothing listens, another one each time."""
     while True:
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            port = probe.getsockname()[1]
-        if port not in RETURNED_PORTS:
-            RETURNED_PORTS.add(port)
+        port = random.choice(PORTS)
+        if port in RETURNED_PORTS:
+            continue
+        RETURNED_PORTS.add(port)
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("", port))
             return port
 
 
