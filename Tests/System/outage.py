@@ -11,7 +11,6 @@ With a small BUDGET, such as 2MiB, anti-entropy must repair the keys without a h
 hints, is killed with kill -9 and started again: no hint may be lost and all must be delivered.
 """
 
-import os
 import statistics
 import time
 
@@ -84,9 +83,6 @@ class Outage:
         self.load = SteadyLoad(self.running, TABLE, self.values.rate)
 
     def run(self):
-        # Writes the page cache to the disk before the measurement. What an earlier build or clone left there would
-        # otherwise be written half a minute later and delay every fsync of the nodes.
-        os.sync()
         self.cluster.start_all()
         self.cluster.make_table(TABLE)
         self.load.start()

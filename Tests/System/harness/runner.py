@@ -95,7 +95,8 @@ def print_usage(program, test, stream):
               encoding="utf-8") as file:
         print("\n" + ast.get_docstring(ast.parse(file.read())), file=stream)
     print("\nEnvironment: HEDGEHOGDB and CHECK_HISTORY (executables to use; without them, they are built first),\n"
-          "FLAGS (more flags of hedgehogdb), KEEP=1 (keeps stores and logs of a passed test too)", file=stream)
+          "FLAGS (more flags of hedgehogdb), KEEP=1 (keeps stores and logs of a passed test too),\n"
+          "LOAD_FOLDER (where stores and logs are; without it, in the temporary folder of the system)", file=stream)
 
 
 def print_parameters(program, test, stream):
@@ -139,6 +140,9 @@ def run(test, values):
         print(f"{test.name}: there is no executable {BINARY}; run make build", file=sys.stderr)
         return 1
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the processes of the test are ended
+    # Writes the page cache to the disk before the test. What a build has left there would otherwise be written half a
+    # minute later, and delay each fsync of the nodes by up to a second.
+    os.sync()
     test_run = TestRun(test, values)
     settings = "".join(f" {name}={written(value)}" for name, value in values.items() if value not in (None, ""))
     test_run.say(f"{test.name}:{settings or ' started'}; stores and logs are in {test_run.folder}")
