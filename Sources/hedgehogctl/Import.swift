@@ -14,6 +14,7 @@ final class Import {
     /// One line of the input of an import, as an operation of a batch request.
     struct Row {
         let line: Int
+        let key: ArraySlice<UInt8>
         let operation: [UInt8]
     }
 
@@ -36,6 +37,8 @@ final class Import {
     /// user is told to continue at this line.
     private(set) var firstUnfinishedLine = 1
     private var line = 0
+    /// An input line that was read and waits until an earlier line with the same key is saved.
+    private var postponed: Row?
 
     init(
         _ session: Session, table: String, consistency: ConsistencyOption?, parallel: Int, maximumRefusals: Int
@@ -55,39 +58,58 @@ final class Import {
         while true {
             if Interruption.hasCome { throw ControlFailure.interrupted }
             var batches: [[Row]] = []
-            while batches.count < parallel, let batch = try nextBatch(lines, from: first) { batches.append(batch) }
+            var keys: Set<ArraySlice<UInt8>> = []
+            while batches.count < parallel, let batch = try nextBatch(lines, from: first, &keys) {
+                batches.append(batch)
+            }
             if batches.isEmpty { break }
             try save(batches)
-            firstUnfinishedLine = line + 1
+            firstUnfinishedLine = postponed?.line ?? line + 1
             progress.show(savedCount, share: lines.share)
         }
     }
 
-    private func nextBatch(_ lines: LineReader, from first: Int) throws -> [Row]? {
+    /// Reads the input lines for one batch request. `keys` are those of the batches that are sent at the same time. A
+    /// line that repeats one of them has to wait until they are saved, so that the last line of a key wins.
+    private func nextBatch(
+        _ lines: LineReader, from first: Int, _ keys: inout Set<ArraySlice<UInt8>>
+    ) throws -> [Row]? {
         var rows: [Row] = []
         var bytes = 0
-        while rows.count < Limits.batchRows, bytes < Limits.batchBytes, let text = try lines.next() {
-            line += 1
-            guard line >= first, text.contains(where: { $0 > 0x20 }) else { continue }
-            if Self.endsExport(text) { continue }
-            guard let operation = Self.operation(of: text) else {
-                try refuse(line, #"it is not {"key":"...","item":{...}}"#)
-                continue
+        while rows.count < Limits.batchRows, bytes < Limits.batchBytes {
+            guard let row = try postponed.take() ?? nextRow(lines, from: first) else { break }
+            guard keys.insert(row.key).inserted else {
+                postponed = row
+                break
             }
-            rows.append(Row(line: line, operation: operation))
-            bytes += operation.count
+            rows.append(row)
+            bytes += row.operation.count
         }
         return rows.isEmpty ? nil : rows
     }
 
+    private func nextRow(_ lines: LineReader, from first: Int) throws -> Row? {
+        while let text = try lines.next() {
+            line += 1
+            guard line >= first, text.contains(where: { $0 > 0x20 }), !Self.endsExport(text) else { continue }
+            if let row = Self.row(line, text) { return row }
+            try refuse(line, #"it is not {"key":"...","item":{...}}"#)
+        }
+        return nil
+    }
+
     /// Returns the batch operation that saves the item of one input line, or nil if the line is not a JSON object with
     /// a key and an item.
-    static func operation(of line: ArraySlice<UInt8>) -> [UInt8]? {
-        let members = JSONMembers(line)
+    static func row(_ line: Int, _ text: ArraySlice<UInt8>) -> Row? {
+        let members = JSONMembers(text)
         guard let key = members["key"], key.first == UInt8(ascii: "\""),
             let item = members["item"], item.first == UInt8(ascii: "{")
         else { return nil }
-        return Array(#"{"op":"put","key":"#.utf8) + key + Array(#","item":"#.utf8) + item + [UInt8(ascii: "}")]
+        var operation = Array(#"{"op":"put","key":"#.utf8) + key
+        operation += #","item":"#.utf8
+        operation += item
+        operation.append(UInt8(ascii: "}"))
+        return Row(line: line, key: jsonStringContent(key) ?? key, operation: operation)
     }
 
     /// Whether `line` is the last line of a complete export. An import does not store this line, because it holds no

@@ -8,7 +8,7 @@ struct ImportCommand: ParsableCommand {
         discussion: """
             Each line is {"key":"...","item":{...}}; other members and empty lines are ignored. An item that exists is \
             replaced, so an import can be repeated. Lines that are refused are named on standard error; the others are \
-            stored. The table must exist.
+            stored. If several lines have the same key, the last one wins. The table must exist.
             """)
 
     @OptionGroup var place: TablePlace

@@ -11,7 +11,7 @@ import Testing
         (#"{"key":"a","item":{}"#, #"{"op":"put","key":"a","item":{}}"#), (#"{"key":"a","item":{"#, nil),
     ] as [(String, String?)])
     func operations(line: String, operation: String?) {
-        let made = Import.operation(of: Array(line.utf8)[...])
+        let made = Import.row(1, Array(line.utf8)[...])?.operation
         #expect(made.map { String(decoding: $0, as: UTF8.self) } == operation)
     }
 

@@ -9,7 +9,7 @@
   - An import with hedgehogctl that is interrupted says where to go on, and is complete after that. It shows a bar
     meanwhile, and its memory does not grow with the number of items.
   - An export that is piped into an import on another cluster makes an equal table there.
-  - Lines that are no items are named with their number, and all others are saved.
+  - Lines that are no items are named with their number, and all others are saved. The last line of a key wins.
   - An export has the same items, and an import of it changes nothing.
 """
 
@@ -75,6 +75,7 @@ class BulkImport:
         self._import_with_a_killed_node()
         self._resume()
         self._refuse_lines()
+        self._repeat_keys()
         self._export()
         self._copy_to_other_cluster("users")
 
@@ -219,6 +220,15 @@ class BulkImport:
         self.checks.expect(named == [False, False, True, True, True, False, True] and process.returncode == 1
                            and output == "imported 2 items, refused 4 lines\n",
                            f"refused lines are named and the others saved: {output}{errors}")
+
+    def _repeat_keys(self):
+        """The first batch has a line that the node refuses, so its other lines are sent again, after later batches."""
+        lines = ['{"key":"..","item":{}}'] + [json.dumps({"key": f"again/{number}", "item": {"turn": turn}})
+                                              for turn in range(4) for number in range(150)]
+        self.control("import", "copy", stdin=subprocess.PIPE).communicate("\n".join(lines), timeout=60)
+        items = ask_json(self.cluster.node(1), "/api/v1/tables/copy/items?prefix=again")["items"]
+        last = sum(row["item"] == {"turn": 3} for row in items)
+        self.checks.expect(last == 150, f"{last} of 150 repeated keys have the item of their last line")
 
     def _export(self):
         path = os.path.join(self.folder, "export.ndjson")
