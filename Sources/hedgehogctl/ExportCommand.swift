@@ -7,7 +7,7 @@ struct ExportCommand: CallingCommand {
         abstract: "Print all items of a table as lines of JSON, for import.",
         discussion: """
             Each line is {"key":"...","item":{...}}. The export is not a snapshot: items that are written meanwhile \
-            may be in it or not. After a failure, standard error tells how to go on where it ended.
+            may be in it or not. After a failure or Ctrl-C, standard error tells how to go on where it ended.
             """)
 
     @OptionGroup var place: TablePlace
@@ -31,16 +31,18 @@ struct ExportCommand: CallingCommand {
             let total = progress.isShown ? try itemCount(session) : nil
             var printed = 0
             defer { progress.end() }
+            Interruption.watch()
             do {
                 while let next = try printPage(session, range, &printed) {
                     progress.show(printed, share: total.map { Double(printed) / Double($0) })
                     try range.advance(to: next)
+                    if Interruption.hasCome { throw ControlFailure.interrupted }
                 }
             } catch {
                 if error as? ControlFailure != .outputClosed {
-                    let cursor = range.after.map { " --after \(printable($0))" } ?? ""
-                    Output.complain(
-                        "the export is not complete; go on with: hedgehogctl export \(place.table)\(cursor)")
+                    progress.end()
+                    let cursor = range.after.map { " with --after \(printable($0))" } ?? ""
+                    Output.complain("the export is not complete; to get the rest, repeat the command\(cursor)")
                 }
                 throw error
             }

@@ -10,7 +10,7 @@
     meanwhile, and its memory does not grow with the number of items.
   - An export that is piped into an import on another cluster makes an equal table there.
   - Lines that are no items are named with their number, and all others are saved. The last line of a key wins.
-  - An export has the same items, and an import of it changes nothing.
+  - An export has the same items, and an import of it changes nothing. An interrupted export can be resumed.
 """
 
 import http.client
@@ -24,6 +24,7 @@ import subprocess
 import time
 
 from harness.bulk_requests import BulkRequests
+from harness.checks import require
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node import BINARY
@@ -77,6 +78,7 @@ class BulkImport:
         self._refuse_lines()
         self._repeat_keys()
         self._export()
+        self._resume_export()
         self._copy_to_other_cluster("users")
 
     def _write_file(self):
@@ -241,6 +243,17 @@ class BulkImport:
         status, output, errors = self.finish(self.control("import", "users", path, node=2))
         self.checks.expect(status == 0 and self.count("users") == self.items,
                            f"an import of the export changes nothing: {output}{errors}")
+
+    def _resume_export(self):
+        """The export cannot end before the test interrupts it, because the test does not read its output until then."""
+        process = self.control("export", "users")
+        first = process.stdout.readline()
+        process.send_signal(signal.SIGINT)
+        lines = [first, *process.stdout]
+        cursor = re.search(r"--after (\w+)", process.stderr.read())
+        require(process.wait() == 1 and cursor, f"an export that is interrupted after {len(lines)} items says so")
+        lines += self.finish(self.control("export", "users", "--after", cursor[1]))[1].splitlines(keepends=True)
+        self.checks.expect(len(lines) == len(set(lines)) == self.items, "the resumed export has all other items")
 
 
 def run(test):
