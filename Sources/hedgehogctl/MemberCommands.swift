@@ -13,9 +13,17 @@ struct AddNodeCommand: ShowingCommand {
 
     @OptionGroup var place: NodePlace
     @Option(help: "The id of a member that the new node replaces. It may have failed for good.") var replace: String?
+    @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var server: ServerOptions
 
     func call() -> Call { .addNode(place.node, replacing: replace) }
+
+    func run() throws {
+        try show { _ in
+            guard let replace else { return }
+            try confirmation.ask(for: replace) { "this removes \(printable(replace)) from the cluster" }
+        }
+    }
 }
 
 struct RemoveNodeCommand: ShowingCommand {

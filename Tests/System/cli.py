@@ -5,9 +5,11 @@
   - With the addresses of a dead, a frozen and a working node, every command that reads answers within LIMIT seconds,
     which is its own time limit. A command that writes succeeds, too.
   - Errors speak of commands, not of HTTP.
+  - On a terminal, commands that delete data or remove a member ask first.
 """
 
 import os
+import pty
 import re
 import signal
 import subprocess
@@ -43,6 +45,7 @@ READING = [
 FAILING = {"ready --all", "trace no-such-request"}
 WRONG = ["get notes nothing", "get nothing a", "put notes a junk", "patch notes nothing {}", "increment notes a /x",
          "put notes a {} --if-match 00", "create-table notes", "delete-table nothing", "gett notes a"]
+DESTRUCTIVE = ["delete-table notes", "delete notes --prefix a", "remove-node node-3", "add-node new --replace node-3"]
 HTTP_WORDS = re.compile(r"\b(?:GET|PUT|POST|PATCH|DELETE|HTTP|If-Match|Authorization)\b|/api/|/readyz")
 
 
@@ -59,11 +62,11 @@ class CommandLine:
         path = f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"
         self.environment = {**os.environ, "PATH": path, "HEDGEHOG_URL": ",".join(node.url for node in nodes)}
 
-    def run(self, command):
+    def run(self, command, stdin=subprocess.DEVNULL):
         """Returns the exit code, the output and the errors of a command line, and the seconds that it took."""
         began = time.monotonic()
         done = subprocess.run(["bash", "-c", command], cwd=self.folder, env=self.environment, capture_output=True,
-                              text=True, stdin=subprocess.DEVNULL, check=False)
+                              text=True, stdin=stdin, check=False)
         return done.returncode, done.stdout, done.stderr, time.monotonic() - began
 
     def watch(self, command, text):
@@ -100,6 +103,15 @@ class CommandLine:
             is_plain = errors.count("\n") == 1 and not HTTP_WORDS.search(errors)
             self.checks.expect(status in (1, 64) and is_plain, f"{arguments}: {errors.strip()}")
 
+    def decline_questions(self):
+        keyboard, terminal = pty.openpty()
+        for arguments in DESTRUCTIVE:
+            os.write(keyboard, b"no\n")
+            status, _, errors, _ = self.run(f"hedgehogctl {arguments}", stdin=terminal)
+            self.checks.expect(status == 1 and "to go on" in errors, f"{arguments} asks: {errors!r}")
+        os.close(keyboard)
+        os.close(terminal)
+
     def lose_nodes(self, limit):
         slowest = (0, "")
         option = "" if limit == STANDARD_LIMIT else f"--timeout {limit}"
@@ -125,8 +137,9 @@ def run(test):
     command_line = CommandLine(test, cluster.nodes)
     command_line.run_table()
     command_line.run("hedgehogctl put notes a '{\"n\":1}' --consistency strong")
-    command_line.make_mistakes()
     command_line.wait_for_all_replicas("notes")
+    command_line.make_mistakes()
+    command_line.decline_questions()
     cluster.kill(1)
     cluster.node(2).pause()
     test.at_end(cluster.node(2).resume)
