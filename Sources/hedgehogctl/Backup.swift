@@ -20,8 +20,9 @@ struct Backup {
         manifest = try BackupManifest(decoding: try ItemSource.file(path).read())
     }
 
-    /// Reads the whole backup. Throws if anything in it is damaged or missing.
+    /// Reads the whole backup. Throws if anything in it is damaged or missing, or if it took too long to make.
     func verify() throws(ControlFailure) {
+        try manifest.checkDuration()
         for part in manifest.parts {
             let reader = try BackupPartReader(part, folder: folder)
             while try reader.next() != nil {}

@@ -39,6 +39,8 @@ struct BackupManifest: Codable, Equatable {
     let parts: [Part]
     /// The ids of the nodes whose rows are not in the backup, because the nodes could not be asked for them.
     let missing: [String]
+    /// How long the cluster kept the tombstones of deleted items, in milliseconds; nil if its nodes did not report it.
+    var gcGraceMilliseconds: Int?
 
     /// The number of rows in all files of the backup.
     var rows: Int { parts.reduce(0) { $0 + $1.rows } }
@@ -55,6 +57,17 @@ struct BackupManifest: Codable, Equatable {
     }
 
     static func now() -> String { Date.now.formatted(.iso8601) }
+
+    /// Throws if the nodes were copied so far apart in time that a restore could bring deleted items back. [One node is
+    /// copied, then an item is deleted, and the other nodes are copied after its tombstone was purged.]
+    func checkDuration() throws(ControlFailure) {
+        guard let first = try? Date(began, strategy: .iso8601), let last = try? Date(ended, strategy: .iso8601) else {
+            throw .damagedBackup("\(Self.fileName) has no valid times")
+        }
+        let seconds = Int(last.timeIntervalSince(first))
+        guard parts.count > 1, let grace = gcGraceMilliseconds, seconds * 1_000 >= grace else { return }
+        throw .backupTooLong(seconds: seconds, gcGraceSeconds: grace / 1_000)
+    }
 
     /// Encodes the description of the backup as the content of `manifest.json`: a JSON object that also has a checksum.
     func encoded() throws -> [UInt8] {

@@ -51,11 +51,13 @@ final class BackupRun {
         // If a table was deleted while the backup was made, the backup has only some of the table's rows. So the table
         // is left out of the backup's list of tables.
         let remaining = Set(try tableNames())
-        let manifest = BackupManifest(
+        var manifest = BackupManifest(
             cluster: cluster.clusterId ?? "", began: began, ended: BackupManifest.now(),
             tables: tables.filter(remaining.contains).map { .init(name: $0, generation: generations[$0] ?? 0) },
             parts: parts, missing: missing)
+        manifest.gcGraceMilliseconds = cluster.gcGraceMs
         try write(manifest)
+        try manifest.checkDuration()
         return manifest
     }
 

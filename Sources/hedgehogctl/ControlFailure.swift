@@ -25,6 +25,7 @@ enum ControlFailure: Error, Equatable {
     case unwritableFile(String, reason: String)
     /// A backup cannot be used, for the given reason.
     case damagedBackup(String)
+    case backupTooLong(seconds: Int, gcGraceSeconds: Int)
     /// So many nodes did not answer that a backup could lack acknowledged strong writes.
     case backupIncomplete([String])
     /// A backup was not restored, because these of its tables already have items in the cluster.
@@ -73,6 +74,9 @@ extension ControlFailure: CustomStringConvertible {
         case .inputTooLarge(let path):
             "\(printable(path)) is larger than \(ControlLimits.inputBytes >> 20) MiB, the most that is read"
         case .unwritableFile(let path, let reason): "cannot write \(printable(path)): \(reason)"
+        case .backupTooLong(let seconds, let gcGraceSeconds):
+            "the backup cannot be used: it took \(seconds) s, and the cluster keeps tombstones for \(gcGraceSeconds) s "
+                + "(--gc-grace), so deleted items could return; make a faster backup, or use hedgehogctl export"
         case .damagedBackup(let reason):
             "the backup cannot be used: \(printable(reason)); use another backup, or an undamaged copy of this one"
         case .backupIncomplete(let nodes):

@@ -191,6 +191,7 @@ struct ClusterStatus: ServerAnswer {
     let replicationN: Int
     let readQuorum: Int
     let writeQuorum: Int
+    let gcGraceMs: Int?
     let totalNodes: Int
     let ringSize: Int
     let recovery: RecoveryProgress?

@@ -61,6 +61,21 @@ import Testing
         try FileManager.default.removeItem(atPath: folder)
     }
 
+    @Test("A backup that took as long as tombstones are kept is refused, and so is one of another format", arguments: [
+        (61_000, 1, nil), (60_000, 1, "it took 60 s"), (61_000, 2, "it has format 2"),
+    ] as [(Int, Int, String?)])
+    func unusable(gcGraceMilliseconds: Int, format: Int, words: String?) throws {
+        var manifest = BackupManifest(
+            cluster: "c", began: "2026-01-01T00:00:00Z", ended: "2026-01-01T00:01:00Z", tables: [],
+            parts: try write([[], []]).manifest.parts)
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        (manifest.gcGraceMilliseconds, manifest.format) = (gcGraceMilliseconds, format)
+        try Data(manifest.encoded()).write(to: URL(fileURLWithPath: folder + "/manifest.json"))
+        guard let words else { return try Backup(in: folder).verify() }
+        let failure = #expect(throws: ControlFailure.self) { try Backup(in: folder).verify() }
+        #expect(failure?.description.contains(words) == true)
+    }
+
     @Test("Every changed, missing or additional byte of a backup is found")
     func damage() throws {
         try write([[page("a", generation: 2, [("k1", item(1))]), page("b", [("k2", item(2))])], []])

@@ -112,10 +112,18 @@ class Backups:
         done = self.control(node, "verify", self.folder)
         self.checks.expect(done.returncode == 0, f"the backup is undamaged: {done.stdout}{done.stderr}")
 
+    def _restore_cut_copy(self, node):
+        copy = shutil.copytree(self.folder, self.folder + "-cut", dirs_exist_ok=True)
+        os.truncate(f"{copy}/node-3.rows", os.path.getsize(f"{copy}/node-3.rows") - 1)
+        done = self.control(node, "restore", copy)
+        self.checks.expect(done.returncode == 1 and node.ask("GET", "/api/v1/tables").json() == {"tables": []},
+                           f"a damaged backup is refused before anything is written: {done.stderr.strip()}")
+
     def _restore(self, size, known):
         cluster = Cluster(os.path.join(self.test.folder, f"restored-{size}"), count=size)
         self.test.at_end(cluster.end)
         cluster.start_all()
+        self._restore_cut_copy(cluster.nodes[0])
         began = time.monotonic()
         done = self.control(cluster.nodes[-1], "restore", self.folder)
         seconds = time.monotonic() - began

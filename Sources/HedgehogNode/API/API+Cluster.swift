@@ -31,6 +31,7 @@ extension API {
             $0.member("replication_n", quorums.replicas)
             $0.member("read_quorum", quorums.read)
             $0.member("write_quorum", quorums.write)
+            $0.member("gc_grace_ms", record?.gcGraceMilliseconds ?? cluster.gcGraceMilliseconds)
             $0.member("expected_nodes", cluster.bootstrapExpect)
             $0.member("total_nodes", members.count)
             $0.member("ring_size", node.partitions)
