@@ -94,10 +94,18 @@ final class NodeServices {
             throw StartError(error, directory: configuration.dataDirectory)
         }
         transport.nodeID = { [unowned member] address in member.members.first { $0.address == address }?.nodeID }
-        if member.record == nil, let refusal = cluster.bootstrapRefusal {
+        if let refusal = startRefusal {
             close()
             throw StartError(refusal)
         }
+    }
+
+    /// The reason why this node cannot take part in its cluster with its settings; nil if it can.
+    private var startRefusal: String? {
+        let cluster = configuration.cluster
+        let memberCount = member.record?.nodeIDs.count ?? cluster.bootstrapExpect
+        if configuration.excludesPeers, memberCount != 1 { return Failure.peersExcluded.message }
+        return member.record == nil ? cluster.bootstrapRefusal : nil
     }
 
     /// Closes the connections to other nodes, the export of traces and the listening sockets. Called only if the start

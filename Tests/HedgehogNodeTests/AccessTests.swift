@@ -150,6 +150,18 @@ import Testing
         #expect(client.get("/metrics")?.text.contains(#"hedgehog_access_tolerated_total{reason="no_token"} 3"#) == true)
     }
 
+    @Test("With tokens and no way to recognise other nodes, a node refuses their messages and joins no cluster")
+    func tokensAlone() throws {
+        let tokens = try TestDirectory.privateFile(Self.clients)
+        let node = try TestNode([.authTokenFile: tokens.path])
+        for path in ["/internal/v1/replicate", "/internal/v1/gossip"] {
+            #expect(node.client().ask("POST", path, [], [1])?.status == 403)
+        }
+        let refusal = TestNode.refusal(
+            in: TestDirectory(), [.authTokenFile: tokens.path, .seedNodes: "127.0.0.1:1", .bootstrapExpect: "2"])
+        #expect(refusal?.contains("--cluster-secret-file") == true)
+    }
+
     @Test("Metrics and service discovery are open if the operator says so")
     func openMetrics() throws {
         let tokens = try TestDirectory.privateFile(Self.clients)

@@ -20,6 +20,7 @@ extension API {
     }
 
     private func receive(_ exchange: Exchange, over lane: PeerLane) throws(Failure) {
+        guard !node.configuration.excludesPeers else { throw counted(.peersExcluded) }
         let message = try verify(exchange)
         guard !node.isDraining else {
             node.recorder.replication.countRefused(.notReady)

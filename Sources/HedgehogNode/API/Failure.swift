@@ -437,6 +437,11 @@ extension Failure {
         "this command is accepted from the node's own machine only, because the node has neither tokens nor a cluster "
             + "secret; run it there, or see --auth-token-file and --cluster-secret-file")
 
+    static let peersExcluded = Failure(
+        .forbidden,
+        "with --auth-token-file, nodes must prove who they are, or anybody could pose as one; give all nodes "
+            + "--cluster-secret-file, or --tls-peer-ca-file with --tls-mode require")
+
     /// The error for a message without a valid signature. The sender signs the message again with the challenge.
     static func unsigned(challenge: String) -> Failure {
         var failure = Failure(

@@ -127,6 +127,12 @@ package struct NodeConfiguration: Sendable {
     /// An address at which other machines can reach this node; nil if only programs on its own machine can reach it.
     var publicAddress: SocketAddress? { bind.first { !$0.isLoopback } }
 
+    /// Whether clients need tokens while other nodes have no way to prove who they are. Such a node accepts no messages
+    /// of other nodes. [A client without a token poses as a member, and reads and writes items as replicas do.]
+    var excludesPeers: Bool {
+        access.tokens != nil && access.isEnforced && cluster.secret == nil && tls?.requiresPeerCertificate != true
+    }
+
     /// Whether the memory of the process holds secrets, and so must not get into a core dump.
     package var holdsSecrets: Bool { cluster.secret != nil || access.tokens != nil || tls != nil }
 }
