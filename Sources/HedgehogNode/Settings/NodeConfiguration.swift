@@ -134,7 +134,9 @@ package struct NodeConfiguration: Sendable {
     }
 
     /// Whether the memory of the process holds secrets, and so must not get into a core dump.
-    package var holdsSecrets: Bool { cluster.secret != nil || access.tokens != nil || tls != nil }
+    package var holdsSecrets: Bool {
+        cluster.secret != nil || access.tokens != nil || tls != nil || tracing.hasCredentials
+    }
 }
 
 extension NodeConfiguration {

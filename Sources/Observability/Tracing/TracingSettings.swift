@@ -92,6 +92,14 @@ package struct TracingSettings: Equatable, Sendable {
     /// Whether requests for health checks and for the metrics page are traced.
     package var recordsProbes = false
 
+    /// Whether requests to a collector have a private key, a password in the URL, or header fields, which usually carry
+    /// a token.
+    package var hasCredentials: Bool {
+        var collectors = [metricsCollector, logsCollector].compactMap(\.self)
+        if case .collector(let collector) = destination { collectors.append(collector) }
+        return collectors.contains { $0.keyFile != nil || $0.shownURL != $0.url || !$0.headerLines.isEmpty }
+    }
+
     package init() {}
 }
 

@@ -23,6 +23,21 @@ import Testing
         #expect(settings.sentence == "http://localhost:4318/v1/traces, at most 100 new traces per second")
     }
 
+    @Test("Header fields and a password for a collector count as credentials", arguments: [
+        ("OTEL_SERVICE_NAME", "a", false), ("OTEL_EXPORTER_OTLP_HEADERS", "api-key=a", true),
+        ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://user:password@collector", true),
+    ])
+    func credentials(name: String, value: String, expected: Bool) {
+        #expect(TracingSettings.read([name: value]).settings.hasCredentials == expected)
+    }
+
+    @Test("Exemplars and warnings about telemetry can be switched off")
+    func exemplarsAndWarnings() {
+        #expect(!TracingSettings.read(["OTEL_METRICS_EXEMPLAR_FILTER": "always_off"]).settings.hasExemplars)
+        #expect(TracingSettings.read(["OTEL_TRACES_SAMPLER": "nonsense"]).warnings.count == 1)
+        #expect(TracingSettings.read(["OTEL_TRACES_SAMPLER": "nonsense", "OTEL_LOG_LEVEL": "error"]).warnings.isEmpty)
+    }
+
     @Test("An empty variable counts as not set", arguments: [
         "OTEL_SDK_DISABLED", "OTEL_SERVICE_NAME", "OTEL_RESOURCE_ATTRIBUTES", "OTEL_EXPORTER_OTLP_ENDPOINT",
         "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_HEADERS", "OTEL_EXPORTER_OTLP_TIMEOUT",
