@@ -9,14 +9,15 @@ package enum CredentialFile {
     private static let maximumBytes = 1 << 20
 
     /// Returns the content of a file. Throws if other users than its owner can read or change it. Its group may read
-    /// it, because Kubernetes mounts secrets in that way.
-    package static func read(_ path: String) throws(CredentialError) -> [UInt8] {
+    /// it, because Kubernetes mounts secrets in that way. A file that `isPublic`, such as a certificate, may have any
+    /// mode.
+    package static func read(_ path: String, isPublic: Bool = false) throws(CredentialError) -> [UInt8] {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw failure(path) }
         defer { close(file) }
         var status = stat()
         guard fstat(file, &status) == 0 else { throw failure(path) }
-        guard status.st_mode & 0o027 == 0 else {
+        guard isPublic || status.st_mode & 0o027 == 0 else {
             let mode = String(status.st_mode & 0o777, radix: 8)
             throw CredentialError("other users can read or change the file \(path) (mode \(mode)); run chmod 600 on it")
         }

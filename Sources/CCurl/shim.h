@@ -18,6 +18,11 @@ static inline CURLcode hedgehog_curl_set_pointer(CURL *easy, CURLoption option, 
     return curl_easy_setopt(easy, option, value);
 }
 
+static inline CURLcode hedgehog_curl_set_bytes(CURL *easy, CURLoption option, const void *bytes, size_t count) {
+    struct curl_blob blob = {.data = (void *)bytes, .len = count, .flags = CURL_BLOB_COPY};
+    return curl_easy_setopt(easy, option, &blob);
+}
+
 static inline const char *hedgehog_curl_version(void) {
     return curl_version_info(CURLVERSION_NOW)->version;
 }

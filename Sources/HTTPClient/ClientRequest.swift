@@ -17,7 +17,7 @@ package struct ClientRequest: Sendable {
     /// The header lines of the request, without line ends, such as `Content-Type: application/json`.
     package var headerLines: [String] = []
     package var body: [UInt8] = []
-    /// The paths of the PEM files for TLS: the certificate authorities to trust, and the client's certificate and key.
+    /// The settings for TLS: the certificate authorities to trust, and the client's certificate and key.
     /// They are used only if the URL of the request begins with https.
     package var certificates = ClientCertificates()
     /// The address and port to connect to in place of the host and port in the URL; nil to connect to those in the URL.
@@ -40,17 +40,24 @@ package struct ClientRequest: Sendable {
     }
 }
 
-/// Paths of the PEM files that the HTTP client uses for TLS. Without `authorities` it trusts the system's certificate
-/// authorities; without `own` it presents no certificate.
+/// The certificates and the key that the HTTP client uses for TLS. Without `authorities` it trusts the system's
+/// certificate authorities; without `own` it presents no certificate.
 package struct ClientCertificates: Equatable, Sendable {
-    /// The path of the file with the certificate authorities to trust.
-    package var authorities: String?
-    /// The path of the file with the client certificate.
-    package var own: String?
-    /// The path of the file with the private key of the client certificate.
-    package var key: String?
+    /// Certificates or a key in the PEM format.
+    package enum PEM: Equatable, Sendable {
+        /// The path of a file with certificates or a key, which the HTTP client reads for each new connection.
+        case file(String)
+        case bytes([UInt8])
+    }
 
-    package init(authorities: String? = nil, own: String? = nil, key: String? = nil) {
+    /// The certificate authorities that the HTTP client trusts, in place of those of the system.
+    package var authorities: PEM?
+    /// The certificate that the HTTP client presents to a server.
+    package var own: PEM?
+    /// The private key of the client certificate.
+    package var key: PEM?
+
+    package init(authorities: PEM? = nil, own: PEM? = nil, key: PEM? = nil) {
         self.authorities = authorities
         self.own = own
         self.key = key

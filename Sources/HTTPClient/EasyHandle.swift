@@ -75,12 +75,26 @@ final class EasyHandle {
         set(CURLOPT_CLOSESOCKETDATA, borrowedPointer(to: curl))
     }
 
-    /// Sets the paths of the PEM files for TLS: the certificate authorities to trust, and the client's certificate and
-    /// key. A missing or invalid file is not noticed here; it makes the request fail later.
+    /// Sets the certificate authorities to trust, and the client's certificate and key. A missing or invalid file is
+    /// not noticed here; it makes the request fail later.
     private func configure(_ certificates: ClientCertificates) {
-        if let path = certificates.authorities { set(CURLOPT_CAINFO, path) }
-        if let path = certificates.own { set(CURLOPT_SSLCERT, path) }
-        if let path = certificates.key { set(CURLOPT_SSLKEY, path) }
+        // Beside the given authorities, curl would trust those in the system's folder of certificates. And it
+        // would not notice for a day that their file was replaced.
+        if certificates.authorities != nil {
+            set(CURLOPT_CAPATH, UnsafeRawPointer?.none)
+            set(CURLOPT_CA_CACHE_TIMEOUT, 0)
+        }
+        set(certificates.authorities, file: CURLOPT_CAINFO, bytes: CURLOPT_CAINFO_BLOB)
+        set(certificates.own, file: CURLOPT_SSLCERT, bytes: CURLOPT_SSLCERT_BLOB)
+        set(certificates.key, file: CURLOPT_SSLKEY, bytes: CURLOPT_SSLKEY_BLOB)
+    }
+
+    private func set(_ text: ClientCertificates.PEM?, file fileOption: CURLoption, bytes bytesOption: CURLoption) {
+        switch text {
+        case .file(let path): set(fileOption, path)
+        case .bytes(let bytes): check(hedgehog_curl_set_bytes(raw, bytesOption, bytes, bytes.count))
+        case nil: break
+        }
     }
 
     private func setMethod(_ request: ClientRequest) {

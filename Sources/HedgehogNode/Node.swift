@@ -209,6 +209,9 @@ extension Node {
         services?.tracing.apply(configuration.tracing)
         if let tokens = configuration.access.tokens { services?.access.replaceTokens(tokens) }
         if let tls = configuration.tls { services?.tls?.apply(tls) }
+        if let certificates = configuration.tls?.messageCertificates, services?.transport.certificates != nil {
+            services?.transport.certificates = certificates
+        }
         log.info("settings reloaded", [
             LogField("log_level", .text("\(configuration.logLevel)")),
             LogField("clients", .integer(configuration.access.tokens?.count ?? 0)),

@@ -176,7 +176,7 @@ final class Session {
 
     private func request(_ call: Call, _ address: ServerAddress) -> ClientRequest {
         var request = call.request(to: address)
-        request.certificates.authorities = authorities
+        request.certificates.authorities = authorities.map { .file($0) }
         if let authorization { request.headerLines.append(authorization) }
         request.timeoutMilliseconds = timeLimit(of: call)
         request.connectTimeoutMilliseconds = min(request.connectTimeoutMilliseconds, request.timeoutMilliseconds)

@@ -5,9 +5,9 @@ import Testing
     private static let missing = "/nonexistent.pem"
 
     @Test("A missing certificate file fails the request with an error that names its kind", arguments: [
-        (ClientCertificates(authorities: missing), "CA cert"),
-        (ClientCertificates(own: missing), "local SSL certificate"),
-        (ClientCertificates(own: missing, key: missing), "local SSL certificate"),
+        (ClientCertificates(authorities: .file(missing)), "CA cert"),
+        (ClientCertificates(own: .file(missing)), "local SSL certificate"),
+        (ClientCertificates(own: .file(missing), key: .file(missing)), "local SSL certificate"),
     ])
     func missingFiles(certificates: ClientCertificates, words: String) throws {
         let server = ScriptedServer { peer, _ in peer.waitForEnd() }
@@ -27,7 +27,7 @@ import Testing
         defer { server.stopListening() }
         let run = try ClientRun()
         var request = ClientRequest(.get, url: server.url)
-        request.certificates = ClientCertificates(authorities: Self.missing)
+        request.certificates = ClientCertificates(authorities: .file(Self.missing))
         #expect(run.send(request).body == "ok")
         #expect(run.get(server.url).body == "ok")
     }

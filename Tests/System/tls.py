@@ -7,7 +7,7 @@ The test fails if
   - many handshakes under load hold up the event loop for more than 50 ms at a time;
   - a node accepts an old version of TLS, a renegotiation, a certificate of another authority, plain HTTP, or a message
     that claims to come from another node;
-  - SIGHUP does not put a new certificate to use, or ends connections.
+  - SIGHUP does not put a new certificate to use, or ends connections, or a broken file stops what worked.
 """
 
 import concurrent.futures
@@ -25,7 +25,7 @@ from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import Connection, Unanswered, ask_once, request
 from harness.node import NodeFailure
-from harness.node_queries import ask_json, item_target, long_iterations, metric
+from harness.node_queries import ask_json, item_target, long_iterations, metric, unequal_keys
 
 TABLE = "secrets"
 MODES = ["accept", "prefer", "require"]
@@ -144,6 +144,7 @@ class TLSTest:
         self._pieces(node)
         self._early_ends(node)
         self._handshakes(node)
+        self._refused_reload(node)
         self._reload(node)
         self._renegotiation(node)
 
@@ -267,6 +268,16 @@ class TLSTest:
         count = metric(node, "hedgehog_tls_handshakes_total", result="complete") - before
         self.checks.expect(statuses == {200} and count >= len(clients),
                            f"{len(clients)} open connections, {len(clients) / seconds:.0f} handshakes per second")
+
+    def _refused_reload(self, node):
+        with open(self.certificates.path(f"{node.node_id}.pem"), "w", encoding="ascii") as file:
+            file.write("not a certificate\n")
+        node.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: node.has_logged("settings not reloaded"), "a broken certificate is refused")
+        self.cluster.terminate(3)
+        self.cluster.node(3).start_and_wait()
+        self.checks.expect(wait_until(lambda: not unequal_keys(node, TABLE, ["none"]), "node-3 is reached"),
+                           "after a refused reload, new connections to other nodes use the old certificate")
 
     def _reload(self, node):
         connection = node.connect()

@@ -23,8 +23,8 @@ import Testing
         var request = run.request([1])
         #expect(try run.send([request])[0].get().status == 200)
         #expect(run.handler.names == [[]])
-        request.certificates.own = run.files.path("node")
-        request.certificates.key = run.files.path("node.key")
+        request.certificates.own = .file(run.files.path("node"))
+        request.certificates.key = .file(run.files.path("node.key"))
         // The test sends a second request, now with a client certificate. The first one had none, so libcurl must open
         // a new connection for it.
         #expect(try run.send([request])[0].get().status == 200)
@@ -35,8 +35,8 @@ import Testing
     func foreign() throws {
         let run = try TLSRun()
         var request = run.request([1])
-        request.certificates.own = run.files.path("foreign")
-        request.certificates.key = run.files.path("foreign.key")
+        request.certificates.own = .file(run.files.path("foreign"))
+        request.certificates.key = .file(run.files.path("foreign.key"))
         #expect(throws: ClientError.self) { try run.send([request])[0].get() }
         #expect(run.tls.counters.failures == 1 && run.handler.names.isEmpty)
         #expect(run.failures.count == 1 && run.failures[0].contains("certificate verify failed"), "\(run.failures)")
@@ -134,7 +134,7 @@ private final class TLSRun {
 
     func request(_ body: [UInt8]) -> ClientRequest {
         var request = ClientRequest(.post, url: "https://127.0.0.1:\(port)/", body: body)
-        request.certificates.authorities = files.path("authority")
+        request.certificates.authorities = .file(files.path("authority"))
         return request
     }
 

@@ -16,8 +16,8 @@ final class HTTPPeerTransport: PeerTransport {
     private let names: PeerNames
     /// Signs the messages to other nodes; nil if the cluster has no secret.
     private let signer: MessageSigner?
-    /// The files for TLS connections to other nodes; nil if messages are not encrypted.
-    private let certificates: ClientCertificates?
+    /// The certificates for TLS connections to other nodes; nil if messages are not encrypted.
+    var certificates: ClientCertificates?
     /// Returns the node id of the member with the given address, which that member's TLS certificate must have; nil
     /// while no such member is known.
     var nodeID: ((String) -> NodeID?)?

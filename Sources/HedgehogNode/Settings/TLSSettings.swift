@@ -19,12 +19,12 @@ package struct TLSSettings: Sendable {
 
     package let mode: Mode
     package let credentials: TLSCredentials
-    /// The files with which this node connects to other nodes: its certificate, its private key, and the authorities
-    /// that it trusts. Nil if no such authorities are given (`--tls-peer-ca-file`).
+    /// The certificate and the private key with which this node connects to other nodes, and the authorities that it
+    /// trusts. Nil if no such authorities are given (`--tls-peer-ca-file`).
     private let peerCertificates: ClientCertificates?
 
-    /// The files with the certificate, the private key and the trusted authorities for messages to other nodes; nil if
-    /// messages are sent without TLS.
+    /// The certificate, the private key and the trusted authorities for messages to other nodes; nil if messages are
+    /// sent without TLS.
     package var messageCertificates: ClientCertificates? { mode == .accept ? nil : peerCertificates }
 
     /// Whether a message from another node is accepted only if the sender has a certificate for its node id.
@@ -70,7 +70,18 @@ package struct TLSSettings: Sendable {
         } catch {
             throw ConfigurationError("TLS: \(error)")
         }
-        peerCertificates = authorities.map { ClientCertificates(authorities: $0, own: certificate, key: key) }
+        // Connections to other nodes use the contents that the files have now. [An operator replaces a file by a wrong
+        // one. The reload is refused, but each new connection to a peer reads the wrong file and fails.]
+        do throws(CredentialError) {
+            peerCertificates = try authorities.map { (authorities) throws(CredentialError) in
+                ClientCertificates(
+                    authorities: .bytes(try CredentialFile.read(authorities, isPublic: true)),
+                    own: .bytes(try CredentialFile.read(certificate, isPublic: true)),
+                    key: .bytes(try CredentialFile.read(key)))
+            }
+        } catch {
+            throw ConfigurationError("TLS: \(error)")
+        }
     }
 
     private static func check(

@@ -37,7 +37,8 @@ final class CollectorClient {
         var request = ClientRequest(.post, url: settings.url, body: batch.body)
         request.headerLines = headerLines
         request.certificates = ClientCertificates(
-            authorities: settings.authorityFile, own: settings.certificateFile, key: settings.keyFile)
+            authorities: settings.authorityFile.map { .file($0) }, own: settings.certificateFile.map { .file($0) },
+            key: settings.keyFile.map { .file($0) })
         request.timeoutMilliseconds = min(settings.timeoutMilliseconds, milliseconds)
         request.connectTimeoutMilliseconds = min(request.timeoutMilliseconds, ExportLimits.connectMilliseconds)
         request.maximumResponseBytes = ExportLimits.responseBytes

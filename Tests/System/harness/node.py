@@ -142,6 +142,10 @@ class Node:
             fields = file.read().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / TICKS
 
+    def has_logged(self, text):
+        with open(self.log_path, encoding="utf-8", errors="replace") as file:
+            return text in file.read()
+
     def log_tail(self, line_count=15):
         try:
             with open(self.log_path, encoding="utf-8", errors="replace") as file:
