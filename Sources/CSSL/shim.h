@@ -13,6 +13,8 @@ typedef struct {
     unsigned char *output;
     size_t output_count;
     size_t output_capacity;
+    /// The subject of the client certificate that was refused last, as text. OpenSSL keeps no refused certificate.
+    char refused_subject[128];
 } hedgehog_tls_channel;
 
 static int hedgehog_tls_read(BIO *bio, char *bytes, int count) {
@@ -100,13 +102,27 @@ static inline SSL_CTX *hedgehog_tls_new_context(int minimum_version) {
     return context;
 }
 
+/// Records the subject of a client's certificate if OpenSSL has found it invalid, for the log. Changes no verdict.
+static int hedgehog_tls_note_refusal(int is_valid, X509_STORE_CTX *store) {
+    if (is_valid) return is_valid;
+    SSL *session = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+    hedgehog_tls_channel *channel = BIO_get_data(SSL_get_rbio(session));
+    X509_NAME *subject = X509_get_subject_name(X509_STORE_CTX_get0_cert(store));
+    X509_NAME_oneline(subject, channel->refused_subject, sizeof channel->refused_subject);
+    return is_valid;
+}
+
+static inline const char *hedgehog_tls_refused_subject(const hedgehog_tls_channel *channel) {
+    return channel->refused_subject;
+}
+
 /// Asks clients for a certificate that one of the authorities in a file has signed. A client without a certificate is
 /// accepted, one with another certificate is not.
 static inline int hedgehog_tls_trust_clients(SSL_CTX *context, const char *path) {
     STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(path);
     if (names == NULL || SSL_CTX_load_verify_file(context, path) != 1) return 0;
     SSL_CTX_set_client_CA_list(context, names);
-    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_CLIENT_ONCE, NULL);
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_CLIENT_ONCE, hedgehog_tls_note_refusal);
     return 1;
 }
 

@@ -14,6 +14,15 @@ package final class TLSServer {
         package init() {}
     }
 
+    package struct FailedHandshake {
+        package let client: SocketAddress?
+        package let reason: String
+        /// The subject of the client's certificate, such as `/CN=node-2`; nil unless the server has refused one.
+        package let subject: String?
+        /// The time at which the handshake failed, on the clock of the event loop.
+        package let atMilliseconds: UInt64
+    }
+
     /// How many steps of handshakes run in one loop iteration. A step costs up to a millisecond of processor time, to
     /// sign with an RSA key; clients beyond the limit wait for a later iteration.
     private static let stepsPerIteration = 16
@@ -25,8 +34,10 @@ package final class TLSServer {
     package var credentials: TLSCredentials
     /// Whether clients may speak HTTP without TLS on the same port.
     package var allowsPlain: Bool
-    /// Called when a TLS handshake has failed, with the client's address and the reason.
-    package var onFailure: ((SocketAddress?, String) -> Void)?
+    /// Called when a TLS handshake has failed.
+    package var onFailure: ((FailedHandshake) -> Void)?
+    /// The latest TLS handshake in which the server refused the certificate of its client; nil if there was none.
+    package internal(set) var lastRefusal: FailedHandshake?
     package internal(set) var counters = Counters()
 
     let loop: EventLoop

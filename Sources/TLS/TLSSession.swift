@@ -143,7 +143,13 @@ extension TLSSession {
     private func fail(_ stream: TCPStream, _ reason: String) {
         if phase == .handshaking {
             server.counters.failures += 1
-            server.onFailure?(stream.peer, reason)
+            let subject = hedgehog_tls_rejection(raw).map { _ in
+                String(cString: hedgehog_tls_refused_subject(server.channel))
+            }
+            let failure = TLSServer.FailedHandshake(
+                client: stream.peer, reason: reason, subject: subject, atMilliseconds: server.loop.nowMilliseconds)
+            if subject != nil { server.lastRefusal = failure }
+            server.onFailure?(failure)
         }
         phase = .failed
         stream.deliverFailure(.notSecured(reason))

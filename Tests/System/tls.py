@@ -7,12 +7,14 @@ The test fails if
   - many handshakes under load hold up the event loop for more than 50 ms at a time;
   - a node accepts an old version of TLS, a renegotiation, a certificate of another authority, plain HTTP, or a message
     that claims to come from another node;
+  - the log and /readyz do not name an expired certificate that was refused;
   - SIGHUP does not put a new certificate to use, or ends connections, or a broken file stops what worked.
 """
 
 import concurrent.futures
 import http.client
 import random
+import re
 import signal
 import socket
 import ssl
@@ -20,6 +22,7 @@ import subprocess
 import threading
 import time
 
+from faults.wall_clock import library
 from harness.certificates import Certificates
 from harness.checks import wait_until
 from harness.cluster import Cluster
@@ -141,6 +144,8 @@ class TLSTest:
         self._change_modes()
         node = self.cluster.node(1)
         self._refusals(node)
+        self._expired_peer(node)
+        self._sessions(node)
         self._pieces(node)
         self._early_ends(node)
         self._handshakes(node)
@@ -186,6 +191,26 @@ class TLSTest:
             self.checks.expect(response.status == 409 and b"without a certificate" in response.body,
                                f"a message of node-2 with the certificate of {client or 'nobody'} is refused: "
                                f"{response.status}")
+
+    def _expired_peer(self, node):
+        Certificates(self.certificates.folder, ["node-9"], {"LD_PRELOAD": library(), "FAKETIME": "-11y"})
+        self._expect_refused(node, self.certificates.context("node-9"), "an expired certificate")
+        reason = "certificate has expired (subject /CN=node-9)"
+        warning = ask_json(node, "/readyz")["checks"]["cluster"].get("warning", "")
+        self.checks.expect(reason in warning and wait_until(lambda: node.has_logged(reason), "the refusal is logged"),
+                           f"the log and /readyz name it: {warning}")
+
+    def _sessions(self, node):
+        done = subprocess.run(["curl", "-sv", "--cacert", self.certificates.path("authority.pem"),
+                               f"https://{node.host_port}/livez"], capture_output=True, text=True, check=False)
+        self.checks.expect("alive" in done.stdout and re.search(r"ALPN.*accepted.* http/1.1", done.stderr),
+                           "curl and the node agree on HTTP/1.1 (ALPN)")
+        first = node.connect()
+        first.ask("GET", "/livez")
+        with self.tls.wrap_socket(socket.create_connection(node.address), server_hostname=node.address[0],
+                                  session=first.socket.session) as second:
+            self.checks.expect(second.session_reused, "a session is resumed by its ticket")
+        first.close()
 
     def _expect_refused(self, node, tls, name):
         try:

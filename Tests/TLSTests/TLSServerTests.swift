@@ -123,7 +123,7 @@ private final class TLSRun {
         server.makeCipher = { [tls] in tls.makeSession() }
         port = try server.listen(on: SocketAddress("127.0.0.1:0")).port
         client = Client(loop: loop)
-        tls.onFailure = { [unowned self] _, reason in self.failures.append(reason) }
+        tls.onFailure = { [unowned self] in self.failures.append($0.reason) }
     }
 
     deinit {

@@ -131,6 +131,17 @@ groups:
             It answers 401 or 403. An application lacks a token or a right, or somebody tries to get in; the access log
             shows the addresses.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogclientsrefused"
+      - alert: HedgehogHandshakesFailing
+        expr: sum by (job, node_id, result) (rate(hedgehog_tls_handshakes_total{result!="complete"}[5m])) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $value | humanize }} TLS handshakes per second fail on {{ $labels.node_id }}: {{ $labels.result }}
+          description: >-
+            A client or another node cannot connect. The log has the address and the reason; not_tls means that a
+            client uses http:// instead of https://.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehoghandshakesfailing"
       - alert: HedgehogCertificateExpires
         # Without TLS the metric is 0. Then some thousand years are added, so that the alert stays quiet.
         expr: |

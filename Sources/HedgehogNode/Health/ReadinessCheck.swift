@@ -1,5 +1,7 @@
 internal import Cluster
+internal import Reactor
 internal import Storage
+internal import TLS
 
 /// A readiness check: one condition for sending requests to a node. The node is ready if all its checks pass.
 struct ReadinessCheck {
@@ -14,6 +16,7 @@ struct ReadinessCheck {
 
 extension NodeServices {
     private static let diskFull = StoreState.refusing(.diskFull)
+    private static let certificateWarningMilliseconds: UInt64 = 60_000
 
     var readinessChecks: [ReadinessCheck] {
         let isFull = store.state == Self.diskFull
@@ -21,7 +24,7 @@ extension NodeServices {
             ReadinessCheck(name: "storage", problem: isFull ? nil : store.problem),
             ReadinessCheck(name: "disk", problem: isFull ? store.problem : nil),
             ReadinessCheck(name: "damage", problem: nil, warning: damageWarning),
-            ReadinessCheck(name: "cluster", problem: clusterProblem),
+            ReadinessCheck(name: "cluster", problem: clusterProblem, warning: certificateWarning),
             ReadinessCheck(name: "clock", problem: member.clockProblem, warning: member.clusterTime.warning),
             ReadinessCheck(name: "recovery", problem: recoveryProblem, progress: member.recovery),
             ReadinessCheck(name: "shutdown", problem: isDraining || isLeaving ? "the node is shutting down" : nil),
@@ -36,6 +39,14 @@ extension NodeServices {
         guard let first = places.first else { return nil }
         let more = places.count > 1 ? ", and \(places.count - 1) more places" : ""
         return "damaged data on the disk: \(first.name)\(more); other replicas answer for it; check the disk"
+    }
+
+    /// A warning for `/readyz` if this node has refused the certificate of another one within the last minute.
+    private var certificateWarning: String? {
+        guard let refusal = tls?.lastRefusal,
+            loop.nowMilliseconds - refusal.atMilliseconds < Self.certificateWarningMilliseconds
+        else { return nil }
+        return "refused a certificate: \(refusal.explanation); anybody can claim a subject, the log has the address"
     }
 
     /// The reason why the cluster's bootstrap is not complete, so that this node does not serve items and tables yet;

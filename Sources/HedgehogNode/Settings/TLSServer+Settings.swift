@@ -17,11 +17,11 @@ extension TLSServer {
             loop: loop, credentials: settings.credentials, allowsPlain: settings.mode != .require,
             plainRefusal: Self.plainRefusal)
         var limiter = LogRateLimiter<String>()
-        onFailure = { client, reason in
-            guard let suppressed = limiter.admit(reason, nowMilliseconds: loop.nowMilliseconds) else { return }
+        onFailure = { failure in
+            guard let suppressed = limiter.admit(failure.reason, nowMilliseconds: loop.nowMilliseconds) else { return }
             log.warn("TLS handshake failed", [
-                LogField("client", .text(client?.description ?? "unknown")), LogField("reason", .text(reason)),
-                LogField("held_back", .integer(suppressed)),
+                LogField("client", .text(failure.client?.description ?? "unknown")),
+                LogField("reason", .text(failure.explanation)), LogField("held_back", .integer(suppressed)),
             ])
         }
     }
@@ -31,4 +31,8 @@ extension TLSServer {
         credentials = settings.credentials
         allowsPlain = settings.mode != .require
     }
+}
+
+extension TLSServer.FailedHandshake {
+    var explanation: String { subject.map { "\(reason) (subject \($0))" } ?? reason }
 }

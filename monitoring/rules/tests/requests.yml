@@ -70,6 +70,24 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="HedgehogClientsRefused",alertstate="firing"})
         eval_time: 15m
         exp_samples: []
+  # HedgehogHandshakesFailing fires: one TLS handshake fails each second.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_tls_handshakes_total{job="hedgehogdb",node_id="node-1",result="failed"}'
+        values: '0+60x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogHandshakesFailing",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="HedgehogHandshakesFailing"}', value: 1}]
+  # HedgehogHandshakesFailing stays quiet: all TLS handshakes are completed.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_tls_handshakes_total{job="hedgehogdb",node_id="node-1",result="complete"}'
+        values: '0+60x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogHandshakesFailing",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
   # HedgehogCertificateExpires fires: the certificate ends ten days after the beginning of this test.
   - interval: 1m
     input_series:
