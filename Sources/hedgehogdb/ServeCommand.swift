@@ -67,28 +67,11 @@ private struct SettingFiles: Sendable {
             terminalOutput: isatty(STDOUT_FILENO) == 1, descriptorLimit: DescriptorLimit.raise())
     }
 
-    private func fileSettings() throws -> [String: String] {
-        guard let config else { return [:] }
+    private func fileSettings() throws -> ConfigurationFile {
+        guard let config else { return ConfigurationFile() }
         guard let text = try? Data(contentsOf: URL(fileURLWithPath: config)) else {
             throw ConfigurationError("--config: cannot read \(config)")
         }
-        guard let settings = try? JSONDecoder().decode([String: SettingValue].self, from: text) else {
-            throw ConfigurationError("--config: \(config) is not a JSON object of strings, numbers and booleans")
-        }
-        return settings.mapValues(\.text)
-    }
-}
-
-/// The value of a setting in the configuration file: a string or an integer, read as text.
-private struct SettingValue: Decodable {
-    let text: String
-
-    init(from decoder: any Decoder) throws {
-        let container = try decoder.singleValueContainer()
-        if let number = try? container.decode(Int.self) {
-            text = String(number)
-        } else {
-            text = try container.decode(String.self)
-        }
+        return try ConfigurationFile(Array(text), path: config)
     }
 }

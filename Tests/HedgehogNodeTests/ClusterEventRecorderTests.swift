@@ -16,7 +16,7 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: path) }
         let file = try #require(FileHandle(forWritingAtPath: path))
         let configuration = try NodeConfiguration(
-            from: SettingSources(flags: [:], environment: [:], file: [:]), terminalOutput: false,
+            from: SettingSources(flags: [:], environment: [:]), terminalOutput: false,
             descriptorLimit: 4096)
         let log = try NodeLog(configuration, descriptor: file.fileDescriptor)
         let recorder = ClusterEventRecorder(registry: registry, log: log, nodeID: "node-1")

@@ -161,7 +161,7 @@ import Testing
         let configuration = try NodeConfiguration(
             from: SettingSources(
                 flags: [.bind: "127.0.0.1:0", .dataDirectory: directory.path, .logLevel: "error", .accessLog: "off"],
-                environment: [:], file: [:]),
+                environment: [:]),
             terminalOutput: false, descriptorLimit: 4096)
         let node = try Node(configuration)
         var remaining: [(table: String, key: String)] = [("old", "."), ("old", ".."), ("..", "k")]

@@ -36,7 +36,7 @@ final class ExportRun {
             $0.replacingOccurrences(of: "COLLECTOR", with: address).replacingOccurrences(of: "PORT", with: port)
         }
         let configuration = try NodeConfiguration(
-            from: SettingSources(flags: [:], environment: variables, file: [:]), terminalOutput: false,
+            from: SettingSources(flags: [:], environment: variables), terminalOutput: false,
             descriptorLimit: 4096)
         #expect(configuration.tracingWarnings.isEmpty)
         let path = directory.path + "-spans.log"

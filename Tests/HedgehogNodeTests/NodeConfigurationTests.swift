@@ -9,7 +9,8 @@ import Storage
     private func configuration(
         _ flags: [Setting: String] = [:], environment: [String: String] = [:], file: [String: String] = [:]
     ) throws -> NodeConfiguration {
-        try NodeConfiguration(
+        let file = try ConfigurationFile(Array(JSONEncoder().encode(file)), path: "config.json")
+        return try NodeConfiguration(
             from: SettingSources(flags: flags, environment: environment, file: file), terminalOutput: false,
             descriptorLimit: 4096)
     }
@@ -84,6 +85,21 @@ import Storage
     ])
     func otherVariable(name: String, value: String) throws {
         _ = try configuration(environment: [name: value])
+    }
+
+    @Test("A mistake in the configuration file is reported with the file, the line and what is allowed", arguments: [
+        (#""node-id" "a""#, "this is not a valid JSON object"), (#""node_id": null"#, "did you mean node-id?"),
+        (#""max-connections": true"#, "a whole number"), (#""seed-nodes": ["a:1"]"#, #"write a list as "a,b""#),
+        (#""bind": "127.0.0.1:1""#, "is also in c.json:2"),
+    ])
+    func mistakeInFile(line: String, words: String) throws {
+        let text = Array("{\"// bind\": \"a comment\",\n \"bind\": null,\n \(line)\n}\n".utf8)
+        let error = try #require(throws: ConfigurationError.self) {
+            try NodeConfiguration(
+                from: SettingSources(flags: [:], environment: [:], file: ConfigurationFile(text, path: "c.json")),
+                terminalOutput: false, descriptorLimit: 4096)
+        }
+        #expect(error.description.hasPrefix("c.json:3: ") && error.description.contains(words))
     }
 
     @Test("A value that is not UTF-8, and a misspelled name in the file, are refused")

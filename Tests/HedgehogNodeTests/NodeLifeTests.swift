@@ -10,7 +10,7 @@ import Testing
             .bind: "127.0.0.1:0", .dataDirectory: directory.path, .logLevel: "error", .accessLog: "off",
         ]
         return try NodeConfiguration(
-            from: SettingSources(flags: flags, environment: [:], file: [:]), terminalOutput: false,
+            from: SettingSources(flags: flags, environment: [:]), terminalOutput: false,
             descriptorLimit: 4096)
     }
 

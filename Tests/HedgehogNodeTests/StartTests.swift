@@ -71,7 +71,7 @@ import Testing
     func loneNode() throws {
         func warns(_ settings: [Setting: String], isBootstrapped: Bool) throws -> Bool {
             let configuration = try NodeConfiguration(
-                from: SettingSources(flags: settings, environment: [:], file: [:]), terminalOutput: false,
+                from: SettingSources(flags: settings, environment: [:]), terminalOutput: false,
                 descriptorLimit: 4096)
             let warnings = configuration.startWarnings(isBootstrapped: isBootstrapped)
             return warnings.contains { $0.contains("cluster of one") }

@@ -40,7 +40,7 @@ final class TestNode: Sendable {
         let flags = Self.standard(directory).merging(settings) { $1 }
         let read: @Sendable () throws -> NodeConfiguration = {
             try NodeConfiguration(
-                from: SettingSources(flags: flags, environment: environment, file: [:]), terminalOutput: false,
+                from: SettingSources(flags: flags, environment: environment), terminalOutput: false,
                 descriptorLimit: 4096)
         }
         let configuration = try read()

@@ -141,13 +141,3 @@ struct ImportReader: Sendable {
         return Row(line: lineCount, key: key, value: Array(item))
     }
 }
-
-extension JSONObject.Problem {
-    /// The number of bytes before the error in a JSON text; nil if the text is empty or no JSON object.
-    fileprivate var offset: Int? {
-        switch self {
-        case .empty, .notAnObject: nil
-        case .syntax(let offset), .encoding(let offset), .numberTooBig(let offset), .tooDeep(let offset): offset
-        }
-    }
-}

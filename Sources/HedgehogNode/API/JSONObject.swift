@@ -81,6 +81,14 @@ enum JSONObject {
 }
 
 extension JSONObject.Problem {
+    /// The number of bytes before the error in a JSON text; nil if the text is empty or no JSON object.
+    var offset: Int? {
+        switch self {
+        case .empty, .notAnObject: nil
+        case .syntax(let offset), .encoding(let offset), .numberTooBig(let offset), .tooDeep(let offset): offset
+        }
+    }
+
     var explanation: String {
         switch self {
         case .empty: "the body is empty; a JSON object is required"

@@ -71,16 +71,16 @@ package struct SettingSources {
     /// All environment variables of the process. They include those of OpenTelemetry, which are not in `Setting` and
     /// are read by OpenTelemetry's rules.
     let environment: [String: String]
-    private let file: [String: String]
+    private let file: ConfigurationFile
 
     /// Throws if `file` or `environment` has a name that looks like a setting and is none, so that no misspelled name
     /// is ignored.
     package init(
-        flags: [Setting: String], environment: [String: String], file: [String: String]
+        flags: [Setting: String], environment: [String: String], file: ConfigurationFile = ConfigurationFile()
     ) throws(ConfigurationError) {
-        for name in file.keys.sorted() where Setting(rawValue: name) == nil {
+        for (name, entry) in file.entries.sorted(by: { $0.key < $1.key }) where Setting(rawValue: name) == nil {
             throw ConfigurationError(
-                "configuration file: \"\(name)\" is not a setting; \(SettingName.advice(for: name, among: .file))")
+                "\(entry.place): \"\(name)\" is not a setting; \(SettingName.advice(for: name, among: .file))")
         }
         for name in environment.keys.sorted() where SettingName.isUnknownVariable(name, environment[name] ?? "") {
             throw ConfigurationError(
@@ -96,7 +96,8 @@ package struct SettingSources {
         if let value = environment[setting.environmentName], !value.isEmpty {
             return (value, setting.environmentName)
         }
-        return file[setting.rawValue].map { ($0, "\(setting.rawValue) in the configuration file") }
+        guard let entry = file.entries[setting.rawValue] else { return nil }
+        return entry.value.map { ($0, "\(entry.place): \(setting.rawValue)") }
     }
 
     func isGiven(_ setting: Setting) -> Bool {
