@@ -24,6 +24,23 @@ private let path = "/api/v1/tables/batches/batch"
             """#)
     }
 
+    @Test("A GET reads the keys that its URL lists")
+    func multiGet() {
+        TestNode.shared.follow(
+            #"""
+            PUT /api/v1/tables/batches/items/listed%2F1 {"n":1}
+            200 [ETag]
+            {"key":"listed/1","message":"item saved"}
+            GET /api/v1/tables/batches/batch?keys=unlisted,listed%2F1&consistency=strong
+            200
+            {"results":[{"key":"unlisted","status":404,"error":"item not found: the table exists, the key does not",\#
+            "code":"item_not_found"},{"key":"listed/1","status":200,"version":"HEX","item":{"n":1}}]}
+            GET /api/v1/tables/batches/batch?keys=a,,b
+            400 invalid_parameter
+            {"error":"keys: \"a,,b\" was given; a list of 1 to 1000 keys such as a,b,c is allowed"}
+            """#)
+    }
+
     @Test("Operations on one key are carried out in the order of the batch")
     func orderOfOneKey() throws {
         let steps = (1...40).flatMap { number in
@@ -97,9 +114,9 @@ private let path = "/api/v1/tables/batches/batch"
             POST /api/v1/tables/nowhere/batch {"operations":[{"op":"get","key":"a"}]}
             404 table_not_found
             {"error":"table \"nowhere\" not found; create it with POST /api/v1/tables"}
-            GET /api/v1/tables/batches/batch
-            405 method_not_allowed [Allow: POST, OPTIONS]
-            {"error":"method not allowed on this path; allowed: POST, OPTIONS"}
+            DELETE /api/v1/tables/batches/batch
+            405 method_not_allowed [Allow: GET, HEAD, POST, OPTIONS]
+            {"error":"method not allowed on this path; allowed: GET, HEAD, POST, OPTIONS"}
             """#)
         let operations = Array(repeating: #"{"op":"get","key":"a"}"#, count: 1001).joined(separator: ",")
         let answer = TestNode.shared.client().ask("POST", path, [], Array(#"{"operations":[\#(operations)]}"#.utf8))

@@ -47,6 +47,21 @@ struct BatchOperation: Equatable, Sendable {
         return operations
     }
 
+    /// Returns one read for each key in the parameter `keys` of a URL, in which commas separate the keys.
+    static func reads(in query: Query) throws(Failure) -> [BatchOperation] {
+        let given = try query.single("keys") ?? []
+        let keys = given.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+        guard keys.count <= maximumCount, !keys.contains(where: \.isEmpty) else {
+            throw .badParameter("keys", given: given, allowed: "a list of 1 to \(maximumCount) keys such as a,b,c")
+        }
+        return try keys.map { (key) throws(Failure) in BatchOperation(reading: try ItemKey(ofRequest: Array(key))) }
+    }
+
+    private init(reading key: ItemKey) {
+        kind = .get
+        self.key = key
+    }
+
     private init(_ text: ArraySlice<UInt8>, maximumItemBytes: Int) throws(Failure) {
         var members: [String: ArraySlice<UInt8>] = [:]
         for (name, value) in JSONMembers(text).all {

@@ -240,6 +240,9 @@ extension API {
     func handleBatch(_ exchange: Exchange, _ context: RequestContext, table: Range<Int>) throws(Failure) {
         let consistency = try consistency(exchange)
         let table = try self.table(table, exchange, context).state
+        guard exchange.head.method == .post else {
+            return try start(try BatchOperation.reads(in: context.query), consistency, table, exchange)
+        }
         try rejectConditions(exchange)
         let maximumItemBytes = node.configuration.maximumItemBytes
         let body = takeBody(exchange)

@@ -102,6 +102,7 @@ extension Route {
         case .item where method == .delete: ("Delete an item", .savedItem, nil)
         case .item: ("Read an item", .foundItem, nil)
         case .increment: ("Add to a number in an item", .sum, .increment)
+        case .batch where method == .get: ("Read several items", .batchResults, nil)
         case .batch: ("Read, save and delete several items; not atomic", .batchResults, .batch)
         case .importItems:
             ("Save the items of a body of any length, one JSON object a line", .importLines, .importBody)

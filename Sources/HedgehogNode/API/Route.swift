@@ -60,12 +60,12 @@ enum Route {
             .clusterItems, .exportItems, .clusterStatus, .clusterTableCounts, .memberView, .replicaNodes,
             .replicationBacklog, .traces, .unknown:
             [.get, .head]
-        case .tables, .clusterNodes: [.get, .head, .post]
+        case .tables, .clusterNodes, .batch: [.get, .head, .post]
         case .items: [.get, .head, .post, .delete]
         case .table: [.get, .head, .delete]
         case .item: [.get, .head, .put, .patch, .delete]
-        case .increment, .batch, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss,
-            .backUp, .restore:
+        case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
+            .restore:
             [.post]
         case .clusterNode, .memberChange: [.delete]
         }
@@ -82,6 +82,7 @@ enum Route {
     func parameters(of method: Method) -> [StaticString] {
         switch self {
         case .item where method == .patch: ["consistency", "upsert"]
+        case .batch where method != .post: ["keys", "consistency"]
         case .item, .increment, .batch: ["consistency"]
         case .importItems: ["consistency", "max_errors"]
         case .exportItems: ["prefix", "start", "end", "from"]
