@@ -54,6 +54,20 @@ import Testing
         #expect(keys == keys.sorted())
     }
 
+    @Test("A PUT with a condition says whether it has created the item")
+    func created() {
+        TestNode.shared.client().makeTable("fresh")
+        TestNode.shared.follow(
+            """
+            PUT /api/v1/tables/fresh/items/a [If-None-Match: *] {}
+            200 [ETag]
+            {"key":"a","message":"item saved","created":true}
+            PUT /api/v1/tables/fresh/items/a [If-Match: *] {}
+            200 [ETag]
+            {"key":"a","message":"item saved","created":false}
+            """)
+    }
+
     @Test("A scan with versions shows what ETag shows for one item")
     func versions() throws {
         let client = TestNode.shared.client()

@@ -55,7 +55,7 @@ extension API {
             action: action, preconditions: conditions.preconditions,
             maximumItemBytes: node.configuration.maximumItemBytes, isRepeatable: conditions.idempotencyKey != nil)
         self.edit(edit, request.table, request.key, identity, request.exchange) { [self] answer in
-            finish(request, action, answer)
+            finish(request, edit, answer)
         }
     }
 
@@ -111,8 +111,7 @@ extension API {
     }
 
     private func finish(
-        _ request: ItemRequest, _ action: ItemEdit.Action,
-        _ answer: Result<(version: Version, result: EditedItem?), Failure>
+        _ request: ItemRequest, _ edit: ItemEdit, _ answer: Result<(version: Version, result: EditedItem?), Failure>
     ) {
         let exchange = request.exchange
         guard exchange.isOpen else { return }
@@ -121,8 +120,10 @@ extension API {
         case .success((let version, let result)):
             let body = JSONWriter.line {
                 $0.member("key") { $0.text(request.key.bytes.span) }
-                switch action {
-                case .put: $0.member("message", "item saved")
+                switch edit.action {
+                case .put:
+                    $0.member("message", "item saved")
+                    if let existed = edit.preconditions.requiredExistence { $0.member("created", !existed) }
                 case .delete: $0.member("message", "item deleted")
                 case .patch: $0.member("item") { $0.rawOrNull(result?.value) }
                 case .increment: $0.member("value") { $0.rawOrNull(result?.sum.map { Array("\($0)".utf8) }) }
@@ -157,6 +158,14 @@ extension CoordinatorMetrics.EditOutcome {
                 self = unavailable.reason == .contended ? .contended : .failed
             }
         }
+    }
+}
+
+extension Preconditions {
+    /// Whether an item must exist (true) or be absent (false) to meet the conditions of a write; nil if both may do.
+    fileprivate var requiredExistence: Bool? {
+        if ifMatch != nil { return true }
+        return ifNoneMatch == .any ? false : nil
     }
 }
 
