@@ -58,12 +58,12 @@ package enum ObservabilityLimits {
 
 extension ObservabilityLimits {
     /// The number of slots of eight bytes for which a registry reserves memory: all combinations of operation, method
-    /// and status class for each value of the `table` label (`__other__` and the empty value included), and 262,144
+    /// and status class for each value of the `table` label (`__other__` and the empty value included), and a million
     /// slots for all other series. Unused memory is only address space.
     static func metricSlots(tables: Int) -> Int {
         let combinations =
             RequestOperation.allCases.count * RequestMethod.allCases.count * StatusClass.allCases.count
         let slotsPerSeries = 1 + Histogram.slotCount(boundCount: MetricFamily.httpRequestDuration.bounds.count)
-        return (tables + 2) * (combinations * slotsPerSeries + 16) + (1 << 18)
+        return (tables + 2) * (combinations * slotsPerSeries + 16) + (1 << 20)
     }
 }

@@ -15,6 +15,8 @@ private func head(_ fields: [String]) -> RequestHead {
 
 @Suite struct ContentNegotiationTests {
     private static let openMetrics = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+    private static let protobuf =
+        "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited"
     private static let text = "text/plain; version=0.0.4; charset=utf-8"
 
     @Test("The format is the supported one that the client prefers, and text in case of doubt", arguments: [
@@ -24,13 +26,16 @@ private func head(_ fields: [String]) -> RequestHead {
             "application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,"
                 + "text/plain;version=0.0.4;q=0.5,*/*;q=0.1", openMetrics
         ),
-        // The Accept header field of Prometheus 3, which prefers protobuf and sends an `escaping` parameter.
+        // The Accept header field of Prometheus 3, which sends an `escaping` parameter.
         (
             "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8;q=0.5,"
                 + "application/openmetrics-text;version=0.0.1;q=0.4,"
                 + "text/plain;version=1.0.0;escaping=allow-utf-8;q=0.3,"
                 + "text/plain;version=0.0.4;q=0.2,*/*;q=0.1", openMetrics + "; escaping=underscores"
         ),
+        // The Accept header field of a Prometheus that has native histograms switched on.
+        (protobuf + ",application/openmetrics-text;version=1.0.0;q=0.8,*/*;q=0.1", protobuf),
+        ("application/vnd.google.protobuf;encoding=text", text),
         ("application/openmetrics-text", openMetrics), ("application/*", openMetrics),
         ("application/openmetrics-text; version=1.0.0; charset=utf-8", openMetrics),
         ("APPLICATION/OpenMetrics-Text;VERSION=1.0.0", openMetrics),

@@ -2,7 +2,8 @@
 
 promtool must find nothing wrong with the text format, and the strict parser of Prometheus's Python client must read the
 OpenMetrics format. REQUESTS hostile requests must not add a series, must hardly add memory, and must leave a log in
-which every line is JSON.
+which every line is JSON. A real Prometheus must read the same values from the page in Protocol Buffers, with native
+histograms that agree with the classic ones.
 """
 
 import gzip
@@ -13,8 +14,10 @@ import subprocess
 from prometheus_client.openmetrics.parser import text_string_to_metric_families as parse_strictly
 from prometheus_client.parser import text_string_to_metric_families as parse_text
 
+from harness.checks import wait_until
 from harness.http_client import Unanswered
 from harness.node import Node
+from harness.prometheus_server import PrometheusServer
 from workloads.hostile_requests import HostileRequests
 
 WARM_UP = 10000
@@ -74,9 +77,47 @@ def check_formats(node, checks):
                   f"a strict parser reads the OpenMetrics page: {len(families)} families, {count} samples")
     names = {sample.name for family in families for sample in family.samples}
     checks.expect(names == {name for name, _ in samples(node)}, "both formats have the same sample names")
+    created = node.connect().ask("GET", "/metrics?created=true", None, [OPEN_METRICS]).body.decode()
+    checks.expect("hedgehog_http_requests_created{" in created and list(parse_strictly(created)),
+                  "on request, the page says since when each series counts")
     packed = page(node, OPEN_METRICS, "Accept-Encoding: gzip")
     checks.expect(packed.header("Content-Encoding") == "gzip" and gzip.decompress(packed.body).endswith(b"\n# EOF\n"),
                   f"gzip reduces {len(opened.body)} bytes to {len(packed.body)}, and the last line is complete")
+
+
+def check_protobuf(node, test):
+    prometheus = PrometheusServer(f"{test.folder}/prometheus")
+    test.at_end(prometheus.end)
+    job = {"job_name": "node", "scrape_interval": "1s", "static_configs": [{"targets": [node.host_port]}]}
+    prometheus.start(json.dumps({"scrape_configs": [job]}), "--enable-feature=native-histograms")
+    found = wait_until(lambda: prometheus.ask("query", query='{operation="put_item"}')["result"], "a scrape succeeds")
+    prometheus.end()
+    # Prometheus drops labels with an empty value, so they are dropped from the text format, too.
+    text = {(name, tuple(pair for pair in labels if pair[1])): number
+            for (name, labels), number in samples(node).items()}
+    wrong, counted = [], 0
+    for series in found:
+        name = series["metric"].pop("__name__")
+        labels = tuple(sorted(pair for pair in series["metric"].items() if pair[0] not in ("job", "instance")))
+        if "histogram" in series:
+            counted += float(series["histogram"][1]["count"])
+            is_right = agrees(series["histogram"][1], name, labels, text)
+        else:
+            is_right = float(series["value"][1]) == text.get((name, labels))
+        if not is_right:
+            wrong.append((name, series))
+    test.checks.expect(counted > 0 and not wrong, f"Prometheus reads {len(found)} series about puts in Protocol "
+                       f"Buffers as in the text, with {counted:.0f} puts in native histograms {wrong[:2] or ''}")
+
+
+def agrees(native, name, labels, text):
+    """Returns whether a native histogram has the sum of the classic one, and as many values below each bound."""
+    buckets = [tuple(map(float, bucket[1:])) for bucket in native.get("buckets", [])]
+    classic = [(float(dict(pairs)["le"]), count) for (sample, pairs), count in text.items()
+               if sample == name + "_bucket" and set(labels) < set(pairs)]
+    return float(native["sum"]) == text[name + "_sum", labels] and all(
+        sum(count for _, upper, count in buckets if upper <= bound) <= below
+        <= sum(count for lower, _, count in buckets if lower < bound) for bound, below in classic)
 
 
 class Attack:
@@ -162,4 +203,5 @@ def run(test):
     prepare(node)
     check_formats(node, test.checks)
     attack, found = check_attack(node, test)
+    check_protobuf(node, test)
     check_log(node, test.checks, attack, found)

@@ -74,7 +74,21 @@ private final class MetricsResponse {
 
     func begin() {
         began = EventLoop.monotonicNanoseconds()
-        renderSlice()
+        if negotiated.format == .protobuf { encodeProtobuf() } else { renderSlice() }
+    }
+
+    private func encodeProtobuf() {
+        guard isWanted else { return }
+        do {
+            try node.workers.offload({ [exposition] in exposition.encodedProtobuf() }) { [self] encoded in
+                guard isWanted else { return }
+                slices = encoded
+                finishPage()
+            }
+        } catch {
+            scrapes.end(.unavailable, nanoseconds: elapsed, node.loop)
+            exchange.fail(.tooBusy)
+        }
     }
 
     private func renderSlice() {
@@ -82,7 +96,10 @@ private final class MetricsResponse {
         var slice: [UInt8] = []
         let isUnfinished = exposition.renderNext(maximumSamples: ObservabilityLimits.samplesPerSlice, into: &slice)
         if !slice.isEmpty { slices.append(slice) }
-        guard !isUnfinished else { return node.loop.enqueue { self.renderSlice() } }
+        if isUnfinished { node.loop.enqueue { self.renderSlice() } } else { finishPage() }
+    }
+
+    private func finishPage() {
         guard exchange.head.acceptsGzip, byteCount >= ObservabilityLimits.uncompressedPageBytes else {
             return answer(isCompressed: false)
         }

@@ -10,27 +10,17 @@ struct NegotiatedFormat: Equatable {
 
     var contentType: StaticString { saysEscaping ? format.escapingContentType : format.contentType }
 
-    /// The default format of a metrics page: for clients without an `Accept` field, and for fields that are malformed
-    /// or name other formats.
-    static let standard = NegotiatedFormat(format: .text, saysEscaping: false)
-
-    /// Chooses OpenMetrics if the client prefers it: by a greater weight, by a more specific entry than that of the
-    /// text format, or by an earlier entry.
+    /// Chooses the format of the metrics page that the client prefers: by a greater weight, by a more specific entry of
+    /// its `Accept` field, or by an earlier one. If the field is absent, malformed or names other formats, it is text.
     init(accepting preferences: [Preference]?) {
-        guard let preferences, let openMetrics = Match(.openMetrics, in: preferences), openMetrics.weight > 0 else {
-            self = .standard
-            return
+        let preferences = preferences ?? []
+        var best: (format: PageFormat, match: Match)?
+        for format in PageFormat.allCases {
+            guard let match = Match(format, in: preferences), match.weight > 0 else { continue }
+            if best.map({ match.isPreferred(to: $0.match) }) ?? true { best = (format, match) }
         }
-        if let text = Match(.text, in: preferences), !openMetrics.isPreferred(to: text) {
-            self = .standard
-        } else {
-            self.init(format: .openMetrics, saysEscaping: preferences[openMetrics.place]["escaping"] != nil)
-        }
-    }
-
-    private init(format: PageFormat, saysEscaping: Bool) {
-        self.format = format
-        self.saysEscaping = saysEscaping
+        format = best?.format ?? .text
+        saysEscaping = best.flatMap { preferences[$0.match.place]["escaping"] } != nil
     }
 }
 
@@ -69,19 +59,19 @@ extension Preference {
     /// How specifically this entry of an `Accept` field names the page format, from 0 to 3; nil if it names another
     /// format or another version.
     fileprivate func precision(for format: PageFormat) -> Int? {
-        switch name {
-        case format.type: self["version"].map { $0 == format.version ? 3 : nil } ?? 2
-        case format.family: 1
-        case "*/*": 0
+        switch (format, name) {
+        case (.text, "text/plain"): precision(ofVersion: "0.0.4")
+        case (.openMetrics, "application/openmetrics-text"): precision(ofVersion: "1.0.0")
+        case (.protobuf, "application/vnd.google.protobuf"): self["encoding"] == "delimited" ? 3 : nil
+        case (.text, "text/*"), (.openMetrics, "application/*"): 1
+        case (.text, "*/*"), (.openMetrics, "*/*"): 0
         default: nil
         }
     }
-}
 
-extension PageFormat {
-    fileprivate var type: String { self == .text ? "text/plain" : "application/openmetrics-text" }
-    fileprivate var family: String { self == .text ? "text/*" : "application/*" }
-    fileprivate var version: String { self == .text ? "0.0.4" : "1.0.0" }
+    private func precision(ofVersion version: String) -> Int? {
+        self["version"].map { $0 == version ? 3 : nil } ?? 2
+    }
 }
 
 extension RequestHead {

@@ -3,6 +3,7 @@ internal import Cluster
 internal import HTTP
 internal import HTTPClient
 internal import HTTPServer
+internal import Observability
 
 /// The reports about one member that clients can get through any other node: its metrics, status, hints and traces. The
 /// console needs them to show the whole cluster, because it may send requests only to the node that it was loaded from.
@@ -29,7 +30,7 @@ enum MemberView: CaseIterable {
     }
 
     fileprivate var contentType: StaticString {
-        self == .metrics ? NegotiatedFormat.standard.contentType : "application/json"
+        self == .metrics ? PageFormat.text.contentType : "application/json"
     }
 }
 

@@ -8,7 +8,7 @@ package struct Exposition: Sendable {
     let families: [RegisteredFamily]
     let values: [UInt64]
     let observed: [[MetricSamples.Sample]]
-    private let exemplars: ExemplarStore
+    let exemplars: ExemplarStore
     var showsCreation = false
     /// Where the encoding of the metrics page continues after a pause: the index of the metric, and how many of its
     /// registered series and of the samples collected for this page are written already.
@@ -31,6 +31,7 @@ package struct Exposition: Sendable {
     /// appended in the same call. Returns false when the page is complete.
     package mutating func renderNext(maximumSamples: Int, into page: inout [UInt8]) -> Bool {
         precondition(maximumSamples > 0, "a slice of no samples makes no progress")
+        precondition(format != .protobuf, "a page in Protocol Buffers has no lines")
         var budget = maximumSamples
         while position < families.count {
             renderFamily(&budget, into: &page)

@@ -11,11 +11,12 @@ package struct Gauge: Equatable, Sendable {
 }
 
 /// The handle of a histogram. A histogram stores one number for each bucket bound, one for values above the last bound,
-/// and one for the sum of all values.
+/// and one for the sum of all values. The counts of its native buckets follow, if it has any.
 package struct Histogram: Equatable, BitwiseCopyable, Sendable {
     let slot: Int32
     let firstBound: Int32
-    let boundCount: Int32
+    let boundCount: Int16
+    let hasNativeBuckets: Bool
 
     static func slotCount(boundCount: Int) -> Int { boundCount + 2 }
 }

@@ -56,7 +56,8 @@ extension MetricRegistry {
         precondition(boundCount > 0, "\(family.name) is not a histogram")
         let slot = register(family, labels)
         return Histogram(
-            slot: slot, firstBound: Int32(families[position(of: family)].firstBound), boundCount: Int32(boundCount))
+            slot: slot, firstBound: Int32(families[position(of: family)].firstBound), boundCount: Int16(boundCount),
+            hasNativeBuckets: family.hasNativeBuckets)
     }
 
     private func register(_ family: MetricFamily, _ values: [String]) -> Int32 {
@@ -120,6 +121,9 @@ extension MetricRegistry {
         let slot = Int(histogram.slot)
         slab[slot + bucket] &+= 1
         slab[slot + count + 1] &+= value
+        if histogram.hasNativeBuckets {
+            slab[slot + Histogram.slotCount(boundCount: count) + NativeBuckets.slot(ofNanoseconds: value)] &+= 1
+        }
         return slot + bucket
     }
 }

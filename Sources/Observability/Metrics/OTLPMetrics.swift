@@ -56,7 +56,7 @@ extension Exposition {
 extension MetricFamily {
     /// Converts a stored number of a metric to the unit that the metric is published in: durations are stored in
     /// nanoseconds and published in seconds.
-    fileprivate func number(_ value: UInt64) -> Double {
+    func number(_ value: UInt64) -> Double {
         let plain = kind == .gauge ? Double(Int64(bitPattern: value)) : Double(value)
         return unit == .seconds ? plain / 1e9 : plain
     }
@@ -87,8 +87,6 @@ extension ProtobufWriter {
         labels(7, text)
     }
 
-    fileprivate mutating func double(_ field: Int, _ value: Double) { fixed64(field, value.bitPattern) }
-
     /// Writes a list of eight-byte numbers as one field, in the packed form of Protocol Buffers.
     fileprivate mutating func packedFixed64(_ field: Int, _ values: [UInt64]) {
         var bytes: [UInt8] = []
@@ -102,22 +100,6 @@ extension ProtobufWriter {
     /// Writes the labels of a series as attributes. `text` is their form on the metrics page, such as
     /// `operation="get",table="a\"b"`.
     fileprivate mutating func labels(_ field: Int, _ text: [UInt8]) {
-        var rest = text[...]
-        while let equals = rest.firstIndex(of: UInt8(ascii: "=")) {
-            let name = String(decoding: rest[..<equals], as: UTF8.self)
-            var value: [UInt8] = []
-            var place = equals + 2
-            while rest[place] != UInt8(ascii: "\"") {
-                if rest[place] == UInt8(ascii: "\\") {
-                    place += 1
-                    value.append(rest[place] == UInt8(ascii: "n") ? UInt8(ascii: "\n") : rest[place])
-                } else {
-                    value.append(rest[place])
-                }
-                place += 1
-            }
-            attribute(field, name, .bytes(value))
-            rest = rest[(place + 1)...].drop { $0 == UInt8(ascii: ",") }
-        }
+        for (name, value) in TextFormat.decode(labels: text) { attribute(field, name, .bytes(value)) }
     }
 }

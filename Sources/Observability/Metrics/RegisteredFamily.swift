@@ -21,7 +21,8 @@ struct RegisteredFamily: Sendable {
         self.family = family
         self.firstBound = firstBound
         let boundCount = family.bounds.count
-        slotCount = boundCount == 0 ? 1 : Histogram.slotCount(boundCount: boundCount)
+        let nativeCount = family.hasNativeBuckets ? NativeBuckets.slotCount : 0
+        slotCount = boundCount == 0 ? 1 : Histogram.slotCount(boundCount: boundCount) + nativeCount
         text = FamilyText(family)
     }
 

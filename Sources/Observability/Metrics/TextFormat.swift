@@ -17,6 +17,25 @@ enum TextFormat {
         return text
     }
 
+    /// Returns the names and values of metric labels that are encoded as `a="1",b="2"`.
+    static func decode(labels text: [UInt8]) -> [(name: String, value: [UInt8])] {
+        var labels: [(String, [UInt8])] = []
+        var rest = text[...]
+        while let equals = rest.firstIndex(of: UInt8(ascii: "=")) {
+            var value: [UInt8] = []
+            var place = equals + 2
+            while rest[place] != UInt8(ascii: "\"") {
+                let isEscaped = rest[place] == UInt8(ascii: "\\")
+                if isEscaped { place += 1 }
+                value.append(isEscaped && rest[place] == UInt8(ascii: "n") ? UInt8(ascii: "\n") : rest[place])
+                place += 1
+            }
+            labels.append((String(decoding: rest[..<equals], as: UTF8.self), value))
+            rest = rest[(place + 1)...].drop { $0 == UInt8(ascii: ",") }
+        }
+        return labels
+    }
+
     static func appendEscaped(_ value: String, quotes: Bool, to text: inout [UInt8]) {
         for byte in value.utf8 {
             switch byte {

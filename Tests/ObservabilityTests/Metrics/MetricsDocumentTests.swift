@@ -34,6 +34,11 @@ private struct MetricsDocument {
         `_created` samples in OpenMetrics, which say since when a series counts. They are not there by default, because
         a scraper that does not know them stores them as separate series.
 
+        A scraper that asks for the Protocol Buffers format of Prometheus gets **native histograms** beside the classic
+        buckets, for all durations without the label `table`. Their buckets are 19 % wide, from 1 us to 68 minutes. A
+        Prometheus that stores them drops the classic buckets of these metrics, which our dashboards and rules read,
+        unless its job has `always_scrape_classic_histograms: true` (`scrape_classic_histograms` from 2.45 until 3).
+
         `status` is the class of the status code, such as `2xx`. Only 501, for unsupported features, is `501`:
         it is no failure of the service, and no error ratio counts it.
 

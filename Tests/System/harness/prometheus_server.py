@@ -25,13 +25,13 @@ class PrometheusServer:
     def url(self):
         return f"http://127.0.0.1:{self.port}"
 
-    def start(self, config):
+    def start(self, config, *flags):
         self._write(config)
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
                 [self.binary, f"--config.file={self.config_path}", f"--web.listen-address=127.0.0.1:{self.port}",
                  f"--storage.tsdb.path={self.folder}/series", "--enable-feature=exemplar-storage",
-                 "--web.enable-remote-write-receiver"], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                 "--web.enable-remote-write-receiver", *flags], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         deadline = time.monotonic() + READY_SECONDS
         while not self._is_ready():
             if self.process.poll() is not None or time.monotonic() > deadline:

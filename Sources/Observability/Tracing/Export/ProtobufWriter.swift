@@ -12,12 +12,24 @@ struct ProtobufWriter {
 
     var output: [UInt8] = []
 
+    /// The written Protocol Buffers message with its length before it, as in a stream of several messages.
+    var delimited: [UInt8] {
+        var length: [UInt8] = []
+        length.append(addingCapacity: Varint.maximumBytes) { $0.appendVarint(UInt64(output.count)) }
+        return length + output
+    }
+
     mutating func varint(_ field: Int, _ value: UInt64) {
         output.append(addingCapacity: 2 * Varint.maximumBytes) {
             $0.appendTag(field, .varint)
             $0.appendVarint(value)
         }
     }
+
+    /// Writes a signed integer in the ZigZag encoding, for the types `sint32` and `sint64` of Protocol Buffers.
+    mutating func signed(_ field: Int, _ value: Int64) { varint(field, UInt64(bitPattern: value << 1 ^ value >> 63)) }
+
+    mutating func double(_ field: Int, _ value: Double) { fixed64(field, value.bitPattern) }
 
     mutating func fixed64(_ field: Int, _ value: UInt64) {
         output.append(addingCapacity: Varint.maximumBytes + 8) {
