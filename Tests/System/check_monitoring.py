@@ -24,7 +24,7 @@ from dashboard_queries import board_questions, filled, rule_questions
 from faults import network
 from faults.monitoring_faults import CONNECTIONS, HINT_BUDGET, TABLES_SHOWN, Disk, MonitoringFaults
 from harness.alertmanager import Alertmanager
-from harness.checks import require
+from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.node import ROOT
 from harness.prometheus_server import PrometheusServer
@@ -122,9 +122,10 @@ class CheckMonitoring:
             put_all(self.cluster.nodes[0], table)
         self.alertmanager.start()
         self.prometheus.start(self._config())
-        self.watch = AlertWatch(self.prometheus)
         self.started = time.time()
         self.load.start()
+        wait_until(self._has_found_nodes, "Prometheus finds the nodes")
+        self.watch = AlertWatch(self.prometheus)
         self.say(f"  {NODES} nodes at {', '.join(self.targets)}, Prometheus at {self.prometheus.url}")
         self._check_quiet_time()
         self._check_scrapes()
@@ -136,6 +137,12 @@ class CheckMonitoring:
         self._check_texts()
         self._draw_dashboards()
         self.watch.stop()
+
+    def _has_found_nodes(self):
+        """Prometheus takes about five seconds to discover the nodes. Until then HedgehogNoNodes is right to fire."""
+        scraped = self.prometheus.ask("query", query='up{job="hedgehogdb"} == 1')["result"]
+        alerts = {alert["labels"]["alertname"] for alert in self.prometheus.ask("alerts")["alerts"]}
+        return len(scraped) == NODES and "HedgehogNoNodes" not in alerts
 
     def _config(self):
         """Returns the committed configuration with our addresses, a scrape each second and short waits of alerts."""
