@@ -75,22 +75,21 @@ import Testing
         #expect(client.ask("DELETE", path + "?prefix=k11")?.text == "{\"deleted\":0}\n")
     }
 
-    @Test("Large answers are compressed for clients that accept it, except single items")
+    @Test("Large answers are compressed for clients that accept it")
     func compression() throws {
         fill("packed", 3_000)
         let text = String(repeating: "x", count: 5_000)
         #expect(client.put("/api/v1/tables/packed/items/a", #"{"t":"\#(text)"}"#)?.status == 200)
         let table = "/api/v1/tables/packed"
-        for path in ["/openapi.json", table + "/items?limit=3000", table + "/export?prefix=k"] {
+        for path in ["/openapi.json", table + "/items?limit=3000", table + "/export?prefix=k", table + "/items/a"] {
             let plain = try #require(client.get(path))
             let packed = try #require(client.get(path, ["Accept-Encoding: gzip"]))
             #expect(plain["Content-Encoding"] == nil && plain["Vary"] == "Accept-Encoding", "\(path)")
             #expect(packed["Content-Encoding"] == "gzip" && packed["Vary"] == "Accept-Encoding", "\(path)")
             #expect(unpacked(packed.body, room: plain.body.count + 64) == plain.body, "\(path)")
             #expect(packed.body.count * 3 < plain.body.count, "\(path)")
+            #expect(packed["ETag"] == plain["ETag"], "\(path)")
         }
-        let item = client.get("/api/v1/tables/packed/items/a", ["Accept-Encoding: gzip"])
-        #expect(item?["Content-Encoding"] == nil && item?.body.count ?? 0 > 5_000)
     }
 
     @Test("Compressed request bodies are unpacked up to the limit of their route")

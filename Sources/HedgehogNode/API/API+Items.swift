@@ -111,7 +111,7 @@ extension API {
             if exchange.head.ifNoneMatchLists(item.version) {
                 exchange.answer(.notModified, []) { $0.appendETag(item.version) }
             } else {
-                exchange.answer(.ok, body(request.key, item), isCompressible: false) { $0.appendETag(item.version) }
+                exchange.answer(.ok, body(request.key, item)) { $0.appendETag(item.version) }
             }
         }
     }

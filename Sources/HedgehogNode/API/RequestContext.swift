@@ -85,8 +85,7 @@ extension Exchange {
         return context
     }
 
-    /// Sends a complete answer. A large one is compressed if the client accepts that and `isCompressible` is true. An
-    /// answer with an item is never compressed, because the item's ETag stands for the exact bytes of the answer.
+    /// Sends a complete answer. A large one is compressed if the client accepts that and `isCompressible` is true.
     func answer(
         _ status: Status, _ body: [UInt8], contentType: StaticString = "application/json",
         isCompressible: Bool = true, with moreFields: (inout [UInt8]) -> Void = { _ in }
