@@ -19,6 +19,16 @@ import Testing
             names == ["name", "limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter"])
     }
 
+    @Test("Every request body in the OpenAPI document has an example")
+    func examples() throws {
+        let paths = try #require(document()["paths"] as? [String: [String: [String: Any]]])
+        let bodies = paths.values.flatMap(\.values).compactMap { $0["requestBody"] as? [String: Any] }
+        #expect(bodies.count >= 8)
+        for body in bodies {
+            #expect((body["content"] as? [String: [String: Any]])?.values.first?["example"] != nil, "\(body)")
+        }
+    }
+
     @Test("Every schema that the OpenAPI document refers to is in it")
     func references() throws {
         let document = try document()

@@ -84,6 +84,31 @@ extension Route {
         }
     }
 
+    fileprivate func requestFields(of method: Method) -> [String] {
+        var fields = conditions(of: method)
+        if case .item = self, method == .get { fields.append("If-None-Match") }
+        if parameters(of: method).contains(where: { "\($0)" == "consistency" }) { fields.append("X-Consistency") }
+        return fields
+    }
+
+    fileprivate func answerFields(of method: Method) -> [String] {
+        switch self {
+        case .item, .increment: ["ETag"]
+        case .items where method == .post: ["ETag", "Location"]
+        default: []
+        }
+    }
+
+    /// Whether a request to this route is refused if its URL lacks the query parameter `name`.
+    fileprivate func requires(_ name: String, _ method: Method) -> Bool {
+        switch self {
+        case .replicaNodes: true
+        case .batch: name == "keys"
+        case .items: method == .delete && name == "prefix"
+        default: false
+        }
+    }
+
     /// The facts about one operation of this route for the OpenAPI document: a summary, the schema of its successful
     /// answer, and that of its request body.
     fileprivate func summary(of method: Method) -> (text: String, answer: OpenAPISchema, body: OpenAPISchema?) {
@@ -111,18 +136,18 @@ extension Route {
         case .live, .health: ("Whether the process is alive", .object, nil)
         case .metrics: ("Metrics for Prometheus", .text, nil)
         case .serviceDiscovery: ("The members, for the service discovery of Prometheus", .list, nil)
-        case .replicaNodes: ("The replicas of a key and the version that each holds", .object, nil)
+        case .replicaNodes: ("The replicas of a key and the version that each holds", .replicas, nil)
         case .replicationBacklog: ("The hints that this node stores for other members", .object, nil)
         case .replayHints: ("Send the hints for a member at once", .object, nil)
         case .traces: ("Recent spans of this node", .object, nil)
         case .console: ("The console, a page for people", .page, nil)
         case .consoleFile: ("A file that the console loads", .script, nil)
         case .memberView(_, let view): ("The same page of another member", view.route.summary(of: .get).answer, nil)
-        case .clusterTableCounts: ("How many items of each table each node holds", .object, nil)
+        case .clusterTableCounts: ("How many items of each table each node holds", .tableCounts, nil)
         case .clusterNodes where method == .post: ("Add a node that waits to join", .object, .newNode)
         case .clusterNode: ("Remove a member; its data moves to the others first", .object, nil)
         case .memberChange: ("Undo the change of the members that is under way", .object, nil)
-        case .clusterStatus, .clusterNodes: ("The cluster as this node sees it", .object, nil)
+        case .clusterStatus, .clusterNodes: ("The cluster as this node sees it", .cluster, nil)
         case .openAPI: ("This document", .object, nil)
         default: ("The name, version and links of this node", .object, nil)
         }
@@ -147,14 +172,12 @@ extension JSONWriter {
                 $0.member("parameters") {
                     $0.array {
                         for part in template.split(separator: "/") where part.hasPrefix("{") {
-                            $0.parameter("\(part.dropFirst().dropLast())", in: "path", schema: #"{"type":"string"}"#)
+                            $0.parameter("\(part.dropFirst().dropLast())", in: "path", isRequired: true)
                         }
-                        for name in route.parameters(of: method) {
-                            $0.parameter("\(name)", in: "query", schema: parameterSchema("\(name)"))
+                        for name in route.parameters(of: method).map(\.description) {
+                            $0.parameter(name, in: "query", isRequired: route.requires(name, method))
                         }
-                        for name in route.conditions(of: method) {
-                            $0.parameter(name, in: "header", schema: #"{"type":"string"}"#)
-                        }
+                        for name in route.requestFields(of: method) { $0.parameter(name, in: "header") }
                     }
                 }
                 if let body = summary.body {
@@ -170,12 +193,25 @@ extension JSONWriter {
         }
     }
 
-    private mutating func parameter(_ name: String, in place: String, schema: String) {
+    private mutating func parameter(_ name: String, in place: String, isRequired: Bool = false) {
         object {
             $0.member("name", name)
             $0.member("in", place)
-            $0.member("required", place == "path")
-            $0.member("schema") { $0.raw { $0.append(contentsOf: schema.utf8) } }
+            $0.member("required", isRequired)
+            $0.describe(.named(name))
+        }
+    }
+
+    private mutating func describe(_ parameter: OpenAPIParameter) {
+        member("description", parameter.description)
+        member("schema") { $0.raw { $0.append(parameter.schema) } }
+        if let example = parameter.example { member("example", example) }
+    }
+
+    private mutating func headers(_ names: [String]) {
+        guard !names.isEmpty else { return }
+        member("headers") {
+            $0.object { for name in names { $0.member(named: name) { $0.object { $0.describe(.named(name)) } } } }
         }
     }
 
@@ -189,8 +225,12 @@ extension JSONWriter {
             $0.member(isCreation ? "201" : "200") {
                 $0.object {
                     $0.member("description", "success")
+                    $0.headers(route.answerFields(of: method))
                     $0.content(of: answer)
                 }
+            }
+            if case .item = route, method == .get {
+                $0.member("304") { $0.object { $0.member("description", "the item has the ETag of If-None-Match") } }
             }
             if case .ready = route {
                 $0.member("503") {
@@ -204,6 +244,7 @@ extension JSONWriter {
                 $0.member(named: "\(status.code)") {
                     $0.object {
                         $0.member("description", "an error; its code says which")
+                        if status == .serviceUnavailable { $0.headers(["Retry-After"]) }
                         $0.content(of: "#/components/schemas/Error")
                     }
                 }
@@ -212,14 +253,19 @@ extension JSONWriter {
     }
 
     private mutating func content(of schema: OpenAPISchema) {
-        content(of: schema.reference, type: schema.mediaType)
+        content(of: schema.reference, type: schema.mediaType, example: schema.example)
     }
 
-    private mutating func content(of reference: String, type: String = "application/json") {
+    private mutating func content(
+        of reference: String, type: String = "application/json", example: StaticString? = nil
+    ) {
         member("content") {
             $0.object {
                 $0.member(named: type) {
-                    $0.object { $0.member("schema") { $0.object { $0.member("$ref", reference) } } }
+                    $0.object {
+                        $0.member("schema") { $0.object { $0.member("$ref", reference) } }
+                        if let example { $0.member("example") { $0.raw { $0.append(example) } } }
+                    }
                 }
             }
         }
@@ -231,7 +277,12 @@ extension JSONWriter {
             $0.array("required", ["error", "code"]) { $0.text($1) }
             $0.member("properties") {
                 $0.object {
-                    $0.member("error") { $0.object { $0.member("type", "string") } }
+                    for name in ["error", "request_id", "trace_id"] {
+                        $0.member(named: name) { $0.object { $0.member("type", "string") } }
+                    }
+                    for name in ["acks", "required", "limit"] {
+                        $0.member(named: name) { $0.object { $0.member("type", "integer") } }
+                    }
                     $0.member("code") {
                         $0.object { $0.array("enum", ErrorCode.allCases) { $0.text($1.rawValue) } }
                     }
@@ -240,156 +291,6 @@ extension JSONWriter {
                     }
                 }
             }
-        }
-    }
-}
-
-/// The JSON schema of a parameter in a URL's query.
-private func parameterSchema(_ name: String) -> String {
-    switch name {
-    case "consistency": #"{"enum":["strong","eventual"]}"#
-    case "limit", "max_errors": #"{"type":"integer","minimum":1}"#
-    case "created", "keys_only", "reverse", "versions", "upsert": #"{"type":"boolean"}"#
-    default: #"{"type":"string"}"#
-    }
-}
-
-/// The JSON schemas of requests and answers, by their names in the OpenAPI document.
-private enum OpenAPISchema: String, CaseIterable {
-    case object = "Object"
-    case list = "List"
-    case text = "Text"
-    case page = "Page"
-    case script = "Script"
-    case item = "Item"
-    case foundItem = "FoundItem"
-    case savedItem = "SavedItem"
-    case patch = "MergePatch"
-    case increment = "Increment"
-    case sum = "Sum"
-    case items = "Items"
-    case deletedItems = "DeletedItems"
-    case newTable = "NewTable"
-    case newNode = "NewNode"
-    case change = "TableChange"
-    case table = "Table"
-    case tables = "Tables"
-    case count = "Count"
-    case batch = "Batch"
-    case batchResults = "BatchResults"
-    case readiness = "Readiness"
-    case importBody = "ImportBody"
-    case importLines = "ImportLines"
-    case exportLines = "ExportLines"
-
-    var mediaType: String {
-        switch self {
-        case .text: "text/plain"
-        case .page: "text/html"
-        case .script: "text/javascript"
-        case .patch: "application/merge-patch+json"
-        case .importBody, .importLines, .exportLines: "application/x-ndjson"
-        default: "application/json"
-        }
-    }
-
-    var reference: String { "#/components/schemas/\(rawValue)" }
-
-    var text: StaticString {
-        switch self {
-        case .object: #"{"type":"object"}"#
-        case .list: #"{"type":"array"}"#
-        case .text, .page, .script: #"{"type":"string"}"#
-        case .importBody:
-            #"{"type":"string","description":"each line is {\"key\":\"...\",\"item\":{...}}"}"#
-        case .importLines:
-            """
-            {"type":"string","description":"a line for each line that failed, a line with the progress each second, \
-            and last a line with \\"complete\\" and totals"}
-            """
-        case .exportLines:
-            """
-            {"type":"string","description":"a line for each item, with its key and version, and last a line with \
-            \\"complete\\" and the number of items"}
-            """
-        case .item: #"{"type":"object","description":"any JSON object; it is stored byte for byte"}"#
-        case .foundItem:
-            """
-            {"type":"object","required":["key","item"],\
-            "properties":{"key":{"type":"string"},"item":{"type":["object","null"]}}}
-            """
-        case .savedItem:
-            #"{"type":"object","required":["key"],"properties":{"key":{"type":"string"},"message":{"type":"string"}}}"#
-        case .patch: #"{"type":"object","description":"members to replace; null removes a member (RFC 7396)"}"#
-        case .increment:
-            """
-            {"type":"object","required":["pointer"],"properties":{"pointer":{"type":"string","minLength":1},\
-            "by":{"type":"integer","format":"int64"},"initial":{"type":"integer","format":"int64"}}}
-            """
-        case .sum:
-            """
-            {"type":"object","required":["key","value"],"properties":{"key":{"type":"string"},\
-            "value":{"type":["integer","null"],"format":"int64"}}}
-            """
-        case .items:
-            """
-            {"type":"object","required":["items","count"],"properties":{"items":{"type":"array",\
-            "items":{"type":"object","required":["key"],"properties":{"key":{"type":"string"},\
-            "item":{"type":"object"},"version":{"type":"string"},"time":{"type":"string"}}}},\
-            "count":{"type":"integer"},"scanned":{"type":"integer"},"next":{"type":"string"}}}
-            """
-        case .deletedItems:
-            """
-            {"type":"object","required":["deleted"],\
-            "properties":{"deleted":{"type":"integer"},"next":{"type":"string"}}}
-            """
-        case .newTable:
-            #"{"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128}}}"#
-        case .newNode:
-            """
-            {"type":"object","required":["node"],"properties":{"node":{"type":"string","maxLength":64},\
-            "replace":{"type":"string","maxLength":64}}}
-            """
-        case .change:
-            """
-            {"type":"object","required":["name"],\
-            "properties":{"name":{"type":"string"},"message":{"type":"string"}}}
-            """
-        case .table:
-            """
-            {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
-            "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
-            "tombstones":{"type":"integer"},"partitions":{"type":"integer"}}}
-            """
-        case .tables:
-            """
-            {"type":"object","required":["tables"],"properties":{"tables":{"type":"array",\
-            "items":{"$ref":"#/components/schemas/Table"}}}}
-            """
-        case .count:
-            """
-            {"type":"object","required":["count","exact"],"properties":{"count":{"type":"integer"},\
-            "exact":{"type":"boolean"},"next":{"type":"string"}}}
-            """
-        case .batch:
-            """
-            {"type":"object","required":["operations"],"properties":{"operations":{"type":"array","minItems":1,\
-            "maxItems":1000,"items":{"type":"object","required":["op","key"],"properties":{\
-            "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"type":"object"},\
-            "if_match":{"type":"string"},"if_none_match":{"type":"string"}}}}}}
-            """
-        case .batchResults:
-            """
-            {"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object",\
-            "required":["key","status"],"properties":{"key":{"type":"string"},"status":{"type":"integer"},\
-            "version":{"type":"string"},"item":{"type":"object"},"error":{"type":"string"},"code":{"type":"string"},\
-            "etag":{"type":["string","null"]}}}}}}
-            """
-        case .readiness:
-            """
-            {"type":"object","required":["status","checks"],"properties":{"status":{"enum":["ready","not ready"]},\
-            "checks":{"type":"object"},"error":{"type":"string"}}}
-            """
         }
     }
 }

@@ -1,0 +1,46 @@
+/// Describes a parameter in a path, a query or a header field, for the OpenAPI document.
+struct OpenAPIParameter {
+    let description: String
+    var schema: StaticString = #"{"type":"string"}"#
+    var example: String?
+
+    private static let flag: StaticString = #"{"type":"boolean"}"#
+    private static let count: StaticString = #"{"type":"integer","minimum":1}"#
+
+    static func named(_ name: String) -> OpenAPIParameter {
+        switch name {
+        case "name", "table": Self(description: "The name of a table.", example: "users")
+        case "key": Self(description: "The key of an item: 1 to 1024 bytes of UTF-8.", example: "ann")
+        case "keys": Self(description: "Up to 1000 keys or 12 KiB, separated by commas.", example: "ann,bob")
+        case "node": Self(description: "The id of a member.", example: "node-4")
+        case "file": Self(description: "The name of a file of the console.", example: "main.js")
+        case "consistency", "X-Consistency":
+            Self(
+                description: "Strong operations on one key are linearizable. The default is eventual.",
+                schema: #"{"enum":["strong","eventual"]}"#)
+        case "limit": Self(description: "The most entries that one request returns or deletes.", schema: count)
+        case "max_errors": Self(description: "The number of failed lines that ends an import.", schema: count)
+        case "prefix": Self(description: "Only keys that begin with this text.", example: "a")
+        case "start": Self(description: "Only this key and those after it.")
+        case "end": Self(description: "Only keys before this one.")
+        case "after", "from": Self(description: "The cursor `next` of the previous answer.")
+        case "filter": Self(description: "Only items for which these comparisons hold.", example: "/age ge 18")
+        case "keys_only": Self(description: "Leaves the items out.", schema: flag)
+        case "reverse": Self(description: "Returns the keys in descending order.", schema: flag)
+        case "versions": Self(description: "Adds the version and the time of each item.", schema: flag)
+        case "upsert": Self(description: "Creates the item if it is missing.", schema: flag)
+        case "created": Self(description: "Adds the samples _created to OpenMetrics.", schema: flag)
+        case "failed": Self(description: "Returns the requests that failed last.", schema: flag)
+        case "confirm": Self(description: "The name of the table once more; required if it has items.")
+        case "trace_id": Self(description: "The X-Trace-ID of an answer.")
+        case "request_id": Self(description: "The X-Request-ID of an answer.")
+        case "If-Match": Self(description: "Only if the item has this ETag or, with *, exists.")
+        case "If-None-Match": Self(description: "Only if the item has another ETag or, with *, does not exist.")
+        case "Idempotency-Key": Self(description: "A request that is repeated with the same key takes effect once.")
+        case "ETag": Self(description: "The version of the item, for If-Match.")
+        case "Location": Self(description: "The path of the new item.")
+        case "Retry-After": Self(description: "The seconds after which to try again.")
+        default: preconditionFailure("the parameter \(name) has no description for the OpenAPI document")
+        }
+    }
+}
