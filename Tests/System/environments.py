@@ -327,6 +327,8 @@ def mounts_are_permitted():
 def run(test):
     environments = Environments(test)
     environments.serves("usual", check=keeps_files_private(environments))
+    environments.serves("no credentials", check=lambda launch: environments.expect(
+        launch.logs("every program on this machine may give commands"), "the log says whom the node trusts"))
     environments.serves("configuration file that changes", with_configuration_file, reloads_settings(environments))
     if socket.has_ipv6 and os.path.exists("/proc/net/if_inet6"):
         environments.serves("two addresses", on_two_addresses, answers_on_ipv6(environments))

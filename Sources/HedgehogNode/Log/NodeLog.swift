@@ -113,6 +113,9 @@ extension NodeLog {
             fields.append(LogField("seeds", .text(cluster.seeds.map(\.description).joined(separator: ","))))
         }
         info("node started", fields)
+        if configuration.access.tokens == nil, cluster.secret == nil {
+            info("no tokens and no cluster secret: every program on this machine may give commands of operators")
+        }
         for warning in configuration.startWarnings(isBootstrapped: services.member.record != nil) { warn(warning) }
     }
 
