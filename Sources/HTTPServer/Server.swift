@@ -45,7 +45,7 @@ package final class Server {
         keepAliveFields = Array("Connection: keep-alive\r\nKeep-Alive: timeout=\(idleSeconds)\r\n".utf8)
         ticker = Timer(loop: loop)
         let period = limits.tickMilliseconds
-        ticker.start(afterMilliseconds: period, repeatMilliseconds: period) { [unowned self] in self.tick() }
+        ticker.start(afterMilliseconds: period, repeatMilliseconds: period) { [weak self] in self?.tick() }
     }
 
     deinit {
@@ -57,7 +57,7 @@ package final class Server {
     /// requested. Throws if the system does not allow it. Must not be called after `drain`.
     package func listen(on address: SocketAddress) throws(ReactorError) -> SocketAddress {
         precondition(life == .serving, "listen was called on a draining server")
-        let listener = try TCPListener(loop: loop, address: address) { [unowned self] in self.accept($0) }
+        let listener = try TCPListener(loop: loop, address: address) { [weak self] in self?.accept($0) }
         listeners.append(listener)
         return listener.address
     }
@@ -67,7 +67,7 @@ package final class Server {
     package func listen(with listener: TCPListener) throws(ReactorError) {
         precondition(life == .serving, "a server that drains was told to listen")
         listeners.append(listener)
-        try listener.start { [unowned self] in self.accept($0) }
+        try listener.start { [weak self] in self?.accept($0) }
     }
 
     package var counters: ServerCounters {

@@ -7,6 +7,9 @@ internal import Storage
 
 /// One node of a cluster: opens its store, builds its services, serves until it is told to stop, and shuts down. All
 /// its parts run on the thread that calls `run`. Nothing is global, so a process can hold several nodes.
+///
+/// Callbacks refer to the node and its services as `unowned`. That is safe: only the event loop calls them, the loop
+/// runs only during `run`, and the node keeps its services until it is freed itself.
 package final class Node {
     private let configuration: NodeConfiguration
     private let limits: HTTPServerLimits
@@ -98,8 +101,6 @@ package final class Node {
         guard case .created = state else { preconditionFailure("a node was run twice") }
         observeLoop()
         do {
-            // The callbacks for signals do not keep the node in memory. That is safe: only the event loop calls them,
-            // and the loop runs only during `run`, a method of the node.
             for signal in signals {
                 _ = try SignalWatcher(loop: loop, signal: signal) { [unowned self] in self.stop() }
             }

@@ -93,7 +93,7 @@ final class NodeServices {
             for listener in listeners { listener.close() }
             throw StartError(error, directory: configuration.dataDirectory)
         }
-        transport.nodeID = { [unowned member] address in member.members.first { $0.address == address }?.nodeID }
+        transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         if let refusal = startRefusal {
             close()
             throw StartError(refusal)

@@ -298,7 +298,8 @@ private final class Relay {
 
     func begin(_ transfer: Transfer) {
         self.transfer = transfer
-        timer.start(afterMilliseconds: tickMilliseconds, repeatMilliseconds: tickMilliseconds) { [unowned self] in
+        timer.start(afterMilliseconds: tickMilliseconds, repeatMilliseconds: tickMilliseconds) { [weak self] in
+            guard let self else { return }
             quietTicks += 1
             guard quietTicks >= Self.ticks else { return }
             isStalled = true

@@ -1,5 +1,8 @@
 /// The running state of a node once it is a member of a bootstrapped cluster: it exists only after bootstrap, while
 /// `ClusterNode`, which owns it, exists for the whole life of the process.
+///
+/// Callbacks refer to it as `unowned`. That is safe, because it is never replaced and is freed only after the event
+/// loop, which alone causes these callbacks, has been closed.
 final class ActiveMember {
     let roster: MemberRoster
     let replica: Replica

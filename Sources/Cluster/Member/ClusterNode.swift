@@ -42,6 +42,8 @@ package final class ClusterNode {
         gossip = Gossip(dependencies, membership: membership, bootstrap: bootstrap)
         dependencies.time.restore(rows[.time])
         let observer = dependencies.observer
+        // The parts of the cluster node call back without keeping it in memory. That is safe: only the event loop makes
+        // them work, and the node is freed after the loop has been closed.
         membership.onChange = { [unowned self] in
             observer.memberChanged($0, to: $1)
             if $1 == .alive { self.active?.didRecover($0) }

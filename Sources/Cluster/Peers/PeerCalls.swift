@@ -1,4 +1,7 @@
 /// Calls from this node to the members of its cluster, itself included. Bound to the loop.
+///
+/// Background work, such as anti-entropy, refers to it as `unowned`, to avoid cycles of references. That is safe:
+/// `ActiveMember` owns both, is never replaced, and is freed only when the event loop runs no more callbacks.
 protocol PeerCalls: AnyObject {
     var roster: any Roster { get }
     /// Sends a call to a member and passes the answer to `completion`. `completion` is called exactly once: after this

@@ -7,8 +7,9 @@ final class Replica {
     /// still on the way to the other replicas. Nil in a cluster of one node, which has no anti-entropy.
     var recentWrites: RecentWrites?
     let fences: StandingFences
-    /// The rules that decide which calls this replica may answer now.
-    private(set) unowned var policy: any ReplicaPolicy
+    /// The rules that decide which calls this replica may answer now. `ActiveMember` keeps them in memory for as long
+    /// as the event loop runs callbacks.
+    unowned let policy: any ReplicaPolicy
     private let tracer: any ClusterTracer
     /// The object through which this member agrees with the others on the next cluster record. Set once, before this
     /// replica receives its first call.

@@ -25,9 +25,9 @@ final class MetricsExport {
     func close() { timer.close() }
 
     private func wait() {
-        timer.start(afterMilliseconds: intervalMilliseconds) { [unowned self] in
-            collect()
-            wait()
+        timer.start(afterMilliseconds: intervalMilliseconds) { [weak self] in
+            self?.collect()
+            self?.wait()
         }
     }
 
