@@ -253,7 +253,7 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
 
     @Test("If W is greater than R, agreement of R replicas is not enough")
     func agreementOfR() throws {
-        let group = try ReplicaGroup(3, read: 1, write: 3)
+        let group = try ReplicaGroup(3, quorums: (read: 1, write: 3))
         group.plant("half", clock: 2, on: [0])
         #expect(text(group.get(at: 0)) == "half")
         #expect(group.values == ["half", "half", "half"])
@@ -388,7 +388,7 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
         Consistency.strong, .eventual,
     ])
     func rowsDeletedFirst(consistency: Consistency) throws {
-        let group = try ReplicaGroup(3, read: 1, write: 3)
+        let group = try ReplicaGroup(3, quorums: (read: 1, write: 3))
         group.plant("a", clock: 1, on: [0, 1, 2])
         group.nodes[0].store.readError = .tableDeleted
         #expect(group.get(at: 0, consistency).value == .noTable)

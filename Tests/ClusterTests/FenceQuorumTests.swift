@@ -7,7 +7,7 @@ import Testing
 @Suite struct FenceQuorumTests {
     private let group: ReplicaGroup
 
-    init() throws { group = try ReplicaGroup(read: 1, write: 3) }
+    init() throws { group = try ReplicaGroup(quorums: (read: 1, write: 3)) }
 
     /// The number of calls in which the coordinator has asked a replica for the item or its version. The test compares
     /// it with the size of the fence quorum.

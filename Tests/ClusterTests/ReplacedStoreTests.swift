@@ -44,7 +44,7 @@ import Testing
 
     @Test("A write-back counts acknowledgements only of stores that were not replaced")
     func writeBack() throws {
-        let group = try ReplicaGroup(4, replicas: 3, read: 1, write: 3)
+        let group = try ReplicaGroup(4, replicas: 3, quorums: (read: 1, write: 3))
         group.plant("new", clock: 2, on: [0])
         group.held = { $0.isWrite && $0.to == 1 }
         let answer = group.get(at: 3)

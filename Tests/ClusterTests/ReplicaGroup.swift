@@ -181,15 +181,15 @@ final class ReplicaGroup {
     var lost: (Message) -> PeerFailure? = { _ in nil }
 
     init(
-        _ count: Int = 3, replicas: Int? = nil, read: Int? = nil, write: Int? = nil, isPlaced: Bool = false,
-        gcGraceMilliseconds: UInt64 = 600_000, hintWindowMilliseconds: UInt64 = 300_000,
+        _ count: Int = 3, replicas: Int? = nil, quorums: (read: Int, write: Int)? = nil, isPlaced: Bool = false,
         operationTimeoutMilliseconds: UInt64 = 5_000, writeLimits: WriteLimits = WriteLimits()
     ) throws {
         let record = ClusterRecord(
             clusterID: ClusterID(high: 1, low: 1), epoch: 1,
             members: (0..<count).map { .init(nodeID: "node-\($0)", storeID: StoreID(high: 2, low: UInt64($0))) },
-            quorums: try Quorums(replicas: replicas ?? count, members: count, read: read, write: write),
-            partitions: 16, gcGraceMilliseconds: gcGraceMilliseconds, hintWindowMilliseconds: hintWindowMilliseconds)
+            quorums: try Quorums(
+                replicas: replicas ?? count, members: count, read: quorums?.read, write: quorums?.write),
+            partitions: 16, gcGraceMilliseconds: 600_000, hintWindowMilliseconds: 300_000)
         if isPlaced { placement = PreferenceLists(record: record) }
         nodes = (0..<count).map {
             Node(
