@@ -94,6 +94,8 @@ class GrafanaRules:
                 where = f"{name} / {panel['title']}"
                 if panel["type"] == "nodeGraph":
                     self._node_graph(where, panel)
+                if not links_of(panel):
+                    self.faults.add("link", where, "has no data link")
                 for link in links_of(panel):
                     self._link(where, board, panel, link["url"])
 

@@ -5,13 +5,15 @@ from board.panels import BLUE, ORANGE
 from board.queries import SOURCE, query
 
 WIDTH = 24
+OPEN_ROWS = 2
 PURPLE = "purple"
 
 
 class Board:
     """Places panels from left to right in lines of 24 grid units; `row` starts a new line with a heading.
 
-    Grafana runs the queries of a folded row only after somebody opens the row. Folded rows come last.
+    Grafana runs the queries of a folded row only after somebody opens the row. All rows below the second are
+    folded.
     """
 
     def __init__(self, uid, title, description, variables):
@@ -22,11 +24,12 @@ class Board:
         self.count = 0
         self.x = self.y = self.line_height = 0
 
-    def row(self, title, leads_to=None, folded=False):
+    def row(self, title, leads_to):
         """`leads_to` names the dashboard to which the panels of the row link, for the next question."""
         self._end_line()
         self.folded, self.leads_to = None, None
         self.y = max((one["gridPos"]["y"] + one["gridPos"]["h"] for one in self.panels), default=0)
+        folded = sum(one["type"] == "row" for one in self.panels) >= OPEN_ROWS
         heading = {"type": "row", "title": title, "collapsed": folded, "panels": []}
         self.stack(WIDTH, (1, heading))
         self._end_line()

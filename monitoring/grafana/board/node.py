@@ -157,7 +157,7 @@ def connections(board):
 
 
 def builds(board):
-    board.row("Builds", folded=True)
+    board.row("Builds", leads_to="ring")
     board.add(
         24,
         5,

@@ -127,7 +127,7 @@ def alerts(board):
 
 
 def operations(board):
-    board.row("Traffic, errors and latency by operation", leads_to="tables")
+    board.row("Traffic, errors and latency by operation; saturation by node", leads_to="tables")
     clients = "{@table," + CLIENTS + "}"
     board.add(
         8,
@@ -174,7 +174,7 @@ def operations(board):
 
 def saturation(board):
     idle = rate("hedgehog_event_loop_idle_seconds_total")
-    board.row("Saturation by node", leads_to="node")
+    board.leads_to = "node"
     board.add(
         6,
         7,
@@ -204,7 +204,7 @@ def saturation(board):
 
 
 def objectives(board):
-    board.row("Service level objectives", leads_to="overview", folded=True)
+    board.row("Service level objectives", leads_to="overview")
     board.add(
         12,
         7,
@@ -227,7 +227,7 @@ def objectives(board):
 
 
 def reads_and_writes(board):
-    board.row("Reads and writes", leads_to="tables", folded=True)
+    board.row("Reads and writes", leads_to="tables")
     board.add(
         6,
         7,
@@ -270,7 +270,7 @@ def reads_and_writes(board):
 
 
 def by_node(board):
-    board.row("By node", leads_to="node", folded=True)
+    board.row("By node", leads_to="node")
     board.add(
         6,
         7,
@@ -303,7 +303,7 @@ def by_node(board):
 
 
 def client_errors(board):
-    board.row("Client errors, rejected and slow requests", leads_to="node", folded=True)
+    board.row("Client errors, rejected and slow requests", leads_to="node")
     board.add(
         8,
         7,

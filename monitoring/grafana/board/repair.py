@@ -151,7 +151,7 @@ def repair(board):
 
 
 def replays(board):
-    board.row("Hint replay", leads_to="node", folded=True)
+    board.row("Hint replay", leads_to="node")
     board.add(
         8,
         7,
@@ -178,7 +178,7 @@ def replays(board):
 
 
 def recovery(board):
-    board.row("Recovery of lost disks, and tombstones", leads_to="storage", folded=True)
+    board.row("Recovery of lost disks, and tombstones", leads_to="storage")
     board.add(
         8,
         7,
@@ -212,7 +212,7 @@ def recovery(board):
 
 
 def changes(board):
-    board.row("Change of the members", leads_to="node", folded=True)
+    board.row("Change of the members", leads_to="node")
     board.add(
         8,
         7,

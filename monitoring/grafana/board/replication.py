@@ -179,7 +179,7 @@ def sending(board):
 
 
 def receiving(board):
-    board.row("Requests from other nodes", leads_to="node", folded=True)
+    board.row("Requests from other nodes", leads_to="node")
     board.add(
         8,
         8,

@@ -189,7 +189,7 @@ def clocks(board):
 
 
 def one_nodes_traffic(board):
-    board.row("Traffic of $node", leads_to="replication", folded=True)
+    board.row("Traffic of $node", leads_to="replication")
     board.add(
         8,
         8,
@@ -230,7 +230,7 @@ def one_nodes_traffic(board):
 
 
 def disagreement(board):
-    board.row("Disagreement about liveness", leads_to="node", folded=True)
+    board.row("Disagreement about liveness", leads_to="node")
     reached = renamed("up{@job}", ("node_id", "target_node"))
     board.add(
         12,

@@ -179,7 +179,7 @@ def rocksdb(board):
 
 
 def reads(board):
-    board.row("Reads, scans and contents", leads_to="node", folded=True)
+    board.row("Reads, scans and contents", leads_to="node")
     board.add(
         6,
         7,
