@@ -64,7 +64,8 @@ services:
     volumes:
       - ./grafana/provisioning:/etc/grafana/provisioning:ro
       - ./grafana/dashboards:/etc/grafana/dashboards:ro
-      # Grafana serves this file at http://localhost:3000/public/runbooks.txt, to which alerts link.
+      # Grafana serves the runbooks at http://localhost:3000/public/runbooks.html, to which alerts link.
+      - ./runbooks.html:/usr/share/grafana/public/runbooks.html:ro
       - ../docs/alerts.md:/usr/share/grafana/public/runbooks.txt:ro
       - grafana:/var/lib/grafana
     depends_on: [prometheus, tempo]

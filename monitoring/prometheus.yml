@@ -9,7 +9,7 @@ global:
   evaluation_interval: 5s
   external_labels:
     # Address at which operators read docs/alerts.md: each alert links to its section there. Here, Grafana serves it.
-    runbooks: http://localhost:3000/public/runbooks.txt
+    runbooks: http://localhost:3000/public/runbooks.html
 
 rule_files:
   - rules/recording.yml

@@ -243,8 +243,9 @@ class Alerts:
         config = yaml.safe_load(committed("prometheus.yml"))
         address = config["global"]["external_labels"]["runbooks"]
         grafana = yaml.safe_load(committed("docker-compose.yml"))["services"]["grafana"]
-        served = f"../docs/alerts.md:/usr/share/grafana{urllib.parse.urlsplit(address).path}:ro"
-        if served not in grafana["volumes"]:
+        page = f"/usr/share/grafana{urllib.parse.urlsplit(address).path}"
+        served = {f"./runbooks.html:{page}:ro", f"../docs/alerts.md:{os.path.dirname(page)}/runbooks.txt:ro"}
+        if not served <= set(grafana["volumes"]):
             self.faults.add("runbook", "prometheus.yml", f"{address} is not docs/alerts.md, which Grafana serves")
 
     def _panels_named_in_runbooks(self):
