@@ -13,7 +13,6 @@
   - An export has the same items, and an import of it changes nothing. An interrupted export can be resumed.
 """
 
-import http.client
 import json
 import os
 import pty
@@ -24,14 +23,16 @@ import subprocess
 import time
 
 from harness.bulk_requests import BulkRequests
-from harness.checks import require
+from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node import BINARY
 from harness.node_queries import ask_json, item_target
 
 CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
-FILL = "x" * 150
+FILL = "x" * 175  # makes items of 200 bytes
+# By how many MiB the memory of a node may grow in the second half of an import, in which its caches still fill.
+GROWTH_MEBIBYTES = 64
 
 
 def key_of(number):
@@ -87,60 +88,69 @@ class BulkImport:
                 file.write(json.dumps({"key": key_of(number), "item": {"n": number, "fill": FILL}}) + "\n")
 
     def _compare_speeds(self):
-        singles = self.items // 5
-        bulk = BulkRequests(self.cluster.nodes[:1], connections_per_node=64)
+        single = self._put_one_by_one(self.items // 10)
         began = time.monotonic()
-        for start in range(0, singles, 64):
-            # To compare an import with ordinary clients, each connection of the test sends its next request only after
-            # the answer to the previous one.
-            numbers = range(start, min(start + 64, singles))
-            for connection, number in zip(bulk.connections, numbers):
-                connection.send(request("PUT", item_target("single", key_of(number), "eventual"),
-                                        json.dumps({"n": number, "fill": FILL}).encode()))
-            for connection, _ in zip(bulk.connections, numbers):
-                connection.receive()
-        single = singles / (time.monotonic() - began)
-        bulk.close()
-        node = self.cluster.node(1)
-        before = node.resident_bytes()
-        began = time.monotonic()
-        totals = self.post_import("users")
+        totals, memory = self.post_import("users")
         rate = self.items / (time.monotonic() - began)
-        grown = (node.resident_bytes() - before) / 2**20
         self.checks.expect(totals == {"complete": True, "lines": self.items, "saved": self.items, "failed": 0},
                            f"the import saves all items: {totals}")
         self.checks.expect(rate > self.factor * single,
                            f"{rate:.0f} items/s by import, {single:.0f}/s one by one: factor {rate / single:.1f}")
-        self.checks.expect(grown < 300, f"the node's memory grew by {grown:.0f} MiB")
+        early = max(memory[:(len(memory) + 1) // 2])
+        self.checks.expect(max(memory) < early + GROWTH_MEBIBYTES, f"the largest node has used {early:.0f} MiB in the "
+                           f"first half of the import, and {max(memory):.0f} MiB in all")
         self.checks.expect(self.count("users") == self.items, f"the table has {self.items} items")
 
+    def _put_one_by_one(self, count):
+        """Puts items over 64 connections, each after the answer to the one before. Returns the items per second."""
+        bulk = BulkRequests(self.cluster.nodes[:1], connections_per_node=64)
+        statuses = set()
+        began = time.monotonic()
+        for number in range(count + 64):
+            connection = bulk.connections[number % 64]
+            if number >= 64:
+                statuses.add(connection.receive().status)
+            if number < count:
+                connection.send(request("PUT", item_target("single", key_of(number), "eventual"),
+                                        json.dumps({"n": number, "fill": FILL}).encode()))
+        seconds = time.monotonic() - began
+        bulk.close()
+        self.checks.expect(statuses == {200}, f"{count} single puts are answered with {statuses}")
+        return count / seconds
+
     def post_import(self, table):
-        """Imports the file by one request to node 1 and returns the last line of the answer."""
-        connection = http.client.HTTPConnection(self.cluster.node(1).host_port, timeout=600, blocksize=1 << 18)
-        with open(self.path, "rb") as file:
-            connection.request("POST", f"/api/v1/tables/{table}/import", body=file,
-                               headers={"Content-Length": str(os.path.getsize(self.path))})
-        lines = connection.getresponse().read().splitlines()
-        connection.close()
-        return json.loads(lines[-1])
+        """Imports the file with curl. Returns the last line of the answer, and the memory of the largest node in MiB
+        before the import and at each line."""
+        url = f"{self.cluster.node(1).url}/api/v1/tables/{table}/import"
+        line, memory = b"null", [self._largest_memory()]
+        with subprocess.Popen(["curl", "-sSN", "-T", self.path, "-X", "POST", url], stdout=subprocess.PIPE) as curl:
+            for line in curl.stdout:
+                memory.append(self._largest_memory())
+        return json.loads(line), memory
+
+    def _largest_memory(self):
+        return max(node.resident_bytes() for node in self.cluster.nodes) / 2**20
 
     def _compare_batches(self):
+        pairs = sorted(((self._put_rate(100, 50), self._put_rate(1, 500)) for _ in range(5)),
+                       key=lambda pair: pair[0] / pair[1])
+        batched, single = pairs[2]
+        self.checks.expect(batched > 5 * single, f"{batched:.0f} items/s in batches of 100, {single:.0f}/s one by one "
+                           "on one connection (median of five pairs)")
+
+    def _put_rate(self, size, requests):
+        """Returns how many items per second one connection puts with requests of `size` items."""
+        puts = [{"op": "put", "key": key_of(number), "item": {"n": number, "fill": FILL}} for number in range(size)]
+        one = ("PUT", item_target("single", key_of(0), "eventual"), json.dumps(puts[0]["item"]).encode())
+        many = ("POST", "/api/v1/tables/single/batch", json.dumps({"operations": puts}).encode())
         connection = self.cluster.node(1).connect()
-        rates = []
-        for size, requests in ((1, 500), (100, 50)):
-            puts = [{"op": "put", "key": key_of(number), "item": {"n": number, "fill": FILL}} for number in range(size)]
-            body = json.dumps({"operations": puts}).encode()
-            began = time.monotonic()
-            for _ in range(requests):
-                if size == 1:
-                    connection.ask("PUT", item_target("single", key_of(0), "eventual"),
-                                   json.dumps(puts[0]["item"]).encode())
-                else:
-                    connection.ask("POST", "/api/v1/tables/single/batch", body)
-            rates.append(size * requests / (time.monotonic() - began))
+        began = time.monotonic()
+        for _ in range(requests):
+            response = connection.ask(*(one if size == 1 else many))
+            if b'"error"' in response.body:
+                raise CheckFailed(f"a put is refused: {response.body[:300]!r}")
         connection.close()
-        self.checks.expect(rates[1] > 5 * rates[0],
-                           f"{rates[1]:.0f} items/s in batches of 100, {rates[0]:.0f}/s one by one on one connection")
+        return size * requests / (time.monotonic() - began)
 
     def _cut_import(self):
         with open(self.path, "rb") as file:
@@ -152,7 +162,7 @@ class BulkImport:
         last = json.loads(connection.receive().body.splitlines()[-1])
         connection.close()
         self.checks.expect(not last["complete"] and last["saved"] < self.items, f"a cut import is not complete: {last}")
-        totals = self.post_import("cut")
+        totals, _ = self.post_import("cut")
         self.checks.expect(totals["complete"] and self.count("cut") == self.items,
                            f"the repeated import has saved exactly {self.items} items: {totals}")
 
@@ -191,7 +201,7 @@ class BulkImport:
         os.close(terminal)
         line = int(re.search(r"--from-line (\d+)", shown)[1])
         self.checks.expect(status == 1 and 1 < line <= self.items, f"an interrupted import stops at line {line}")
-        self.checks.expect(memory < 200, f"it has used {memory:.0f} MiB")
+        self.checks.expect(memory < 64, f"it has used {memory:.0f} MiB")
         status, output, errors = self.finish(self.control("import", "resumed", self.path, "--from-line", str(line)))
         self.checks.expect(status == 0 and f"imported {self.items + 1 - line} items" in output
                            and self.count("resumed") == self.items, f"it is resumed: {output}{errors}")
