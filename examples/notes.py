@@ -3,18 +3,16 @@
 
 Usage: examples/notes.py [URL ...]
 
-Start a cluster with `make run-cluster` first. Only the standard library is needed.
+Start a cluster with `make run-cluster` first. The program needs the package requests.
 """
 
-import http.client
-import json
 import sys
 import threading
 import time
-import urllib.error
-import urllib.request
 import uuid
 from urllib.parse import quote
+
+import requests
 
 NODES = sys.argv[1:] or ["http://127.0.0.1:8081"]
 GIVE_UP_SECONDS = 60
@@ -26,18 +24,14 @@ def ask(method, path, body=None, headers=None):
     The Idempotency-Key tells the nodes that a repeated request is the same one, so that it takes effect once.
     """
     headers = {"Idempotency-Key": str(uuid.uuid4()), **(headers or {})}
-    data = None if body is None else json.dumps(body).encode()
     started = time.monotonic()
     for attempt in range(1_000_000):
-        request = urllib.request.Request(NODES[attempt % len(NODES)] + "/api/v1/tables" + path, data, headers,
-                                         method=method)
+        url = NODES[attempt % len(NODES)] + "/api/v1/tables" + path
         try:
-            with urllib.request.urlopen(request, timeout=10) as response:
-                return response.status, response.headers["ETag"], json.load(response)
-        except urllib.error.HTTPError as error:
-            if error.code != 503:
-                return error.code, error.headers["ETag"], json.load(error)
-        except (OSError, http.client.HTTPException):
+            response = requests.request(method, url, json=body, headers=headers, timeout=10)
+            if response.status_code != 503:
+                return response.status_code, response.headers.get("ETag"), response.json()
+        except requests.RequestException:
             pass  # this node is down: try the next one
         if time.monotonic() - started > GIVE_UP_SECONDS:
             raise TimeoutError(f"{method} {path}: no node could answer")
@@ -63,7 +57,7 @@ def edit(key, change):
 
 
 def main():
-    ask("POST", "", {"name": "notes"}, {"Content-Type": "application/json"})
+    ask("POST", "", {"name": "notes"})
     key = f"shopping/{uuid.uuid4()}"
     path = f"/notes/items/{quote(key, safe='')}"
     print("created:", create(key, {"title": "Shopping", "lines": []}), "and again:", create(key, {}))

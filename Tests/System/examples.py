@@ -5,11 +5,12 @@ Each program edits one note from several threads or tasks at once, and exits wit
 
 import os
 import subprocess
+import sys
 
 from harness.cluster import Cluster
 from harness.node import ROOT
 
-PROGRAMS = [["python3", "examples/notes.py"], ["node", "examples/notes.mjs"]]
+PROGRAMS = [[sys.executable, "examples/notes.py"], ["node", "examples/notes.mjs"]]
 LIMIT_SECONDS = 100
 
 

@@ -52,7 +52,7 @@ TESTS = [
           Parameter("UNKNOWN_PERCENT", number, 1.0, "allowed unknown outcomes of these changes; 0: no limit"),
           Parameter("NODES", list_of(whole_number(1)), "1,3", "sizes of the clusters")), setup=("faults",)),
     Test("examples", "examples", "the programs in examples/ lose no edit, however many clients there are",
-         setup=("examples",)),
+         setup=("examples", "venv"), needs_packages=True),
     Test("skew", "skew", "eventual writes through nodes with wrong clocks: the later one wins",
          (count("PAIRS", 200, "pairs of writes in each row of the table"),), setup=("faults",)),
     Test("upgrade-test", "upgrade", "nodes change to another build one by one under strong operations; nothing is lost",
