@@ -4,19 +4,22 @@ The pages come from a small server of the test. For the second attack, that serv
 as if the name of the page resolved to the node from then on; the browser takes both for one origin.
 """
 
+import hashlib
 import json
 import shutil
 import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from harness.certificates import write_secret
 from harness.http_client import Connection
 from harness.node import Node
 
 REPORT_SECONDS = 60
 ATTACKS = """<script>
 async function attempt(name, path, options) {
-  try { return [name, (await fetch(NODE + path, options)).status]; } catch { return [name, "blocked"]; }
+  const headers = location.hash ? {Authorization: "Bearer " + location.hash.slice(1)} : {};
+  try { return [name, (await fetch(NODE + path, {headers, ...options})).status]; } catch { return [name, "blocked"]; }
 }
 (async () => {
   const item = "/api/v1/tables/t/items/k";
@@ -82,14 +85,14 @@ class PageServer:
         self.port = self.server.server_port
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
-    def attack(self, test, host, target):
+    def attack(self, test, host, target, token=""):
         """Opens the page under the name `host` and returns what its requests to `target` achieved."""
         self.target = target
         self.reported.clear()
         profile = f"{test.folder}/profile"
         command = ["chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
                    f"--user-data-dir={profile}", "--host-resolver-rules=MAP attacker.example 127.0.0.1",
-                   "--remote-debugging-port=0", f"http://{host}:{self.port}/page"]
+                   "--remote-debugging-port=0", f"http://{host}:{self.port}/page#{token}"]
         browser = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
             reported = self.reported.wait(REPORT_SECONDS)
@@ -125,8 +128,12 @@ def run(test):
     test.checks.expect(found == refused and is_unchanged(), f"nor does one whose name was rebound to the node: {found}")
 
     node.terminate()
-    node.flags += ["--cors-origin", f"http://localhost:{pages.port}"]
+    tokens = write_secret(f"{test.folder}/tokens", f"page write {hashlib.sha256(b'page-token').hexdigest()}")
+    node.flags += ["--cors-origin", f"http://localhost:{pages.port}", "--auth-token-file", tokens]
     node.start_and_wait()
     found = pages.attack(test, "localhost", node.url)
+    test.checks.expect(found == {"read": 401, "simple post": 0, "put": 401, "drop": 401},
+                       f"a page of an allowed origin needs a token: {found}")
+    found = pages.attack(test, "localhost", node.url, "page-token")
     allowed = {"read": 200, "simple post": 0, "put": 200, "drop": 200}
-    test.checks.expect(found == allowed, f"a page of an allowed origin can use the API: {found}")
+    test.checks.expect(found == allowed, f"with a token, it can use the API: {found}")
