@@ -8,6 +8,8 @@ loaded, and the browser must not report that a rule of the page's policy was bro
 import hashlib
 import json
 import os
+import statistics
+import timeit
 from urllib.parse import quote
 
 from harness.browser import Browser
@@ -65,6 +67,7 @@ def run(test):
     user = User(test, cluster.node(1), pictures)
     change_items(test, user, cluster)
     show_hostile_contents(test, user, cluster)
+    browse(test, user, cluster)
     lose_nodes(test, user, cluster)
     foreign = [url for url in user.browser.requests if not url.startswith(cluster.node(1).url + "/")]
     test.checks.expect(not foreign, f"all {len(user.browser.requests)} requests went to the page's own node: {foreign}")
@@ -76,8 +79,8 @@ def change_items(test, user, cluster):
     browser, item = user.browser, "/api/v1/tables/guests/items/ann"
     browser.open(cluster.node(1).url)
     user.see("All 3 nodes are up", "cluster")
-    milliseconds = browser.evaluate("performance.getEntriesByType('navigation')[0].responseEnd")
-    test.say(f"  the page arrived after {milliseconds:.0f} ms")
+    milliseconds = 1000 * statistics.median(timeit.repeat(lambda: cluster.node(1).ask("GET", "/console"), number=1))
+    test.checks.expect(milliseconds < 100, f"the page arrives after {milliseconds:.1f} ms")
     browser.click("Tables")
     user.see("There are no tables yet")
     is_shown = browser.evaluate("document.querySelector('[name=table]').checkVisibility()")
@@ -128,6 +131,20 @@ def show_hostile_contents(test, user, cluster):
                        "an item of 1 MiB is shown")
     is_attacked = browser.evaluate("'attacked' in window || document.querySelector('main img, main script') !== null")
     test.checks.expect(not is_attacked, "no stored text became a part of the page")
+
+
+def browse(test, user, cluster):
+    cluster.make_table("rooms")
+    for number in range(60):
+        cluster.node(1).ask("PUT", f"/api/v1/tables/rooms/items/room-{number:02}?consistency=strong", b"{}")
+    user.open("tables/rooms")
+    user.browser.click("Next 50")
+    user.see("room-59")
+    for key in "/room-1\r":  # the key / moves the cursor to the search field of the page
+        user.browser.command("Input.dispatchKeyEvent", type="keyDown", key=key, text=key)
+    user.see("room-19")
+    shown = user.browser.evaluate("document.querySelectorAll('td a').length")
+    test.checks.expect(shown == 10, f"items are shown page by page, and the keyboard finds {shown} by their prefix")
 
 
 def lose_nodes(test, user, cluster):
