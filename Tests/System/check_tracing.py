@@ -12,12 +12,13 @@ The test fails if
     requests or costs memory.
 """
 
+import json
 import secrets
 import statistics
 import time
 
 from harness.bulk_requests import perform
-from harness.checks import CheckFailed
+from harness.checks import CheckFailed, wait_until
 from harness.cluster import Cluster
 from harness.node import NodeFailure
 from harness.node_queries import item_target, metric
@@ -187,6 +188,22 @@ class Tracing:
         self.checks.expect(not missing, f"the collector has received all {len(names)} metrics of the metrics page "
                            f"{missing[:5] or ''}")
         self.checks.expect(response.header("X-Request-ID") in logs, "the collector has received the line of a request")
+        labels = {"operation": "put_item", "table": TABLE, "status": "2xx"}
+        for name, field, suffix in (("hedgehog_http_requests_total", "asInt", ""),
+                                    ("hedgehog_http_request_duration_seconds", "count", "_count"),
+                                    ("hedgehog_http_request_duration_seconds", "sum", "_sum")):
+            shown = metric(self.nodes[0], name + suffix, **labels)
+            wait_until(lambda: any(float(point.get(field, 0)) == shown for point in self._points(name, labels)),
+                       f"the collector receives the value {shown} of {name}{suffix}")
+            self.checks.expect(shown > 0, f"the collector and the metrics page agree on {name}{suffix}: {shown}")
+
+    def _points(self, name, labels):
+        """Returns the values of a counter or histogram with these labels, from the latest exports of all nodes."""
+        exports = [json.loads(line) for line in self.collector.other("metrics").split("\n")[-7:-1]]
+        found = [one.get("sum") or one["histogram"] for export in exports
+                 for one in export["resourceMetrics"][0]["scopeMetrics"][0]["metrics"] if one["name"] == name]
+        return [point for one in found for point in one["dataPoints"]
+                if labels.items() <= {(pair["key"], pair["value"].get("stringValue")) for pair in point["attributes"]}]
 
     def _check_hint(self):
         self.cluster.kill(3)
