@@ -6,7 +6,8 @@ acknowledged writes per second, the 503 by outcome, the hints that were stored, 
 test fails if, while no node is frozen,
   - a write has the outcome unknown, or a hint is stored;
 and, with and without a frozen node,
-  - goodput with some number of writers is less than FLOOR percent of the highest with fewer or as many writers.
+  - goodput with some number of writers is less than FLOOR percent of the highest with fewer or as many writers;
+or if the highest goodput with a frozen node is less than FLOOR percent of the highest without.
 """
 
 import time
@@ -37,10 +38,12 @@ class Overload:
                                     "p99 ms"))
         for size in self.values.sizes.split(","):
             for consistency in ("strong", "eventual"):
-                for frozen in (False, True):
-                    self._grow(size, consistency, frozen)
+                healthy, frozen = (self._grow(size, consistency, frozen) for frozen in (False, True))
+                self.checks.expect(0 < healthy * self.values.floor / 100 <= frozen, "a frozen node does not slow the "
+                                   f"others down: {frozen:.0f} writes per second at best, {healthy:.0f} without it")
 
     def _grow(self, size, consistency, frozen):
+        """Measures each number of writers, and returns the highest goodput."""
         best = 0.0
         problems = []
         for writers in map(int, self.values.writers.split(",")):
@@ -59,6 +62,7 @@ class Overload:
                 problems.append(f"{hints} hints with {writers} writers")
         self.checks.expect(not problems, f"{size} {consistency}, {'one node' if frozen else 'no node'} frozen: goodput "
                            f"stays{' and nothing is unknown or missed' if not frozen else ''} {problems or ''}")
+        return best
 
     def _measure(self, size, consistency, frozen, writers):
         """Returns the tally of one run and the number of hints that all nodes stored meanwhile."""

@@ -105,6 +105,8 @@ class Rot:
             self.cluster.node(number).start_and_wait()
         for round_number in range(1, self.values.rounds + 1):
             self._round(round_number)
+        found = [metric(node, "hedgehog_storage_damage_found_total") for node in self.cluster.nodes]
+        self.checks.expect(all(found), f"each node has found damage: {found}")
         self._merge_damaged_files()
         self._recover_from_damaged_logs()
         Convergence(self.cluster, TABLE, [key(number) for number in range(0, self.values.items, 97)]).expect(
