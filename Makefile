@@ -246,8 +246,8 @@ package: build ## build a Debian package and a tarball with checksums, into .bui
 package-check: ## check the files for Compose and Kubernetes with their parser and schemas
 	@packaging/check
 
-package-test: build ## install, start, upgrade and remove the Debian package in a discarded copy of this machine's files
-	@scripts/setup --with package
+package-test: build ## install, start, upgrade and remove the Debian package under systemd, in a new and minimal Debian
+	@scripts/setup --with package --with system
 	@packaging/test
 
 monitoring-up: ## start Prometheus, Grafana and Tempo in Docker beside the cluster (PROFILE=logs adds Loki)
