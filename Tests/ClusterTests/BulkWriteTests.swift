@@ -48,6 +48,15 @@ import Testing
         #expect(group.nodes[0].observer.sent.reduce(0) { $0 + $1.count } == 2 * count)
     }
 
+    @Test("Small items wait for a busy replica that has some thousand of them to answer")
+    func smallItems() {
+        group.held = { $0.isWrite && $0.to == 2 }
+        let answers = (0..<10).map { _ in write(500) }
+        #expect(answers[0].versions.count == 500 && answers[9].versions.isEmpty)
+        group.release()
+        #expect(answers[9].versions.count == 500)
+    }
+
     @Test("The items are acknowledged when this node's own replica holds them, and not before")
     func waits() {
         group.held = { $0.isWrite && $0.to == 0 }

@@ -16,6 +16,10 @@ package struct WriteLimits: Equatable, Sendable {
     /// The time in which a replica should answer all writes of a full replica window. It is longer than a write of the
     /// largest usual item takes, so that the window does not limit throughput, and a fraction of the replica timeout.
     static let drainSeconds = 0.25
+    /// The bytes that each item of an import or a batch occupies in a replica window beside its key and value, because
+    /// small items cost a replica more time than their size suggests. Without it, the smallest window would hold 20,000
+    /// items of 200 bytes, for which a busy replica needs longer than the replica timeout.
+    static let bulkItemBytes = 1_024
     /// A replica that has writes to answer counts as behind when it has answered nothing for this time. New writes then
     /// do not wait for room in its window, if enough other replicas have room.
     static let stallNanoseconds: UInt64 = 500_000_000

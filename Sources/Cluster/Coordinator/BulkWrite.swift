@@ -50,7 +50,7 @@ final class BulkWrite: Operation {
     var isFinished: Bool { completion == nil }
 
     func start() {
-        let bytes = items.reduce(0) { $0 + CoordinatorLimits.writeOverheadBytes + $1.key.bytes.count + $1.value.count }
+        let bytes = items.reduce(0) { $0 + WriteLimits.bulkItemBytes + $1.key.bytes.count + $1.value.count }
         let room = WriteRoom(bytes, replicas, quorum: .eventual, context.services.admission)
         self.room = room
         room.request { [self] isGranted in
@@ -174,7 +174,9 @@ extension BulkWrite {
     /// `reason`, or with the failures of the replicas if `reason` is nil.
     private func finish(_ reason: Unavailable.Reason?) {
         guard let completion = completion.take() else { preconditionFailure("a bulk write was answered twice") }
-        room?.leaveAll()
+        // Items that were sent keep their room in a replica's window until that replica answers. [An import runs as
+        // fast as the first replica, the others fall behind until their calls time out, and hints are stored for them.]
+        if writes.isEmpty { room?.leaveAll() }
         let areAllAcknowledged = areAllAcknowledged && !writes.isEmpty
         let answers = (0..<max(items.count, writes.count)).map { index in
             if areAllAcknowledged || index < writes.count && isAcknowledged(index) {
