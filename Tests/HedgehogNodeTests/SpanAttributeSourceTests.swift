@@ -61,6 +61,14 @@ import Testing
         #expect(source.belongs(toRequest: Array("demo-1".utf8)) && !source.belongs(toRequest: Array("demo".utf8)))
     }
 
+    @Test("If keys are hidden, the span of a request has neither its path nor its query")
+    func hiddenKeys() throws {
+        let (record, headBytes) = try Self.request("/api/v1/tables/t/items/secret?start=secret")
+        let node = ServingNode(nodeID: "node-1", address: try SocketAddress("127.0.0.1:8081"), showsKeys: false)
+        let source = RequestAttributes(record, method: .get, minorVersion: 1, headBytes: headBytes, at: node)
+        #expect(!Self.attributes(source).contains { $0.contains("secret") })
+    }
+
     @Test("Unknown values are left out, and an unknown method is recorded as received")
     func strange() throws {
         let (record, headBytes) = try Self.request("/x?", method: "BREW", peer: "unknown")

@@ -91,7 +91,8 @@ function showErrors(place, spans) {
     : table(columns, spans.map((span) => [
       element("a", {href: `#/traces/${span.trace_id}`}, moment(Number(BigInt(span.end_nanoseconds) / 1_000_000n))),
       span.node,
-      element("bdi", {class: "text"}, `${fact(span, "http.request.method")} ${fact(span, "url.path")}`),
+      element("bdi", {class: "text"},
+        `${fact(span, "http.request.method")} ${fact(span, "url.path") || fact(span, "http.route")}`),
       span.failure || `status ${fact(span, "http.response.status_code")}`,
     ])));
 }

@@ -7,8 +7,11 @@ struct ServingNode: Sendable {
     let nodeID: NodeID
     let host: String
     let port: Int
+    /// Whether spans may contain the keys of items, which the path and the query of a request have.
+    let showsKeys: Bool
 
-    init(nodeID: NodeID, address: SocketAddress) {
+    init(nodeID: NodeID, address: SocketAddress, showsKeys: Bool = true) {
+        self.showsKeys = showsKeys
         self.nodeID = nodeID
         host = address.hostText
         port = Int(address.port)
@@ -85,13 +88,17 @@ struct RequestAttributes: SpanAttributeSource {
             body("http.request.method", .text(method.rawValue))
         }
         body("url.scheme", .text("http"))
+        if node.showsKeys { visitPathAndQuery(body) }
+        if let route = request.route { body("http.route", .text(route)) }
+    }
+
+    private func visitPathAndQuery(_ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
         let path = request.target.prefix { $0 != UInt8(ascii: "?") }
         body("url.path", .bytes(path.prefix(ObservabilityLimits.logTargetBytes)))
         if path.endIndex < request.target.endIndex {
             let query = request.target[(path.endIndex + 1)...]
             body("url.query", .bytes(query.prefix(ObservabilityLimits.logTargetBytes)))
         }
-        if let route = request.route { body("http.route", .text(route)) }
     }
 }
 

@@ -12,7 +12,7 @@ final class RequestSpans {
     private let hasExemplars: Bool
     private let nodeID: NodeID
     private let address: () -> SocketAddress
-    private lazy var place = ServingNode(nodeID: nodeID, address: address())
+    private lazy var place = ServingNode(nodeID: nodeID, address: address(), showsKeys: settings.showsKeys)
 
     /// Creates the recorder of request spans. `address` returns the address at which clients reach this node, which
     /// becomes an attribute of each span; it is called once, when it is first needed.
