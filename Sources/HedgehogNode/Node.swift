@@ -165,7 +165,13 @@ extension Node {
         // here.
         if let record = services.member.record { bootstrapped(record) }
         service.start()
-        supervisor?.report(.ready)
+        // A new single node reports to systemd when it serves items, which takes milliseconds. A node of a new cluster
+        // reports at once, because its operator may start the other nodes only after that.
+        if !services.member.isBootstrapped, configuration.cluster.bootstrapExpect == 1 {
+            services.recorder.onBootstrapped.append { [supervisor] _ in supervisor?.report(.ready) }
+        } else {
+            supervisor?.report(.ready)
+        }
         onServing?(address)
     }
 
