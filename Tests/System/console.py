@@ -107,6 +107,7 @@ def change_items(test, user, cluster):
     stored = cluster.node(2).ask("GET", item + "?consistency=strong").body
     test.checks.expect(b"12345678901234567890" in stored, "it is saved when its user insists, with all digits")
     browser.click("Trace of this change")
+    user.see(f"PUT {item} at")
     user.see("steps on", "trace")
     names = browser.evaluate(
         "new Set([...document.querySelectorAll('td:nth-child(2)')].map((cell) => cell.innerText)).size")

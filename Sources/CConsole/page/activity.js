@@ -2,7 +2,7 @@
 
 import {chart} from "./chart.js";
 import {element, show, table} from "./element.js";
-import {count, duration, moment} from "./format.js";
+import {attribute, count, duration, moment, requestOf} from "./format.js";
 import {OPERATIONS, change, p99, reading, sum} from "./metrics.js";
 import {ofMember, read, repeat, send} from "./server.js";
 
@@ -84,15 +84,13 @@ async function failures(nodes) {
 }
 
 function showErrors(place, spans) {
-  const fact = (span, key) => span.attributes.find((attribute) => attribute.key === key)?.value ?? "";
   const columns = [{name: "Time", kind: "name"}, {name: "Node", kind: "name"}, {name: "Request"}, {name: "Reason"}];
   show(place, element("h2", {}, "Requests that failed last"), spans.length === 0
     ? element("p", {}, "None.")
     : table(columns, spans.map((span) => [
       element("a", {href: `#/traces/${span.trace_id}`}, moment(Number(BigInt(span.end_nanoseconds) / 1_000_000n))),
       span.node,
-      element("bdi", {class: "text"},
-        `${fact(span, "http.request.method")} ${fact(span, "url.path") || fact(span, "http.route")}`),
-      span.failure || `status ${fact(span, "http.response.status_code")}`,
+      element("bdi", {class: "text"}, requestOf(span)),
+      span.failure || `status ${attribute(span, "http.response.status_code")}`,
     ])));
 }

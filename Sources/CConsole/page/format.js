@@ -33,3 +33,9 @@ export function moment(value) {
 
 /** The time at which a version was written. It begins with 48 bits of milliseconds. */
 export const timeOf = (version) => parseInt(version.slice(0, 12), 16);
+
+export const attribute = (span, key) => span.attributes.find((one) => one.key === key)?.value ?? "";
+
+/** The method and the path of the client's request that a span records; empty for a span of other work. */
+export const requestOf = (span) =>
+  `${attribute(span, "http.request.method")} ${attribute(span, "url.path") || attribute(span, "http.route")}`.trim();

@@ -1,7 +1,7 @@
 // One trace: everything that the nodes did for a request, as a tree.
 
 import {element, show, table} from "./element.js";
-import {duration, plural} from "./format.js";
+import {duration, moment, plural, requestOf} from "./format.js";
 import {ofMember, path, read} from "./server.js";
 
 const DEEPEST = 64;
@@ -25,7 +25,8 @@ export async function showTraces(place, {names: [id]}) {
   const {spans, silent} = await collect(id);
   show(result, spans.length > 0 ? tree(spans)
     : element("p", {class: "lead"}, "No node has spans of it. They are kept for the latest requests only."),
-  silent.length > 0 && element("p", {class: "notice"}, `No answer from ${silent.join(", ")}.`));
+  silent.length > 0 && element("p", {class: "notice"},
+    `Steps may be missing: no answer from ${silent.join(", ")}.`));
 }
 
 /** Asks every node for its spans of a trace. For a request id, the first question finds the traces of the request. */
@@ -66,7 +67,9 @@ function tree(spans) {
   for (const span of times) if (!ids.has(span.parent_span_id)) add(span, 0);
   const nodes = new Set(times.map((span) => span.node));
   const columns = [{name: "Step"}, {name: "Node", kind: "name"}, {name: "When"}, {name: "Took", kind: "number"}];
+  const request = times.map(requestOf).find(Boolean);
   return [
+    request && element("p", {}, element("bdi", {class: "text"}, request), ` at ${moment(Number(first / 1000000n))}`),
     element("p", {class: "lead"},
       `${plural(times.length, "step")} on ${plural(nodes.size, "node")} in ${milliseconds(last - first)}`),
     element("div", {class: "trace"}, table(columns, rows)),
