@@ -9,6 +9,9 @@ enum DiskAdvice {
         if failure.isReadOnly { return remount(directory) }
         if failure.isCorruption { return replaceDirectory(directory) }
         if failure.isNoSpace { return freeFiles(directory) }
+        if failure.message.hasSuffix("No such file or directory") {
+            return "\(directory) or a file in it was removed or moved; put it back"
+        }
         return "look for errors of the disk: dmesg | tail"
     }
 
