@@ -3,8 +3,9 @@ internal import Base
 /// Identifies one message between two processes, so that it is accepted once only.
 ///
 /// Wall clocks take no part in that, because they may be wrong by any amount. Instead the receiver draws a random
-/// number when it starts, its challenge, and accepts only messages that name it. [Messages that were recorded before a
-/// restart are sent again after it.] Within a run of the receiver, each sender numbers its messages.
+/// number when it starts, its challenge, and accepts only messages whose signature includes it. [Otherwise: messages
+/// that were recorded before a restart are accepted again after it.] Within a run of the receiver, each sender numbers
+/// its messages.
 struct MessageNumber: Equatable {
     /// The challenge of the receiver: a random number that it drew when it started. It rejects messages that name
     /// another number.
@@ -23,8 +24,9 @@ struct MessageNumber: Equatable {
     }
 }
 
-/// The value of the field X-Cluster-Signature of a request: the receiver's challenge, the sender's session, the
-/// position of the message in that session, and the authentication code, in hexadecimal digits with dots between them.
+/// The value of the field X-Cluster-Signature of a request: the receiver's challenge (a random number against replays),
+/// the id of the sender's session, the position of the message in that session, and the authentication code, in
+/// hexadecimal digits with dots between them.
 struct MessageSignature {
     private static let partCounts = [16, 16, 16, 2 * Digest.byteCount]
 

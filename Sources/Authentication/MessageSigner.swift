@@ -10,7 +10,8 @@ package final class MessageSigner {
 
     private struct Session {
         let id: UInt64
-        /// The challenge of the process to which the messages go; 0 until an answer of that process has named it.
+        /// The receiver's challenge: a random number that it draws when it starts, and that signatures must include, so
+        /// that older messages cannot be replayed. It is 0 until an answer of the receiver has supplied it.
         var challenge: UInt64 = 0
         var sequence: UInt64 = 0
     }
@@ -37,8 +38,9 @@ package final class MessageSigner {
         return Signed(headerLine: "\(SignatureField.signature): \(text)", number: number, path: path)
     }
 
-    /// Notes the challenge that an answer with status 401 names. Returns true if the message was signed for another
-    /// challenge, so that it should be signed and sent again.
+    /// Notes the challenge from an answer with status 401: the random number that the receiver requires in signatures,
+    /// to prevent replays. Returns true if the message was signed for another challenge, so that it should be signed
+    /// and sent again.
     package func learn(challenge text: String?, from address: String, answering signed: Signed) -> Bool {
         guard let text, text.utf8.count == 16, let challenge = UInt64(text, radix: 16),
             challenge != signed.number.challenge

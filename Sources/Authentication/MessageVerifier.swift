@@ -10,8 +10,8 @@ package final class MessageVerifier {
     package enum Refusal: Error, Equatable {
         /// The message is rejected because it has no signature, or one that cannot be parsed.
         case unsigned
-        /// The message was signed for another run of this process, or its sender does not know the challenge yet. It
-        /// should sign the message again.
+        /// The signature lacks the current challenge, the random number that this process has drawn to prevent replays.
+        /// The sender should sign the message again with that number.
         case otherChallenge
         /// The signature was made with another secret, or the message was changed on its way.
         case forged
@@ -20,7 +20,8 @@ package final class MessageVerifier {
     }
 
     /// The most senders whose message numbers are remembered, to detect repeated messages. When there are more, this
-    /// process forgets all numbers and draws another challenge, so that no older message is accepted again.
+    /// process forgets all numbers and draws another challenge, the random number that every signature must include, so
+    /// that no older message is accepted again.
     private static let maximumSessions = 1_024
 
     private let authenticator: MessageAuthenticator
@@ -29,7 +30,7 @@ package final class MessageVerifier {
 
     package init(_ secret: ClusterSecret) { authenticator = MessageAuthenticator(secret) }
 
-    /// The challenge as text, for the field X-Cluster-Challenge.
+    /// The random number that signatures for this process must include, as text for the field X-Cluster-Challenge.
     package var challengeText: String {
         let digits = String(challenge, radix: 16)
         return String(repeating: "0", count: 16 - digits.count) + digits

@@ -21,8 +21,8 @@ package struct JSONIncrement: Sendable {
     }
 
     /// Increments one number inside the next value of the document; `tokens`, the rest of a JSON pointer, leads to it.
-    /// The whole value is read, to reject an object that has the same name twice. [The first of the two numbers is
-    /// incremented, and a program that uses the last one never sees the sum.]
+    /// The whole value is read, to reject an object that has the same name twice. [Otherwise: the first of the two
+    /// numbers is incremented, and a program that uses the last one never sees the sum.]
     private func apply(at tokens: ArraySlice<[UInt8]>, in editor: inout JSONEditor) throws(JSONEditError) -> Int64 {
         guard let token = tokens.first else { return try addStep(in: &editor) }
         let rest = tokens.dropFirst()

@@ -1,5 +1,5 @@
 /// A parsed chunk-size line. Chunk extensions are checked and ignored: RFC 9112 defines none, and the server uses none.
-/// [A proxy that ends a malformed extension elsewhere finds another end of the body: request smuggling.]
+/// [Otherwise: a proxy that ends a malformed extension elsewhere finds another end of the body: request smuggling.]
 struct ChunkSize {
     /// The size of the chunk in bytes; nil when it is too large for an `Int`, and so exceeds any limit.
     let bytes: Int?

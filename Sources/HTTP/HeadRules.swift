@@ -1,7 +1,7 @@
 // The rules for the head of a request (its request line and header fields) as a whole; other files check each line by
-// itself. Where RFC 9112 lets a server guess the end of a body or repair a request, this server refuses the request. [A
-// proxy and the server find different ends of the same body: request smuggling lets one client insert a request into
-// another client's connection.]
+// itself. Where RFC 9112 lets a server guess the end of a body or repair a request, this server refuses the request.
+// [Otherwise: a proxy and the server find different ends of the same body: request smuggling lets one client insert a
+// request into another client's connection.]
 
 /// The properties of a request that follow from several header fields together: where its body ends, whether the client
 /// waits for `100 Continue`, and whether the connection stays open.
@@ -19,9 +19,9 @@ extension RequestHead {
         let framing = try checkedFraming()
         // An HTTP/1.1 request without a length has no body (RFC 9112, 6.3). A PUT or PATCH without a length is refused,
         // since it is always a mistake. So is a POST of HTTP/1.0, whose client may mark the end of the body by closing
-        // the connection. Any other POST without a length is answered, but then the connection closes. [A proxy takes
-        // `Transfer_Encoding: chunked` for Transfer-Encoding and forwards a body; this server would read that body as
-        // the next request.]
+        // the connection. Any other POST without a length is answered, but then the connection closes. [Otherwise: a
+        // proxy takes `Transfer_Encoding: chunked` for Transfer-Encoding and forwards a body; this server reads that
+        // body as the next request.]
         if framing == .none, method == .put || method == .patch || (method == .post && minorVersion == 0) {
             throw .framing(.lengthRequired)
         }

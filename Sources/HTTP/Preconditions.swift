@@ -45,8 +45,9 @@ package struct Preconditions: Equatable, Sendable {
 }
 
 extension EntityTagCondition {
-    /// Parses `*` or a list of entity tags. Empty entries are skipped, but a list without any tag is malformed. [A
-    /// client whose variable for the tag is empty sends `If-Match:` and believes that its write is conditional.]
+    /// Parses `*` or a list of entity tags. Empty entries are skipped, but a list without any tag is malformed.
+    /// [Otherwise: a client whose variable for the tag is empty sends `If-Match:` and believes that its write is
+    /// conditional.]
     package init?(_ text: [UInt8]) {
         if text.elementsEqual("*".utf8) {
             self = .any

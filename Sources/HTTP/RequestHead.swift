@@ -81,8 +81,8 @@ package struct RequestHead: Sendable {
         if line.target.lacksPath { bytes[path.lowerBound] = UInt8(ascii: "/") }
     }
 
-    /// Records the method of a request line that is incomplete or refused, since the response to HEAD has no body.
-    /// [A client that sent HEAD takes the body of an error for the beginning of the next response.]
+    /// Records the method of a request line that is incomplete or refused, since even an error response to HEAD must
+    /// have no body. [Otherwise: a client that sent HEAD takes the error's body for the start of the next response.]
     mutating func recordMethodOfPartialLine() {
         guard let end = bytes.firstIndex(where: { !ByteClass.token.contains($0) }), end > 0, bytes[end] <= .space
         else { return }

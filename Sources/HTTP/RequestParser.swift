@@ -143,8 +143,8 @@ extension RequestParser {
         head.bytes.collect(from: input, at: &offset, limit: limit) ? nil : .needsInput
     }
 
-    /// Checks the first byte of a request before the line is complete, so that a client that speaks TLS gets a response
-    /// and does not wait for a timeout.
+    /// Refuses a first byte that cannot begin a request, without waiting for the end of the line. A client that sends a
+    /// TLS handshake to a plain HTTP port may never send a line end, and would otherwise wait for a timeout.
     private func checkFirst(_ byte: UInt8) throws(Refusal) {
         if byte == .lineFeed { throw .line(.bareLineFeed) }
         guard byte == .carriageReturn || ByteClass.token.contains(byte) else {

@@ -78,8 +78,8 @@ final class EasyHandle {
     /// Sets the certificate authorities to trust, and the client's certificate and key. A missing or invalid file is
     /// not noticed here; it makes the request fail later.
     private func configure(_ certificates: ClientCertificates) {
-        // Beside the given authorities, curl would trust those in the system's folder of certificates. And it
-        // would not notice for a day that their file was replaced.
+        // If certificate authorities are given, two defaults of curl are turned off: it would also trust those in the
+        // system's folder, and it would cache the given ones for a day and so miss that their file was replaced.
         if certificates.authorities != nil {
             set(CURLOPT_CAPATH, UnsafeRawPointer?.none)
             set(CURLOPT_CA_CACHE_TIMEOUT, 0)

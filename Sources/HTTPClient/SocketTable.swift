@@ -8,8 +8,8 @@ internal import Reactor
 /// keeps its poller, and stays watched, from when curl opens it until curl closes it. Two kinds of descriptors are
 /// closed without a callback soon after curl asks to stop watching them, so their pollers are closed at that moment:
 /// descriptors for another use, such as the pair through which curl's resolver wakes curl, and sockets whose connection
-/// failed, for which curl 7.88 does not call the close function. [The number of such a socket is reused for a
-/// connection that the server accepts, which then cannot be watched.]
+/// failed, for which curl 7.88 does not call the close function. [Otherwise: the number of such a socket is reused for
+/// a connection that the server accepts, which cannot be watched because the old poller still holds that number.]
 struct SocketTable {
     private struct Socket {
         /// Whether curl opened this socket for a connection, and not for a use of its own, such as waking itself.

@@ -44,8 +44,8 @@ final class Connection {
     /// The client's address and port. Kept as text, because printing an address costs more than parsing most requests.
     private(set) lazy var peer = stream.peer?.description ?? "unknown"
 
-    /// Whether this connection closes after the current response because the server drains: true if the server drains
-    /// and no byte of a further request has been received.
+    /// Whether this connection closes after the current response because the server is shutting down gracefully
+    /// (draining). That is the case only if no byte of a further request has been received.
     var isEnding: Bool { server.isDraining && unparsedBytes == 0 && backlog.isEmpty }
 
     /// Whether the client has closed its sending side of the connection. It sends no further request then, but can
@@ -92,8 +92,9 @@ extension Connection {
         if actions.contains(.countWriteStall) { server.tally.writeStalls += 1 }
         if actions.contains(.countIdleTimeout) { server.tally.idleTimeouts += 1 }
         if actions.contains(.close) || actions.contains(.reset) { end(actions) }
-        // An event loop that ends closes the TCP streams of all connections by itself, without an event for the
-        // connection's state. If that has happened to this stream, the state receives no further event.
+        // When the event loop ends, it closes the TCP streams of all connections without notifying their state
+        // machines. So the event `settle`, which decides what the connection does next, is applied only if the stream
+        // is open.
         if actions.contains(.settle), stream.isOpen { handle(.settle) }
     }
 
@@ -116,7 +117,7 @@ extension Connection {
         watch.restartLingering(nowMilliseconds: server.loop.nowMilliseconds)
     }
 
-    /// Ends the connection at once: unsent bytes are discarded, and an exchange under way is abandoned.
+    /// Ends the connection at once: unsent bytes are discarded, and a request that is being answered is abandoned.
     func drop(_ ending: ConnectionState.Ending) {
         handle(.drop(ending))
     }

@@ -108,8 +108,8 @@ enum ConnectionState: Equatable {
         static let writeStall = Expired(rawValue: 1)
         /// The connection has had no activity for too long (the idle limit).
         static let idle = Expired(rawValue: 2)
-        /// A connection that lingers after its last response has received nothing for too long, or has reached the
-        /// limit on its total time of lingering.
+        /// The connection has sent its last response and waits for the client to close (it lingers), and it has
+        /// received nothing for too long or has waited too long in all.
         static let linger = Expired(rawValue: 4)
         /// The current request is too slow: its head was not complete within the request limit, or too little of its
         /// body arrives.
@@ -129,7 +129,8 @@ enum ConnectionState: Equatable {
         /// Action: append received bytes that cannot be parsed yet to the connection's backlog: all new ones, or those
         /// that the parser left over.
         static let keepInput = Actions(rawValue: 1 << 1)
-        /// Action: restart the timers for the idle limit and the linger limit of the connection.
+        /// Action: restart the timers that limit how long the connection may be idle, and how long it waits after its
+        /// last response for the client to close.
         static let restartTimers = Actions(rawValue: 1 << 2)
         /// Action: pass the response bytes in the output buffer to the TCP stream.
         static let flush = Actions(rawValue: 1 << 3)

@@ -19,8 +19,9 @@ struct ConnectionWatch {
         restingSinceMilliseconds = nowMilliseconds
     }
 
-    /// Restarts the limit on the total time for which a connection lingers. Called again and again until the kernel has
-    /// taken all of the last response, so that the limit counts from then.
+    /// Restarts the limit on the total time for which a connection waits after its last response for the client to
+    /// close. Called again and again until the kernel has taken all of the last response, so that the limit counts from
+    /// then.
     mutating func restartLingering(nowMilliseconds: UInt64) {
         lingeringSinceMilliseconds = nowMilliseconds
     }

@@ -11,7 +11,7 @@ package final class Exchange {
     /// The result of a request: the status of its response, sizes, and whether the response was cut short. It is final
     /// once the request handler is told that the exchange has ended.
     package struct Outcome: Sendable {
-        /// The response's status; nil when the exchange was cut before a response began.
+        /// The response's status; nil when the connection ended before a response began.
         package fileprivate(set) var status: Status?
         package fileprivate(set) var responseBodyBytes = 0
         /// The size of the request as received, in bytes: head and body, with their framing.

@@ -73,7 +73,8 @@ struct RequestReader {
         return nil
     }
 
-    /// Begins to measure the speed of the body anew, because the server itself has held the client back.
+    /// Restarts the measurement of how fast a request's body arrives. The server itself has paused reading, and the
+    /// client must not be refused as too slow for that.
     mutating func restartWindow(nowNanoseconds: UInt64) {
         startWindow(nowNanoseconds: nowNanoseconds, receivedBytes: requestBytes)
     }

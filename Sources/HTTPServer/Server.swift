@@ -20,7 +20,8 @@ package final class Server {
         case serving
         /// The server drains, and the requests that clients had sent before are still being read.
         case draining
-        /// All requests that clients sent before the drain have been read. A connection that is idle now is closed.
+        /// The server is shutting down and has read all requests that clients sent before the shutdown began. A
+        /// connection that is idle now is closed.
         case closingIdle
         case drained
     }
@@ -158,7 +159,7 @@ extension Server {
         }
     }
 
-    /// Ends every connection: idle ones are closed, all others are reset and their exchanges cut.
+    /// Ends every connection: idle ones are closed, all others are reset and their unfinished requests are abandoned.
     package func closeRemaining() {
         if life == .serving { life = .draining }
         for listener in listeners { listener.close() }

@@ -1,7 +1,8 @@
 /// The counters of an HTTP server. The numbers of open connections, of requests in flight and of held bytes rise and
 /// fall; all others only grow.
 package struct ServerCounters: Sendable {
-    /// The number of open connections, including those being rejected and those that linger.
+    /// The number of open connections, including those being rejected and those that only wait for the client to close
+    /// after the last response.
     package var openConnections = 0
     package var acceptedConnections: UInt64 = 0
     /// The number of connections rejected because too many were open; they are also counted in `acceptedConnections`.
@@ -15,7 +16,7 @@ package struct ServerCounters: Sendable {
     /// The number of requests that were passed to the request handler's method `refuse`: malformed, too large, too
     /// slow, or over a limit of the server.
     package var rejectedRequests: UInt64 = 0
-    /// The number of exchanges that ended before their response was complete.
+    /// The number of requests whose connection ended before their response was complete.
     package var cutExchanges: UInt64 = 0
     /// The number of connections that the server closed because they were idle between requests.
     package var idleTimeouts: UInt64 = 0

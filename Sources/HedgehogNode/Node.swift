@@ -27,8 +27,8 @@ package final class Node {
         case serving(NodeServices, Service)
         case stopping(NodeServices, Service)
         /// The parts of a stopped node stay in memory until the node itself is released, because the event loop still
-        /// runs their callbacks while it is being closed. [An HTTP request to a peer was cancelled at the end of a
-        /// shutdown. Its callback ran after the cluster code that it calls had been freed.]
+        /// runs their callbacks while it is being closed. [Otherwise: an HTTP request to a peer is cancelled at the end
+        /// of a shutdown, and its callback uses cluster objects that are freed already.]
         case stopped(NodeServices?, Service?)
     }
 
@@ -141,8 +141,8 @@ extension Node {
         }
     }
 
-    /// The node listens before its cluster's bootstrap is complete: its peers must reach it for the bootstrap, and
-    /// `/readyz` tells clients what the bootstrap waits for.
+    /// Builds the node's services and begins to listen, even if the nodes have not formed their cluster yet
+    /// (bootstrap). Peers must reach this node to form it, and `/readyz` tells clients what is still missing.
     private func serve() throws(StartError) {
         let services = try NodeServices(
             configuration: configuration, loop: loop, log: log, store: store, partitions: partitions,
@@ -160,13 +160,13 @@ extension Node {
         log.opened(store, services.member)
         warnOfFewDescriptors(EventLoop.monotonicNanoseconds())
         services.recorder.onBootstrapped.append { [unowned self] in self.bootstrapped($0) }
-        // If the cluster bootstrapped in an earlier run of this node, the callback for a completed bootstrap is not
-        // called: the cluster record was loaded before the callback was registered. So the work of the callback is done
-        // here.
+        // If the cluster was formed in an earlier run of this node, the stored list of members was loaded before the
+        // callback for a formed cluster was registered. That callback is then never called, so its work is done here.
         if let record = services.member.record { bootstrapped(record) }
         service.start()
-        // A new single node reports to systemd when it serves items, which takes milliseconds. A node of a new cluster
-        // reports at once, because its operator may start the other nodes only after that.
+        // A new single node reports "ready" to systemd only once it serves items, which takes milliseconds. Every other
+        // node reports at once: in a new cluster it cannot serve without the other nodes, and the operator may start
+        // those only after this report.
         if !services.member.isBootstrapped, configuration.cluster.bootstrapExpect == 1 {
             services.recorder.onBootstrapped.append { [supervisor] _ in supervisor?.report(.ready) }
         } else {
@@ -382,10 +382,10 @@ extension Node {
 
     private func observe(_ services: NodeServices, _ server: Server) {
         let process = ProcessReader()
-        // This callback adds samples to the metrics page. It does not keep the node's services and its HTTP server in
-        // memory: the services own the metric registry, and the registry owns the callback, so none of them would ever
-        // be freed. That is safe, because only the event loop calls the callback, and the node keeps its services and
-        // its server until the loop is closed.
+        // This callback adds samples to the metrics page. It refers to the node's services and HTTP server as `unowned`
+        // to avoid a reference cycle: the services own the metric registry, which owns the callback. That is safe,
+        // because only the event loop calls the callback, and the node keeps its services and its server until the loop
+        // is closed.
         metrics.registry.observe { [log, configuration, unowned services, unowned server] samples in
             samples.node(configuration)
             samples.server(server.counters)

@@ -45,8 +45,8 @@ final class NodeServices {
     /// The first address at which clients reach this node.
     var address: SocketAddress { listeners[0].address }
 
-    /// Builds all services of a node. Throws if the address cannot be bound, or if the stored cluster record does not
-    /// fit the configuration.
+    /// Builds all services of a node. Throws if the address cannot be bound, or if the stored members and replication
+    /// settings (the cluster record) do not fit the configuration.
     init(
         configuration: NodeConfiguration, loop: EventLoop, log: NodeLog, store: Store, partitions: Int,
         metrics: NodeMetrics

@@ -3,8 +3,8 @@ internal import CProcess
 /// The command-line arguments of the process.
 ///
 /// They come from the C library, because Swift's `CommandLine.arguments` reads `/proc/self/cmdline` on Linux: without a
-/// mounted `/proc` it is empty. [A node in a container without `/proc` ignored all its flags, and served the default
-/// address from the default data directory.]
+/// mounted `/proc` it is empty. [Otherwise: a node in a container without `/proc` ignores all its flags, and serves the
+/// default address from the default data directory.]
 package enum CommandArguments {
     /// A command-line argument that is not valid text. Its description is one sentence for the user.
     package struct InvalidArgument: Error, CustomStringConvertible {

@@ -18,7 +18,8 @@ package class Handle {
     }
 
     /// Makes a libuv handle, such as a timer or a socket, in `memory`, which must come from `allocate` and is freed
-    /// with the handle. A subclass calls this initializer if it needs the address of the memory earlier.
+    /// with the handle. A subclass calls this initializer if it needs the address of the memory before the base class
+    /// is initialised.
     init(loop: EventLoop, memory: UnsafeMutableRawPointer) {
         self.loop = loop
         self.memory = memory

@@ -29,9 +29,9 @@ package enum ProcessStart {
     /// anyway.
     private static func limitNameLookups() { setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) }
 
-    /// Opens the root directory in place of each standard descriptor that is closed. The next file that the process
-    /// opens would otherwise get its number. [Started with a closed standard output, a node wrote its log lines into a
-    /// file of RocksDB.] Reading from and writing to a directory fail, so lost log lines are still counted.
+    /// Opens the root directory in place of each standard descriptor that is closed, so that no later file gets its
+    /// number. [Otherwise: a node that starts with a closed standard output writes its log lines into a file of
+    /// RocksDB.] Unlike with `/dev/null`, writes to a directory fail, so the node counts these log lines as lost.
     private static func occupyStandardDescriptors() {
         for descriptor in STDIN_FILENO...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 && errno == EBADF {
             // Opening a directory fills the gap that a closed standard descriptor leaves, so that no later file gets
@@ -40,11 +40,11 @@ package enum ProcessStart {
         }
     }
 
-    /// Ignores the signals that would end or freeze the process by default and have no meaning for it. SIGTERM, SIGINT
-    /// and SIGHUP are handled by a `SignalWatcher` as soon as a node runs. SIGKILL, SIGQUIT, the signals of program
-    /// errors and that of Ctrl-Z (SIGTSTP) keep their default action. A blocked signal is unblocked, because it was the
-    /// parent process that blocked it. [A node runs in the background of a terminal with `stty tostop`. SIGTTOU froze
-    /// it at its first log line.]
+    /// Ignores the signals that would end or freeze the process by default and have no meaning for it. [Otherwise:
+    /// SIGTTOU freezes a node at its first log line if it runs in the background of a terminal with `stty tostop`.]
+    /// SIGTERM, SIGINT and SIGHUP are handled by a `SignalWatcher` as soon as a node runs. SIGKILL, SIGQUIT, the
+    /// signals of program errors and that of Ctrl-Z (SIGTSTP) keep their default action. Signals that the parent
+    /// process has left blocked are unblocked.
     private static func ignoreSignals() {
         var ignored: [Int32] = [SIGHUP, SIGPIPE, SIGALRM, SIGUSR1, SIGUSR2, SIGXFSZ, SIGVTALRM, SIGPROF, SIGIO]
         ignored += [SIGTTOU, SIGTTIN]

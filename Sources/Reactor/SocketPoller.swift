@@ -67,10 +67,10 @@ package final class SocketPoller: Handle {
     private var poll: UnsafeMutablePointer<uv_poll_t> { memory.assumingMemoryBound(to: uv_poll_t.self) }
 }
 
-/// Finds the poller, the object that watches a socket, by the socket's descriptor number. The kernel reuses the number
-/// of a closed descriptor, and libuv does not accept a socket whose number it still watches. [Curl 7.88 closes a socket
-/// that never connected without calling its close callback, and asks only later to stop watching it; in between a
-/// connection is accepted under the same number.]
+/// Finds the poller, the object that watches a socket, by the socket's descriptor number, so that a leftover poller can
+/// be closed when the kernel reuses the number. [Otherwise: curl 7.88 closes a socket that never connected, and asks
+/// only later to stop watching it. In between, a connection is accepted under the same number, and libuv refuses it
+/// because it still watches that number.]
 struct DescriptorPollers {
     private struct Entry {
         /// The table of watched sockets does not keep a poller, the object that watches a socket, alive. That is safe,

@@ -55,9 +55,9 @@ final class Engine: Sendable {
             guard acceptsLoss || durability.earlier?.hasReplicas == true else {
                 throw .lostWrites(directory: directory, evidence: damage.evidence)
             }
-            // The file `SYNCED` names acknowledged writes that are lost with the damaged end of RocksDB's log. Once
-            // that file is synced, the next opening notices the loss, too, if the process ends before the store has its
-            // new store id.
+            // The damaged end of RocksDB's log is about to be dropped. After that, only the file `SYNCED`, which has
+            // the number of the last acknowledged write, shows that writes are lost. It is synced first, so that the
+            // next opening notices the loss, too, if a crash comes before the store has recorded it.
             durability.syncEarlierRecord()
             database = try Self.open(directory, cache, openFiles, .existing, log: .untilDamage)
             self.lostWrites = damage

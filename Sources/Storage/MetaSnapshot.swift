@@ -5,11 +5,12 @@ internal import Cluster
 struct MetaSnapshot: Sendable {
     var storeID: StoreID?
     /// The contents of the rows in which the node stores what it knows about its cluster. Empty bytes stand for a
-    /// removed row, except that the cluster record may be empty.
+    /// removed row, except in the row with the members and the replication settings, which may be empty.
     var cluster: [ClusterRow: [UInt8]] = [:]
-    /// The purge marks of the partitions whose mark was ever raised.
+    /// The clocks up to which each partition rejects late writes and has purged its tombstones. Partitions in which no
+    /// purge has ever begun are left out.
     var purgeMarks: [PartitionID: PurgeMark] = [:]
-    /// The hint totals of each target, keyed by the target's member index.
+    /// The counts and bytes of the hints for each member, keyed by the member's index.
     var hintTotals: [MemberIndex: HintTotals] = [:]
 
     /// The fence of each key that has one: the version below which writes of the key are refused. In the changes of a
@@ -24,7 +25,8 @@ struct MetaSnapshot: Sendable {
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
     }
 
-    /// The purge marks of all partitions, as an array indexed by partition, because every write looks one up.
+    /// The clocks up to which each partition rejects late writes and has purged its tombstones. They are returned as an
+    /// array indexed by partition, because every write looks them up.
     func purgeMarks(partitions: Int) -> [PurgeMark] {
         (0..<partitions).map { purgeMarks[PartitionID($0)] ?? PurgeMark() }
     }

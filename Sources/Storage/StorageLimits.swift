@@ -17,8 +17,9 @@ enum StorageLimits {
     /// queue, besides the length of its key.
     static let rowOverheadBytes = 32
 
-    // The limits of the leaf journal. When the journal reaches its size limit, a checkpoint begins. A journal of that
-    // size has about 195,000 changes of leaves, which the store replays if it is opened before the checkpoint.
+    // The limits of the journal in which commits record their changes of Merkle tree leaves. At its size limit, the
+    // following batches write these leaves to their own rows, some in each batch, and the old entries are deleted. A
+    // journal of that size has about 195,000 changes, which the store replays when it is opened.
     static let leafJournalBytes = 8 << 20
     static let leafRecordsPerBatch = 64
 
@@ -76,8 +77,9 @@ enum StorageLimits {
     static let diskReserveBytes: UInt64 = 256 << 20
     /// The size of a small file system divided by that of its disk reserve, the free space that items may not use.
     static let diskReserveShare: UInt64 = 8
-    /// The size of the disk reserve on a file system with less than 64 MiB, unless a quarter of the file system is
-    /// less. It does not shrink with the file system, because the table files hardly do: each has some large items.
+    /// The disk space that is kept free for deletes and compactions on a file system with less than 64 MiB, but at most
+    /// a quarter of the file system. It does not shrink further, because a compaction needs room for several table
+    /// files, and each of them can hold some large items however small the file system is.
     static let smallestDiskReserveBytes: UInt64 = 8 << 20
     /// The most bytes of the disk reserve (the space that items may not use) that placeholder files occupy, so that
     /// other programs cannot use them. The store deletes these files when it needs the space.
@@ -100,7 +102,7 @@ enum StorageLimits {
     /// each column family. The store keeps as many placeholder files, and deletes them when RocksDB needs their disk
     /// space and inodes.
     static let filesToReopen: UInt64 = 16
-    /// When the disk is full, the store deletes placeholder files, so that deletes and compactions can use their space.
-    /// It keeps this number of them, whose space RocksDB needs when it is opened again.
+    /// Placeholder files keep disk space from other programs. When the disk is full, the store deletes them to make
+    /// room for deletes and compactions, except this many, whose space RocksDB needs when it is opened again.
     static let filesKeptToReopen: UInt64 = 4
 }

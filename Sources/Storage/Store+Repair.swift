@@ -1,6 +1,6 @@
 package import Cluster
 
-// The parts of the store that repair uses: leaf digests for anti-entropy, purge marks, and hints for other members.
+// The parts of the store that repair uses: Merkle trees for anti-entropy, tombstone purges, and hints.
 
 extension Store {
     /// The anti-entropy digests of this node, indexed by partition: each is the XOR of the digests of all entries that
@@ -13,7 +13,8 @@ extension Store {
 
     package func tombstones(of partition: PartitionID) -> UInt64 { leaves.tombstones(of: partition) }
 
-    /// The purge mark of a partition, including all changes whose commit the event loop has processed.
+    /// The clocks up to which a partition rejects late writes and has purged its tombstones. They include all changes
+    /// whose commit the event loop has processed.
     package func mark(of partition: PartitionID) -> PurgeMark { meta.purgeMarks[partition] ?? PurgeMark() }
 
     /// The counts and bytes of the hints for each member that a hint was ever stored for, keyed by member index. They
@@ -41,8 +42,9 @@ extension Store {
 }
 
 extension Store {
-    /// Durably raises the purge promise of a partition. The highest clock that the store knows rises at once to that of
-    /// the promise, so that this node creates no version that the promise rejects.
+    /// Durably promises to reject late writes of a partition up to the clock `promise`, because tombstones of that age
+    /// are about to be purged. The highest clock that the store knows rises at once to `promise`, so that this node
+    /// creates no version that it would reject.
     package func submit(
         promise: HybridTimestamp, partition: PartitionID, completion: @escaping (WriteResult) -> Void
     ) {
@@ -50,8 +52,8 @@ extension Store {
         post(.exclusive(.promise(promise, partition: partition)), completion)
     }
 
-    /// Raises a partition's purge mark and removes the rows that the purge names. Requires: these rows are in that
-    /// partition. Accepted while the disk is full, because it frees space.
+    /// Raises the clock up to which a partition's tombstones are purged, and removes the rows that the purge names.
+    /// Requires: these rows are in that partition. Accepted while the disk is full, because it frees space.
     package func submit(_ purge: Purge, completion: @escaping (WriteResult) -> Void) {
         precondition(purge.rows.count <= StorageLimits.rowsPerCommand, "a purge names more rows than a batch may hold")
         raiseHighestClock(to: purge.mark)

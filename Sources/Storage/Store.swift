@@ -10,11 +10,13 @@ package final class Store {
     /// The states of all table names, deleted ones included, as read when the store was opened. They are read again
     /// when the database is reopened after a failure, and the node then merges them into its catalog.
     package private(set) var tables: [TableState]
-    /// The small rows that the store keeps in memory, too, so that reading them never needs the disk: store id, cluster
-    /// record, purge marks, hint totals and fences. They include all changes whose commit the event loop has processed.
+    /// The small rows that the store keeps in memory, too, so that reading them never needs the disk: store id, list of
+    /// members, progress of tombstone purges, counts of hints, and the versions below which writes of single keys are
+    /// refused. They include all changes whose commit the event loop has processed.
     private(set) var meta: MetaSnapshot
     /// The highest clock known to the store, above which the node creates new versions. It is at least the clock of
-    /// every version submitted, and so of every version stored, and of every purge promise.
+    /// every version submitted, and so of every version stored, and at least every clock up to which the store rejects
+    /// late writes because tombstones are purged.
     package private(set) var highestClock: HybridTimestamp
     /// RocksDB's sequence number after the last batch that may have changed items, tables or hints. Nodes report this
     /// number to one another. It goes back only if the disk was rolled back.
@@ -23,7 +25,7 @@ package final class Store {
     package var onStateChange: ((StoreState) -> Void)?
     /// The sign that the data directory had lost acknowledged writes when it was opened, such as the name of a log file
     /// that was cut; nil if there was no such sign. If other members hold copies of the writes, the store then has a
-    /// new store id, so that the node recovers.
+    /// new store id, as a replaced disk has, so that the node recovers its data from them.
     package let lostWrites: String?
     /// Called with the names of RocksDB's log files that another program removed or cut while the store was open.
     /// Nothing is lost: the store has written their rows to other files.
@@ -52,8 +54,8 @@ package final class Store {
     private var refused: [(refusal: WriteRefusal, completion: (WriteResult) -> Void)] = []
     private var isOpen = true
 
-    /// Opens the data directory, or creates it; replays RocksDB's log, reads the catalog and the leaf records, raises
-    /// the boot counter, and starts the commit thread. Blocks meanwhile. `wake` is called from the commit thread and
+    /// Opens the data directory, or creates it; replays RocksDB's log, reads the table catalog and the Merkle trees,
+    /// counts this opening, and starts the commit thread. Blocks meanwhile. `wake` is called from the commit thread and
     /// from `submit`; it must make the loop call `deliverCompletions` soon.
     package init(
         directory: String, nodeID: NodeID, options: StoreOptions, wake: @escaping @Sendable () -> Void
@@ -155,9 +157,9 @@ package final class Store {
         post(.exclusive(.forget(deletions)), completion)
     }
 
-    /// Replaces one of the rows in which the node stores what it knows about its cluster, such as the cluster record.
-    /// The change is visible in `clusterRows` when it is durable. Empty bytes remove the row; only the cluster record
-    /// may be stored empty.
+    /// Replaces one of the rows in which the node stores what it knows about its cluster. The change is visible in
+    /// `clusterRows` when it is durable. Empty bytes remove the row, except that of the cluster record (the members and
+    /// the replication settings), which is then stored empty.
     package func submit(_ row: ClusterRow, _ bytes: [UInt8], completion: @escaping (WriteResult) -> Void) {
         post(.exclusive(.clusterRow(row, bytes)), completion)
     }

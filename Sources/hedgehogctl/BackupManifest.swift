@@ -10,7 +10,7 @@ internal import Foundation
 struct BackupManifest: Codable, Equatable {
     struct Table: Codable, Equatable {
         let name: String
-        /// The table's generation, by which it differs from earlier tables of the same name.
+        /// A number that rises each time a table of this name is created again, and so tells these tables apart.
         var generation: UInt64
     }
 
@@ -58,8 +58,9 @@ struct BackupManifest: Codable, Equatable {
 
     static func now() -> String { Date.now.formatted(.iso8601) }
 
-    /// Throws if the nodes were copied so far apart in time that a restore could bring deleted items back. [One node is
-    /// copied, then an item is deleted, and the other nodes are copied after its tombstone was purged.]
+    /// Throws if the nodes were copied so far apart in time that a restore could bring deleted items back. [Otherwise:
+    /// one node is copied, then an item is deleted, and the other nodes are copied after its tombstone was purged. The
+    /// backup has the item and no tombstone.]
     func checkDuration() throws(ControlFailure) {
         guard let first = try? Date(began, strategy: .iso8601), let last = try? Date(ended, strategy: .iso8601) else {
             throw .damagedBackup("\(Self.fileName) has no valid times")

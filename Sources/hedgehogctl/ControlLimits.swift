@@ -15,8 +15,8 @@ enum ControlLimits {
     /// The time limit of a request that a command sends to every member. It is short, so that the answers of the other
     /// members are shown in time if one does not answer.
     static let memberTimeoutMilliseconds = 2_000
-    /// The time limit of an answer as a whole if hedgehogctl prints it while it arrives, such as a scan. It is a day,
-    /// because a shorter limit for each piece of the answer finds a node that has stopped.
+    /// The time limit of an answer as a whole if hedgehogctl prints it while it arrives, such as a scan. It can be as
+    /// long as a day, because a separate, short limit on the wait for each piece detects a node that has stopped.
     static let streamTimeoutMilliseconds = 86_400_000
     /// How many times a backup or a restore repeats a request, once a second, while the node answers that it cannot
     /// serve it yet.

@@ -17,7 +17,8 @@ struct HintBacklog: ServerAnswer {
     }
 
     let pendingPerNode: [String: Int]
-    /// The hint counters of each target node; nil from servers of the original API, which have no such counters.
+    /// The hint counters of each target node; nil from the earlier HedgehogDB server written in Go, which has no such
+    /// counters.
     let accounts: [String: Account]?
     let hints: [String: [PendingHint]]
 

@@ -104,8 +104,8 @@ struct NodeList: ServerAnswer {
         let hintsPending: Int?
         let divergentKeys: Int?
 
-        /// The name of a member's state, such as `alive`. Servers of the original API send only a number, from which
-        /// the name is derived.
+        /// The name of a member's state, such as `alive`. The earlier HedgehogDB server written in Go sends only a
+        /// number, from which the name is derived.
         var stateName: String {
             if let state { return state }
             switch status {

@@ -101,8 +101,9 @@ final class Session {
         return try exchange(call, at: node, signedBy: MessageSigner(secret))
     }
 
-    /// Sends a command signed with the cluster secret. The signature must name the node's challenge, which the client
-    /// learns from the answer to its first attempt. So it tries twice at most.
+    /// Sends a command signed with the cluster secret. To prevent replays, the signature must include a random number
+    /// that the node chose at its start (the challenge). The node sends that number when it refuses the first attempt,
+    /// and the command is then signed and sent once more.
     private func exchange(
         _ call: Call, at node: ServerAddress, signedBy signer: MessageSigner, isSecond: Bool = false
     ) throws -> ClientResponse {
@@ -275,9 +276,9 @@ extension Session {
 /// arrived for a time. Stores a thrown error until the request has ended, because the functions that the HTTP client
 /// calls cannot throw.
 private final class Relay {
-    /// The time limit for the next piece of an answer is divided into this number of ticks of a timer, which are
-    /// counted. [The program waits for a slow terminal longer than the time limit. A single timer would then end the
-    /// request at once, although further pieces have arrived.]
+    /// The time limit for the next piece of an answer is counted in this many ticks of a timer, so that a long pause of
+    /// the program itself counts as one tick. [Otherwise: the program waits for a slow terminal longer than the time
+    /// limit, and a single timer then ends the request although further pieces have arrived.]
     private static let ticks = 5
 
     private let sink: ([UInt8]) throws -> Void

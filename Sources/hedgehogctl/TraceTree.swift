@@ -14,8 +14,8 @@ extension TraceSurvey {
         return text
     }
 
-    /// The traces that a span link connects with another printed trace. They are shown below that trace, not as trees
-    /// of their own.
+    /// The traces that another printed trace has caused, such as the replay of a write's hint. They are shown below
+    /// that trace, not as trees of their own.
     var linkedTraces: [String] {
         let known = Set(spans.map(\.traceId))
         let linked = spans.filter { span in

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests the promises by which members decide on the next cluster record. Without them, the members could decide two
-/// different records.
+/// Tests the Paxos promises by which members agree on the next cluster record, which lists the members. Without the
+/// promises, they could decide on two different records.
 @Suite struct AcceptorTests {
     private let present = WireSamples.record(members: 3)
     private var fresh: Acceptor { Acceptor(predecessor: present.hash) }

@@ -297,7 +297,7 @@ import Testing
     func unconfirmedPeer(isEmpty: Bool) throws {
         if !isEmpty { group.plant("a", clock: 5, on: [0]) }
         // In this test, node 1 has just started. Its disk was perhaps rolled back, and no other member has confirmed
-        // the disk yet, so node 1 does not vote.
+        // the disk yet, so the answers of node 1 do not count towards read quorums.
         group.unconfirmed = [1]
         let outcome = try #require(group.compare(0, with: 1, takesAll: true))
         #expect(outcome.inSync.isEmpty)

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Cluster
 
-/// Tests the cluster records that follow the first one, when the members change.
+/// Tests how the cluster record, which lists the members and the replication settings, changes with the members.
 @Suite struct ChangedRecordTests {
     private let first = WireSamples.record(members: 3)
     private let newcomer = ClusterRecord.Member(nodeID: "node-4", storeID: StoreID(high: 4, low: 4))

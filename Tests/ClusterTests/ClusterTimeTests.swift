@@ -2,7 +2,7 @@ import Testing
 
 @testable import Cluster
 
-/// Tests of cluster time between running members whose wall clocks are wrong.
+/// Tests of cluster time, the median of the members' wall clocks, between running members whose clocks are wrong.
 @Suite struct ClusterTimeTests {
     private static let year: Int64 = 31_536_000_000
     private let group: MemberGroup

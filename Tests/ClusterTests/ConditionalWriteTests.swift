@@ -67,8 +67,9 @@ import Testing
             node.store.submit(fence: fence, at: RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)) { _ in }
             node.store.settle()
         }
-        // In this test, only node 2 stores the put; fences on the other nodes refuse it. So node 2 tries again under a
-        // new version, and the test network holds back the messages of that attempt.
+        // In this test, only node 2 stores the put; the other nodes refuse it, because they have promised a conditional
+        // write to accept no older version. So node 2 tries again under a new version, and the test network holds back
+        // the messages of that attempt.
         group.held = { message in
             message.from == 2 && (message.isConditionalWrite || message.isFence && message.to == 2)
                 || message.from == 0 && message.isFence && message.to == 1
@@ -203,8 +204,9 @@ extension ReplicaGroup {
         }
     }
 
-    /// Makes a node settle the keys of its fences, as member `other` asks it to while `other` recovers its lost disk.
-    /// Returns true if the node has no fence left that the lost disk may have had, too.
+    /// A fence is a replica's promise to a conditional write to refuse older writes of a key. Member `other` has lost
+    /// its fences with its disk, and asks a node to write each fenced key again under a new version, which ends the
+    /// fence. Returns true if the node has no fence left that the lost disk may have had, too.
     fileprivate func settleFences(of node: MemberIndex, for other: MemberIndex) -> Bool {
         nodes[node].replica.settleFences(olderThanMilliseconds: 0, with: other) == .stored
     }

@@ -2,15 +2,16 @@ import Testing
 
 @testable import Cluster
 
-/// Tests that a strong operation asks a fence quorum, and not only R replicas, in two cases: before a write chooses its
-/// version, and before a read answers that there is no item. Here R is 1, and the fence quorum is 2.
+/// Tests that a strong operation asks a fence quorum (the largest of R, N - W + 1 and a majority), and not only R
+/// replicas, in two cases: before a write chooses its version, and before a read answers that there is no item. Here R
+/// is 1, and the fence quorum is 2.
 @Suite struct FenceQuorumTests {
     private let group: ReplicaGroup
 
     init() throws { group = try ReplicaGroup(quorums: (read: 1, write: 3)) }
 
-    /// The number of calls in which the coordinator has asked a replica for the item or its version. The test compares
-    /// it with the size of the fence quorum.
+    /// The number of calls in which the coordinator has asked a replica for the item or its version. The tests check
+    /// that it asks a majority, even though R is smaller.
     private var asked: Int { group.delivered.count { !$0.message.isWrite } }
 
     @Test("A strong read that finds nothing asks a majority of the replicas")

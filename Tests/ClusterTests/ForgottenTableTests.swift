@@ -55,8 +55,8 @@ import Testing
         #expect(shorter.state(of: name) == nil && shorter.oldDeletionCount == 0)
         #expect(shorter.digest == catalog.digest)
         #expect(shorter.mergeResult(of: deletion) == .known)
-        // If a table of the deleted name is created again, it gets the same state from a member that knows the deletion
-        // and from one that has forgotten it.
+        // A table is created again under the name of a deleted one. It must get the same catalog entry whether the
+        // member that creates it still stores the deletion or has already removed it from its catalog.
         let again = try shorter.creating(name, nowMilliseconds: Self.start + 4_000)
         #expect(try again == catalog.creating(name, nowMilliseconds: Self.start + 4_000))
         #expect(again.supersedes(deletion))

@@ -312,16 +312,16 @@ extension ReplicaGroup {
         let pending = group.nodes[0].pendingHints
         #expect(pending.exist(for: 2) && !pending.exist(for: 1))
         group.dead = []
-        // A node that has just returned may reject the hints of the first replay pass, because it does not know the
-        // sender yet. So anti-entropy waits for further replay passes, until three of them have failed.
+        // A node that has just returned may reject the first attempt to send it its hints, because it does not know the
+        // sender yet. So anti-entropy with that node waits for hinted handoff until three attempts have failed.
         group.lost = { $0.isWrite && $0.to == 2 ? .timedOut : nil }
         #expect(pending.exist(for: 2), "the anti-entropy session that a returning node starts must wait")
         group.tickHandoff(1_500)
         #expect(pending.exist(for: 2))
         group.tickHandoff(2_500)
         #expect(!pending.exist(for: 2) && group.totals(2).pending == 40)
-        // After three failed replay passes, anti-entropy waits for no other, not even for one that is running.
-        // Otherwise it would never start if a pass happened to run at each of its attempts.
+        // After three failed attempts to send a node its hints, anti-entropy waits for no other, not even for one that
+        // is running. Otherwise it would never start if hints happened to be under way whenever it was due.
         group.held = { $0.isWrite && $0.to == 2 }
         group.tickHandoff(2_000)
         #expect(!pending.exist(for: 2))

@@ -52,7 +52,8 @@ import Testing
         #expect(request(.remove("node-1"), at: 0) == nil)
         group.run(milliseconds: 10_000)
         #expect(names(1) == ["node-2", "node-3"])
-        // The members that stay keep their indexes, so those no longer begin with 0.
+        // The member with index 0 has left the cluster. The others keep their indexes, and must still report the state
+        // of every partition correctly.
         #expect(group.member(1).partitionStates == [.ok: 16])
         #expect(group.member(0).record == nil)
         #expect(group.member(0).bootstrapProblems[0].contains("has left the cluster"))
@@ -76,8 +77,9 @@ import Testing
         #expect(request(.add("node-4"), at: 0) == nil)
     }
 
-    /// In this test, the purge marks cover all items, so that a key without a row counts as deleted. A member that gets
-    /// a partition back must therefore copy all of its rows before it answers reads.
+    /// In this test, tombstones count as purged up to the clock of the newest item, so a replica takes any item that it
+    /// lacks for a deleted one. A member that gets a partition back must therefore copy all of its rows before it
+    /// answers reads.
     @Test("Rows of partitions that a member gives up are removed, and copied again when it gets them back")
     func releasing() throws {
         for number in 0..<50 { _ = group.write("\(number)", "k\(number)", at: number % 3) }

@@ -98,7 +98,8 @@ import Testing
         #expect(membership.storeID(of: Self.record.members[1]) == new.storeID)
         let old = Self.node(2, boot: 6, sequence: 200)
         // The test delivers this heartbeat at 6,000 ms, when the failure timeout has passed. Before that, a heartbeat
-        // with another store id would count as one of a second process with the same node id.
+        // that names another disk (store id) of a live member would be taken for that of a second process with the same
+        // node id.
         #expect(membership.apply(old, isDirect: true, nowMilliseconds: 6_000) == .contradicted(new))
         #expect(membership.apply(old, nowMilliseconds: 6_000) == .accepted)
         #expect(known == new)

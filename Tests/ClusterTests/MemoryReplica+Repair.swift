@@ -2,8 +2,8 @@ import Base
 
 @testable import Cluster
 
-// The Merkle trees, purge marks and hints of a test replica that stores its rows in memory. The trees are computed from
-// all items at each call.
+// The Merkle trees, tombstone purges and hints of a test replica that stores its rows in memory. The trees are computed
+// from all items at each call.
 
 extension MemoryReplica {
     func partition(of key: ItemKey) -> PartitionID { KeyPlace(key: key, partitions: partitions).partition }

@@ -69,8 +69,8 @@ private func text(_ answer: Coordinator.ReadAnswer?) -> String {
         group.plant(nil, clock: 5, on: [0, 1, 2])
         #expect(group.purge(upTo: 10) == nil)
         #expect(!group.transcript.contains { $0.contains("list") })
-        // In this test, a write with a clock above the purge mark has reached only one of the three replicas. The purge
-        // must succeed nevertheless.
+        // In this test, a write has reached only one of the three replicas. It is newer than the clock up to which
+        // tombstones are to be purged, so the purge must succeed although the replicas differ.
         group.plant("b", leaf[0], clock: 30, on: [0])
         group.plant(nil, clock: 25, on: [0, 1, 2])
         #expect(group.purge(upTo: 28) == nil)

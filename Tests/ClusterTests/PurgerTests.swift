@@ -66,8 +66,8 @@ import Testing
 
     @Test("A replica that missed the last step of a purge learns the mark by anti-entropy and purges up to it")
     func lagging() throws {
-        // In this test, node-3 promises to reject writes up to the purge mark, but the call that would make it purge
-        // its tombstones is lost.
+        // In this test, node-3 takes the first step of a tombstone purge: it promises to reject writes as old as the
+        // tombstones. But the call that would make it remove them is lost.
         let isPurge: ([UInt8]) -> Bool = { bytes in
             guard let batch = try? CallBatch(decoding: bytes) else { return false }
             return batch.calls.contains { if case .purge = $0.operation { true } else { false } }

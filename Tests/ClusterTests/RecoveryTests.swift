@@ -278,8 +278,8 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         group.run(milliseconds: 6_000)
         group.loses = { _, _ in false }
         // In this test, the disk of node 0 returns to an earlier state. In one test case, that state is older than the
-        // last start of the node, so it has a lower boot counter. In the other it is newer than that start, so that
-        // only the lower durable sequence shows the rollback.
+        // last start of the node, so it has counted fewer starts. In the other it is newer than that start, and only
+        // the lower number of its last synced write shows the rollback.
         if what == "counter" { state.bootCounter -= 1 }
         try group.restart(0, on: state)
         #expect(!group.member(0).isRecovering, "no peer has detected the rollback yet")
@@ -309,7 +309,7 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         try group.restart(0, on: state)
         group.loses = { _, _ in false }
         // In this test, no read quorum is available, so reads must fail: A has restarted on a rolled back disk and does
-        // not vote before another node has confirmed the disk, B is down, and C alone is too few.
+        // not count until another node has checked the disk for a rollback, B is down, and C alone is too few.
         #expect(group.read(at: 2) == "unavailable")
         #expect(group.read(at: 0) == "unavailable")
         group.run(milliseconds: 30_000)
@@ -330,9 +330,9 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         group.run(milliseconds: 2_000)
         group.stop(0)
         group.loses = { _, _ in false }
-        // In this test, the end of node 0's write-ahead log is lost, so the restarted node reports a higher boot
-        // counter, as usual, but a lower durable sequence. Other nodes do not notice, because the test network loses
-        // all heartbeats but no writes.
+        // In this test, the end of node 0's write-ahead log is lost. Only its heartbeats could show that to the other
+        // nodes, by a lower number of its last synced write. The test network loses all heartbeats until new writes
+        // have raised that number above the old one. The loss must be noticed nevertheless.
         group.losesMessage = { _, bytes in (try? GossipMessage(decoding: bytes)) != nil }
         state.bootCounter = group.nodes[0].store.state.bootCounter
         let lost = group.nodes[0].store.state.sequence

@@ -50,7 +50,8 @@ final class ReplicaGroup {
         }
     }
 
-    /// Decides whether the replica of a test node votes, takes writes and agrees to purges, as the test has set it.
+    /// Decides, as the test has set it, whether the replica of a test node counts towards read quorums, takes writes
+    /// and agrees to purge tombstones.
     final class Policy: ReplicaPolicy {
         let partitions: Int
         private let index: MemberIndex
@@ -162,8 +163,8 @@ final class ReplicaGroup {
     var dead: Set<MemberIndex> = []
     var recovering: Set<MemberIndex> = []
     var suspect: Set<MemberIndex> = []
-    /// Nodes that have just started: no peer has confirmed yet that their disk was not rolled back, so they do not
-    /// vote. The other nodes consider them alive.
+    /// Nodes that have just started: no peer has confirmed yet that their disk was not rolled back, so their answers do
+    /// not count towards read quorums. The other nodes consider them alive.
     var unconfirmed: Set<MemberIndex> = []
     /// Test nodes that count as busy with client operations, which slows their hinted handoff down.
     var busy: Set<MemberIndex> = []

@@ -43,8 +43,9 @@ import Testing
 @Suite struct ReplicaWindowTests {
     private static let mebibyte = 1 << 20
 
-    /// Returns the replica window that results from a simulated replica. For one second, the replica has answered a
-    /// write of 1 MiB every `milliseconds`, and always had another write waiting.
+    /// Returns the window of a simulated replica: the limit on the bytes of its unanswered writes, which follows its
+    /// speed. For one second, the replica has answered a write of 1 MiB every `milliseconds`, and always had another
+    /// write waiting.
     private static func window(answersEvery milliseconds: UInt64) -> ReplicaWindow {
         var window = ReplicaWindow(WriteLimits())
         window.enter(mebibyte, nowNanoseconds: 0)
@@ -79,8 +80,8 @@ import Testing
     func isBehind(milliseconds: UInt64, silentMilliseconds: UInt64, expected: Bool) {
         let window = Self.window(answersEvery: milliseconds)
         let now = 1_000_000_000 + silentMilliseconds * 1_000_000
-        // In this test, a replica that still answers writes is compared with other replicas, which answer 100 MiB of
-        // writes per second. A silent replica is judged by the duration of its silence alone.
+        // The test checks when a replica counts as too slow. One that still answers writes is compared with the other
+        // replicas, which answer 100 MiB per second. A silent one is judged by the duration of its silence alone.
         let usualRate = silentMilliseconds == 0 ? Double(100 * Self.mebibyte) : nil
         #expect(window.isBehind(usualRate: usualRate, nowNanoseconds: now) == expected)
     }

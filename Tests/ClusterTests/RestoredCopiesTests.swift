@@ -90,7 +90,7 @@ import Testing
 }
 
 extension MemberGroup {
-    /// Whether every member of the test cluster votes.
+    /// Whether the answers of every member of the test cluster count towards read quorums.
     fileprivate var areReady: Bool {
         nodes.allSatisfy { node in node.member.map { !$0.isRecovering && !$0.isUnconfirmed } ?? false }
     }

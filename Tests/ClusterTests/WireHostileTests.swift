@@ -49,8 +49,8 @@ private struct Pieces {
     /// answer.
     func answer(_ code: UInt8) -> Pieces { u16(0).u16(1).u8(code) }
 
-    /// Appends one row to a message that lists the rows of a leaf. If `table` is nil, the row belongs to the same table
-    /// as the row before it.
+    /// Appends one row to a message that lists the rows of a Merkle tree leaf. If `table` is nil, the row belongs to
+    /// the same table as the row before it.
     func row(_ flags: UInt8, of table: UInt64? = nil, _ key: String) -> Pieces {
         (table.map { u8(flags).u64($0) } ?? u8(flags | 2)).key(key).version().u64(0)
     }

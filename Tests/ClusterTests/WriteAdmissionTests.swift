@@ -2,7 +2,7 @@ import Testing
 
 @testable import Cluster
 
-/// Tests of writes to three replicas whose replica windows have room for only one write at a time.
+/// Tests of a coordinator that may have only one unanswered write at a time at each of three replicas.
 @Suite struct WriteAdmissionTests {
     private let group: ReplicaGroup
 

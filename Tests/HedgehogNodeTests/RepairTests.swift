@@ -266,8 +266,8 @@ import Testing
         for index in 0..<3 {
             let body = Array("{\"node\":\"node-\(index + 1)\"}".utf8)
             let answer = cluster.client(index).ask("POST", "/internal/v1/admin/accept-data-loss", [], body)
-            // When two nodes vote again, the third has perhaps recovered its lost writes from them. It then refuses the
-            // operator's command to accept that these writes are lost, and the test allows that.
+            // Once two nodes serve reads again, the third has perhaps recovered its lost writes from them. It then
+            // refuses the operator's command to accept that these writes are lost, and the test allows that.
             #expect(answer?.status == 200 || index == 2 && answer?.status == 409, "\(answer?.text ?? "")")
         }
         for index in 0..<3 { cluster.poll(index, "is ready") { $0.get("/readyz")?.status == 200 } }
@@ -279,7 +279,7 @@ import Testing
     @Test("A member that starts without peers reports what it waits for before it votes")
     func unconfirmed() throws {
         // With a long failure timeout, the stopped nodes do not count as dead during the test. If all others were dead,
-        // the restarted node would vote without waiting for one of them to confirm its disk.
+        // the restarted node would serve reads without waiting for a peer to confirm that its disk was not rolled back.
         let cluster = try cluster([.failureTimeout: "5000"])
         for index in 0..<3 { cluster.stop(index) }
         try cluster.start(1)

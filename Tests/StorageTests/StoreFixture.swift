@@ -170,7 +170,7 @@ func settlement(_ hint: Hint, _ fate: HintSettlement.Fate = .delivered) -> HintS
     HintSettlement(target: hint.target, place: hint.place, version: hint.write.item.version, fate: fate)
 }
 
-/// Returns keys that all belong to one leaf of one partition, for tests of the rows of a single leaf.
+/// Returns keys that all belong to one leaf of a partition's Merkle tree, for tests of the rows of a single leaf.
 func keysOfOneLeaf(_ count: Int, partitions: Int) -> [String] {
     let place = KeyPlace(key: itemKey("k0"), partitions: partitions)
     let keys = (0...).lazy.map { number in "k\(number)" }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Storage
 
-/// The digests of all leaves that the store must report, computed from the rows that it should hold.
+/// The digests of all Merkle tree leaves that the store must report, computed from the rows that it should hold.
 private struct TreeModel {
     static let partitions = 16
     var entries: [ItemAddress: EntryHeader] = [:]

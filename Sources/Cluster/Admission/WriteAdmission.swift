@@ -1,7 +1,7 @@
 internal import DequeModule
 
 /// Decides when the client writes that this node coordinates may begin, so that a write that has begun finds room in
-/// the store's queue and in the lanes to its replicas.
+/// the store's queue and in the send queues to its replicas.
 ///
 /// Each replica has a window: a limit for the bytes of writes that it has not answered yet. A write begins when the
 /// windows of all its live replicas and this node's commit queue have room, and waits in a queue otherwise. It does not
@@ -14,8 +14,8 @@ final class WriteAdmission {
     private let clock: any TimeSource
     private let limits: WriteLimits
     /// How long a write may wait for room in the replica windows: the operation timeout minus the replica timeout,
-    /// because the replicas need that time to answer. [A write begins just before its timeout, and its client does not
-    /// learn whether it was applied.]
+    /// because the replicas need that time to answer. [Otherwise: a write begins just before its timeout, and its
+    /// client does not learn whether it was applied.]
     private let waitNanoseconds: UInt64
     private var windows: [ReplicaWindow]
     private var waiting: Deque<WriteRoom> = []
@@ -47,9 +47,9 @@ final class WriteAdmission {
             return completion(true)
         }
         // A write waits until its replicas have room, even if that will hardly be in time: if it were refused, its
-        // client would send it again at once. [Receiving refused writes takes the time that the node needs for those it
-        // has accepted.] A write is refused only if too many bytes would wait; an empty queue takes a write of any
-        // size.
+        // client would send it again at once. [Otherwise: receiving refused writes takes the time that the node needs
+        // for those it has accepted.] A write is refused only if too many bytes would wait; an empty queue takes a
+        // write of any size.
         guard waiting.isEmpty || waitingBytes + room.bytes <= limits.waitingBytes else { return completion(false) }
         room.wait(since: now, completion)
         waiting.append(room)
@@ -109,7 +109,8 @@ extension WriteAdmission {
         return granted
     }
 
-    /// The replicas in whose windows a write finds no room, so that it has to wait; empty if it may begin.
+    /// The replicas for which a write has to wait, because it would exceed their windows (limits for the bytes of
+    /// unanswered writes); empty if it may begin.
     private func obstacles(
         to room: WriteRoom, reserved: Set<MemberIndex> = [], nowNanoseconds now: UInt64
     ) -> [MemberIndex] {
@@ -155,7 +156,7 @@ final class WriteRoom {
     fileprivate let bytes: Int
     fileprivate let replicas: ReplicaSet
     fileprivate let quorum: Quorum
-    /// The replicas in whose windows the write occupies room.
+    /// The replicas at which this write counts against the limit for the bytes of unanswered writes.
     fileprivate var occupied: [MemberIndex] = []
     fileprivate private(set) var waitingSince: UInt64 = 0
     /// Called when the write's wait for room in the replica windows ends: with true if the write may begin, with false

@@ -1,20 +1,23 @@
 /// Limits for the client writes that one node coordinates: how many bytes of them may wait or be under way.
 package struct WriteLimits: Equatable, Sendable {
-    /// The lowest limit of a replica window, which applies however slow the replica is. A single write may exceed it.
+    /// The lowest limit of a replica window (the bytes of writes that a replica has not answered yet), which applies
+    /// however slow the replica is. A single write may exceed it.
     package var minimumWindowBytes = 4 << 20
-    /// The highest limit of a replica window, which applies however fast the replica is. It is so low that the writes
-    /// of several coordinators together fit into the write queue of a store.
+    /// The highest limit of a replica window (its bytes of unanswered writes), which applies however fast the replica
+    /// is. It is so low that the writes of several coordinators together fit into the write queue of a store.
     package var maximumWindowBytes = 16 << 20
-    /// The limit for the bytes of client writes that wait for room in replica windows. Further writes are refused.
+    /// The limit for the bytes of client writes that wait because their replicas have too many unanswered writes.
+    /// Further writes are refused.
     package var waitingBytes = 256 << 20
-    /// The limit for the bytes of calls that wait in one lane to a peer. It is higher than the limit of a replica
-    /// window, so that only a peer which is behind reaches it.
+    /// The limit for the bytes of calls that wait in one lane (send queue) to a peer. It is higher than the limit for
+    /// unanswered client writes per replica, so only a slow peer, for which writes no longer wait, reaches it.
     package var laneBytes = 32 << 20
 
     package init() {}
 
-    /// The time in which a replica should answer all writes of a full replica window. It is longer than a write of the
-    /// largest usual item takes, so that the window does not limit throughput, and a fraction of the replica timeout.
+    /// The time in which a replica should answer a full window: all the writes that may be under way to it at once. It
+    /// is longer than a write of the largest usual item takes, so that the window does not limit throughput, and a
+    /// fraction of the replica timeout.
     static let drainSeconds = 0.25
     /// The bytes that each item of an import or a batch occupies in a replica window beside its key and value, because
     /// small items cost a replica more time than their size suggests. Without it, the smallest window would hold 20,000

@@ -19,8 +19,9 @@ final class AntiEntropySession {
         /// The size of the rows that this node copied from the peer, in bytes, to report progress and to keep to the
         /// allowed rate.
         var pulledBytes = 0
-        /// The partitions in which this node now holds everything that the peer held, each with the peer's purge mark.
-        /// A node that recovers or joins the cluster learns from them which partitions it still has to copy.
+        /// The partitions in which this node now holds everything that the peer held, each with the time up to which
+        /// the peer has purged its tombstones. A node that recovers or joins the cluster learns from them which
+        /// partitions it still has to copy.
         var inSync: [PartitionID: HybridTimestamp] = [:]
         /// Why the anti-entropy session failed; nil if it did not.
         var failure: String?
@@ -74,8 +75,8 @@ final class AntiEntropySession {
     /// For each partition whose leaves are being compared, the peer's leaf digests and the number of leaves still to be
     /// compared.
     private var open: [PartitionID: (theirs: PartitionLeaves, left: Int, failed: Bool)] = [:]
-    /// The number of partitions in which this node is raising its purge mark to the peer's. The anti-entropy session
-    /// does not end before all are raised.
+    /// The number of partitions in which this node is purging the tombstones that the peer has purged already. The
+    /// anti-entropy session does not end before that is done.
     private var adoptingMarks = 0
 
     init(
@@ -175,9 +176,9 @@ final class AntiEntropySession {
         }
     }
 
-    /// Compares the leaves of each partition with the peer's. If the peer's purge mark of a partition is higher, this
-    /// replica adopts it. It purges the partition before the comparison if its purge promise covers that mark;
-    /// otherwise it adopts the mark after the comparison.
+    /// Compares the Merkle leaves of each partition with the peer's. If the peer has purged tombstones up to a later
+    /// time, this replica does the same: before the comparison if it has already promised to reject writes up to that
+    /// time, and otherwise after the comparison.
     private func take(_ theirs: ArraySlice<PartitionLeaves>) {
         guard let next = theirs.first else { return advance() }
         let rest = theirs.dropFirst()
@@ -231,16 +232,17 @@ final class AntiEntropySession {
         advance()
     }
 
-    /// Records that this replica holds every row that the peer held in a partition. If the peer's purge mark is higher,
-    /// adopts it. [All replicas promise a mark; one of them loses its disk and recovers before the others purge up to
-    /// the mark. It never promised the mark, and would keep the tombstones, and differ, for ever.] The mark is adopted
-    /// only after the rows were copied, because a key without a row counts as deleted at the mark.
+    /// Records that this replica holds every row that the peer held in a partition. If the peer's purge mark, the time
+    /// up to which it has purged tombstones, is higher, adopts it. [Otherwise: all replicas agree on a mark; one of
+    /// them loses its disk and recovers before the others purge up to the mark. It no longer knows the mark, so it
+    /// keeps the tombstones, and differs, for ever.] The mark is adopted only after the rows were copied, because a key
+    /// without a row counts as deleted at the mark.
     private func completePartition(_ theirs: PartitionLeaves) {
         let partition = theirs.partition
         outcome.inSync[partition] = theirs.purged
         guard !takesAll, !theirs.isRecovering, theirs.purged > store.mark(of: partition).purged else { return }
-        // A replica that is recovering may still lack rows that other replicas held when they purged, so it does not
-        // adopt their purge mark.
+        // A recovering replica does not yet purge tombstones as far as the peer has: old rows that it still lacks would
+        // then count as deleted.
         guard replica.policy.votes else { return outcome.isPartial = true }
         if PlantedFault.markNotAdopted.isPlanted { return }
         adoptingMarks += 1

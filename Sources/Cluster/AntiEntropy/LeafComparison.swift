@@ -87,8 +87,8 @@ final class LeafComparison {
             return our.held.replaces(their.held) ? .push(our) : nil
         case (let our?, nil):
             guard our.held.version.clock <= theirs.purged, !theirs.isRecovering else { return .push(our) }
-            // This replica is going to adopt the peer's purge mark after the comparison. It then removes all tombstones
-            // up to that mark at once, so no single tombstone is removed here.
+            // A tombstone that the peer has purged is not removed singly if this replica is going to purge all
+            // tombstones of that age after the comparison.
             return our.held.isTombstone && purgesLater ? nil : .drop(our)
         case (nil, let their?):
             let mark = session.store.mark(of: place.partition)
@@ -99,8 +99,8 @@ final class LeafComparison {
         }
     }
 
-    /// Whether this replica adopts the peer's purge mark after the comparison, because that mark is higher than its
-    /// own.
+    /// Whether this replica purges tombstones after the comparison, because the peer has purged the partition up to a
+    /// later time.
     private var purgesLater: Bool {
         !session.takesAll && session.store.mark(of: place.partition).purged < theirs.purged
     }
@@ -198,8 +198,9 @@ extension LeafComparison {
                 settled(true)
             case .superseded, .overtaken, .tableDeleted: settled(true)
             // This replica refuses the row, because it waits for a conditional write of the same item. If it needs all
-            // rows of the partition, it asks the peer for the row again at once. [Clients change several items all the
-            // time. In each anti-entropy session, this replica refuses one of them, and never has all rows.]
+            // rows of the partition, it asks the peer for the row again at once. [Otherwise: clients change several
+            // items all the time. In each anti-entropy session, this replica refuses one of them, and never has all
+            // rows.]
             case .fenced where session.takesAll && attempt < AntiEntropyLimits.attemptsPerFencedRow:
                 fetch(row, table, attempt: attempt + 1)
             // The row could not be stored now. A later anti-entropy session copies it.
@@ -227,8 +228,9 @@ extension LeafComparison {
         }
     }
 
-    /// Removes a row that the peer has purged: the item was deleted, and this replica missed the delete. The purge mark
-    /// stays as it is, because rows below the peer's mark may still have to be copied.
+    /// Removes a row that the peer has purged: the item was deleted, and this replica missed the delete. The purge
+    /// mark, the time at which a missing key counts as deleted, is not raised to the peer's, because older rows may
+    /// still have to be copied.
     private func drop(_ row: LeafList.Row) {
         let gone = Purge.Row(table: row.place.table, key: row.place.key, version: row.held.version)
         let mark = session.store.mark(of: place.partition).purged

@@ -38,7 +38,8 @@ package struct PartitionLeaves: Equatable, Sendable {
 }
 
 extension ReplicaStore {
-    /// The root of one partition's Merkle tree: a digest of all its rows and its purge mark.
+    /// The root of one partition's Merkle tree: a digest of all its rows and of the time up to which its tombstones
+    /// were purged.
     func root(of partition: PartitionID, _ roots: [UInt64]) -> UInt64 {
         var bytes: [UInt8] = []
         bytes.appendBigEndian(roots[partition])

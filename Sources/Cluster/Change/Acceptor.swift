@@ -52,8 +52,8 @@ struct Acceptor: Equatable {
     }
 
     /// Returns the member's promises together with a new one: to accept no cluster record under a lower ballot than
-    /// `ballot`. Nil if the member has promised that ballot or a higher one before. [A proposer loses its disk, and
-    /// uses the same ballot for another record.]
+    /// `ballot`. Nil if the member has promised that ballot or a higher one before: even an equal ballot is refused.
+    /// [Otherwise: a proposer loses its disk, and uses the same ballot for another record.]
     func promising(_ ballot: Ballot) -> Acceptor? {
         guard ballot > promised else { return nil }
         var next = self

@@ -1,11 +1,12 @@
 /// Prepares this node for the end of a change of the members. For each partition that the node will hold afterwards, it
 /// copies everything that the current replicas hold, even if the node is one of them.
 ///
-/// The copying begins when all members work with the cluster record of the change. From then on a write is acknowledged
-/// only when a quorum of the next members holds it, too, so only older writes have to be copied. [A member that still
-/// works with the previous record acknowledges a write after this node has copied the partition.] Each partition is
-/// compared with all its current replicas, because an eventual write may be on a single one. Only a failed member that
-/// is being removed is left out while it does not answer: every acknowledged strong write is on another replica, too.
+/// The copying begins when all members work with the cluster record of the change. [Otherwise: a member that still
+/// works with the previous record acknowledges a write after this node has copied the partition.] From then on a write
+/// is acknowledged only when a quorum of the next members holds it, too, so only older writes have to be copied. Each
+/// partition is compared with all its current replicas, because an eventual write may be on a single one. Only a failed
+/// member that is being removed is left out while it does not answer: every acknowledged strong write is on another
+/// replica, too.
 final class CatchUp {
     private let replica: Replica
     private unowned let calls: any PeerCalls
@@ -15,8 +16,8 @@ final class CatchUp {
     /// partitions.
     private let allHaveRecord: () -> Bool
     private let partitions: [PartitionID]
-    /// For each partition, the current replicas from which this node has copied what it lacked, and the purge mark that
-    /// each had. The partition is complete when all its current replicas are listed.
+    /// For each partition, the current replicas from which this node has copied what it lacked, and the time up to
+    /// which each had purged tombstones. The partition is complete when all its current replicas are listed.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
     private var session: AntiEntropySession?
     /// The partitions that this node holds only after the change of the members, and how much the ended anti-entropy
@@ -121,8 +122,8 @@ final class CatchUp {
         }
     }
 
-    /// Raises this node's purge marks to those of the current replicas, one partition after another, so that it refuses
-    /// late writes of purged items as they do.
+    /// Purges each partition's tombstones up to the latest time that one of its current replicas has purged (the purge
+    /// mark), so that this node refuses late writes of purged items as they do.
     private func adoptMarks() {
         let store = replica.store
         let next = partitions.lazy.compactMap { [self] partition -> (PartitionID, HybridTimestamp)? in

@@ -6,7 +6,8 @@
 ///
 /// The exception is the removal of a member that has failed for good: all others agree without it. If it runs after
 /// all, it is the only member with an older record, and no operation reaches its quorum with one replica. Two members
-/// are too few for that. [The network between them is cut, and each removes the other: two clusters.]
+/// are too few for that. [If two were enough: the network between them is cut, and each removes the other: two
+/// clusters.]
 ///
 /// If the failed member is the one that proposes records, another takes its place. The failed one may have proposed a
 /// record before, which is perhaps in force on a member already. So the new proposer first asks the others to promise
@@ -129,8 +130,8 @@ extension ChangeAgreement {
             let name = record.members[failed].nodeID
             return .refused("\(name) has answered it recently: stop \(name), or try again in some seconds")
         }
-        // While a member recovers from the loss of its disk, no new cluster record may name its new store. [The member
-        // would count as complete, and vote with an empty disk.]
+        // While a member recovers from the loss of its disk, no new cluster record may name its new store. [Otherwise:
+        // the member counts as recovered, and answers quorum reads from an empty disk.]
         if membership.own.isRecovering {
             let advice = "; " + Recovery.adviceForSimultaneousLoss(membership.own.nodeID)
             return .refused("recovering from the loss of its disk" + (next.failedMember == nil ? "" : advice))

@@ -1,10 +1,10 @@
 /// Removes the rows of partitions that this node no longer holds, so that their disk space becomes free.
 ///
-/// It begins when all operations have ended that were sent to this replica before the members changed. [A write is sent
-/// again under the next cluster record, and this node holds the partition again. It acknowledges the write, because it
-/// still has the row, and then removes the row.] It goes on looking for such rows afterwards, because a write from
-/// before the change may have been stored late. While the members change, it does nothing: this node may get a
-/// partition back.
+/// It begins when all operations have ended that were sent to this replica before the members changed. [Otherwise: a
+/// write is sent again under the next cluster record, and this node holds the partition again. It acknowledges the
+/// write, because it still has the row, and then removes the row.] It goes on looking for such rows afterwards, because
+/// a write from before the change may have been stored late. While the members change, it does nothing: this node may
+/// get a partition back.
 final class PartitionRelease {
     private let replica: Replica
     private unowned let calls: any PeerCalls
@@ -45,8 +45,9 @@ final class PartitionRelease {
         guard calls.roster.record.next == nil, replica.policy.votes else { return }
         guard let partition else {
             partition = formerPartition
-            // The purge mark and the fences of the partition are removed before its rows. [The rows are removed first,
-            // and then this node gets the partition back: keys without a row count as deleted at the time of the mark.]
+            // The partition's purge mark (the time up to which tombstones were purged) and its fences (promises to
+            // refuse older writes) are removed before its rows. [Otherwise: the rows are removed first, and then this
+            // node gets the partition back: keys without a row count as deleted at the time of the mark.]
             if let partition { remove([], of: partition) } else { pause(ChangeLimits.releaseIntervalMilliseconds) }
             return
         }
@@ -60,8 +61,8 @@ final class PartitionRelease {
 
     private func pause(_ milliseconds: UInt64) { nextAt = clock.monotonicMilliseconds + milliseconds }
 
-    /// A partition that this node no longer holds, but of which it still stores rows, a purge mark or fences, which are
-    /// to be removed. Nil if there is none.
+    /// A partition that this node no longer holds, but of which it still stores rows, or records of tombstone purges or
+    /// unfinished conditional writes, which are to be removed. Nil if there is none.
     private var formerPartition: PartitionID? {
         let (roster, store) = (calls.roster, replica.store)
         guard let own = roster.selfIndex else { return nil }

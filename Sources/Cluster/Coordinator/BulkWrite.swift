@@ -24,8 +24,8 @@ final class BulkWrite: Operation {
     private var writes: [ReplicaWrite] = []
     private var answers: [MemberAnswer] = []
     private var pending = 0
-    /// The preferred replica, while the writes wait for its acknowledgement; nil once it has answered, or if it is too
-    /// slow to wait for.
+    /// The replica that eventual reads through this node ask first, while the writes wait for its acknowledgement; nil
+    /// once it has answered, or if it is too slow to wait for.
     private var awaited: MemberIndex?
     private var room: WriteRoom?
     private var sentAt: UInt64 = 0
@@ -174,8 +174,9 @@ extension BulkWrite {
     /// `reason`, or with the failures of the replicas if `reason` is nil.
     private func finish(_ reason: Unavailable.Reason?) {
         guard let completion = completion.take() else { preconditionFailure("a bulk write was answered twice") }
-        // Items that were sent keep their room in a replica's window until that replica answers. [An import runs as
-        // fast as the first replica, the others fall behind until their calls time out, and hints are stored for them.]
+        // Items that were sent count against a replica's limit for unanswered writes until that replica answers.
+        // [Otherwise: an import runs as fast as the first replica, the others fall behind until their calls time out,
+        // and hints are stored for them.]
         if writes.isEmpty { room?.leaveAll() }
         let areAllAcknowledged = areAllAcknowledged && !writes.isEmpty
         let answers = (0..<max(items.count, writes.count)).map { index in

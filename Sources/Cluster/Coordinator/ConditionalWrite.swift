@@ -1,5 +1,5 @@
-/// Executes a conditional write of a client, or settles a key, and gives up at the operation timeout. The calls to
-/// replicas are made by `FencedWrite`.
+/// Executes a conditional write of a client, or rewrites a key's newest item to decide whether an unfinished write took
+/// effect. Gives up at the operation timeout. The calls to replicas are made by `FencedWrite`.
 final class ConditionalWrite: Operation {
     private let replicas: ReplicaSet
     private var write: FencedWrite?

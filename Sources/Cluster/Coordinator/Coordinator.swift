@@ -171,8 +171,9 @@ extension Coordinator {
     }
 
     /// Deletes a table if all its replicas confirm twice that it has no items. The second time, they also stop
-    /// accepting writes to the table. [The table is counted, a write is acknowledged, and the deletion arrives: the
-    /// item is lost.] The first time they still accept writes, so that a table with items never refuses any.
+    /// accepting writes to the table. [Otherwise: the table is counted, a write is acknowledged, and the deletion
+    /// arrives: the item is lost.] The first time they still accept writes, so that a table with items never refuses
+    /// any.
     func deleteTableIfEmpty(
         _ table: TableState, trace: RequestTrace, completion: @escaping (EmptyTableAnswer) -> Void
     ) {

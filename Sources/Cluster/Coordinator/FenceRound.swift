@@ -6,15 +6,16 @@ final class FenceRound {
         /// Enough replicas refuse older writes now. Contains the item that the conditional write replaces; nil if the
         /// replicas certainly hold nothing.
         case granted(StoredItem?)
-        /// Replicas refused the fence, because a newer write of the key is stored or under way. The version of that
-        /// write is at least the given one.
+        /// Replicas did not promise to refuse older writes, because a newer write of the key is stored or under way.
+        /// The version of that write is at least the given one.
         case fenced(by: Version)
         case tableDeleted
         case short(last: String?)
     }
 
     private struct Grant {
-        /// The replica that has granted the fence. If its disk is replaced afterwards, the grant no longer counts.
+        /// The replica that has promised to refuse older writes. If its disk is replaced afterwards, the promise no
+        /// longer counts.
         let holder: Holder
         let item: StoredItem?
         let isRecovering: Bool
@@ -23,7 +24,8 @@ final class FenceRound {
     private let replicas: ReplicaSet
     private let context: OperationContext
     private let request: FenceRequest
-    /// The item that the coordinator has read before it asked for the fence; nil if it has read none.
+    /// The item that the coordinator has read before it asked the replicas to refuse older writes; nil if it has read
+    /// none.
     private let known: StoredItem?
     private var grants: [Grant] = []
     private var refusedBy: Version?
@@ -55,8 +57,8 @@ final class FenceRound {
         failIfQuorumImpossible()
     }
 
-    /// Stops waiting for the fences of the replicas, because the conditional write that needs them has ended or begins
-    /// again with other replicas.
+    /// Stops waiting for the replicas' promises to refuse older writes, because the conditional write that needs them
+    /// has ended or begins again with other replicas.
     func cancel() { completion = nil }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
@@ -73,8 +75,8 @@ final class FenceRound {
         if isGranted { finish(.granted(newest)) } else { failIfQuorumImpossible() }
     }
 
-    /// Whether enough replicas have granted the fence. Those that recover a lost disk may have stored a write and lost
-    /// it again, so the others alone must share a replica with every write quorum.
+    /// Whether enough replicas have promised to refuse older writes. Those that recover a lost disk may have stored a
+    /// write and lost it again, so the others alone must share a replica with every write quorum.
     private var isGranted: Bool {
         let valid = grants.filter { context.isCurrent($0.holder) }
         if PlantedFault.fenceAtOne.isPlanted { return !valid.isEmpty }

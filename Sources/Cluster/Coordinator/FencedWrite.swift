@@ -6,7 +6,8 @@
 ///    hold is the one that the change is computed from.
 /// 3. The write of the result, under the version that the fence was made for. It takes effect when W replicas have
 ///    stored it. Replicas refuse it if another coordinator has made a newer fence meanwhile. Then the operation starts
-///    over, and first finds out from the item's lineage whether its last write took effect after all.
+///    over, and first finds out from the item's lineage, the list of its recent changes, whether its last write took
+///    effect after all.
 ///
 /// This is the consensus protocol CASPaxos (Rystsov, 2018), of which the items themselves are the state: a plain write
 /// is an accept without a prepare, which it may skip because it does not depend on an earlier value. The same rounds
@@ -32,7 +33,8 @@ final class FencedWrite: QueuedChange {
             case change
             /// A plain put or delete, which does not depend on the item that it replaces.
             case plain
-            /// To settle the key: the item keeps its value, and W replicas hold it afterwards.
+            /// To settle the key, which decides whether an unfinished write took effect: the newest item is written to
+            /// W replicas again, with the same value and a new version.
             case settle
         }
 
@@ -82,18 +84,19 @@ final class FencedWrite: QueuedChange {
     /// Whether this conditional write is pausing before it begins anew, because another coordinator writes the same
     /// key.
     private var isPausing = false
-    /// The approximate size of the value to be written, in bytes, to request room for it in the replica windows.
+    /// The approximate size of the value to be written, in bytes, which counts against each replica's limit for
+    /// unanswered writes.
     private var valueBytes = 0
-    /// The bytes that the write occupies in the windows of its replicas; nil while the operation reads, and once the
-    /// write is sent.
+    /// The write's share of each replica's limit for the bytes of unanswered writes; nil while the operation reads, and
+    /// once the write is sent.
     private var room: WriteRoom?
     /// Whether it is this operation's turn to change the item, while others wait. If so, it lets the next one begin
     /// when it ends.
     private var holdsKey = false
 
-    /// Prepares a conditional write, or the settling of a key. `sent` is a plain write that was sent to replicas
-    /// before, and that too few have acknowledged; nil if there is none. The caller must end the operation at the
-    /// deadline in `limits`.
+    /// Prepares a conditional write, or a rewrite of a key's newest item that decides an unfinished write. `sent` is an
+    /// unconditional write that was sent to replicas before, and that too few have acknowledged; nil if there is none.
+    /// The caller must end the operation at the deadline in `limits`.
     init(
         _ goal: Goal, _ replicas: ReplicaSet, _ context: OperationContext, sent: StoredItem? = nil,
         within limits: Limits, completion: @escaping (Coordinator.ChangeAnswer) -> Void
@@ -134,12 +137,12 @@ final class FencedWrite: QueuedChange {
     }
 
     /// Begins the conditional write again with the replicas that the item has now, because the members of the cluster
-    /// have changed. The fence that the previous replicas have granted does not count any more. If the result was sent
-    /// to them already, it has perhaps taken effect; the operation reads the item again, and finds that out from its
-    /// lineage.
+    /// have changed. The fence of the previous replicas, their promise to refuse older writes, does not count any more.
+    /// If the result was sent to them already, it has perhaps taken effect; the operation reads the item again, and
+    /// finds that out from its list of recent changes.
     ///
-    /// [The previous replicas have granted a fence. A new one has not, and acknowledges an older write. The conditional
-    /// write is sent to the new replicas, too, and hides the older write, without which it was computed.]
+    /// [Otherwise: the previous replicas have granted a fence. A new one has not, and acknowledges an older write. The
+    /// conditional write is sent to the new replicas, too, and hides the older write, without which it was computed.]
     func membersChanged() {
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         cancelRounds()
@@ -162,8 +165,9 @@ final class FencedWrite: QueuedChange {
         }
     }
 
-    /// Ends the operation if its deadline has passed, and returns whether it has. A replica that recovers a lost disk
-    /// waits until all operations have ended that may count on a fence of that disk.
+    /// Ends the operation if its deadline has passed, and returns whether it has. The operation must not run longer: a
+    /// replica that loses its disk also loses its promises to refuse older writes, and its recovery waits only until
+    /// the operations that rely on them must have timed out.
     private func endIfLate() -> Bool {
         guard context.scheduler.isPast(deadline) else { return false }
         fail(.timedOut(afterMilliseconds: context.scheduler.timeoutMilliseconds))
@@ -242,9 +246,9 @@ extension FencedWrite {
         return decision
     }
 
-    /// Returns the answer to the client if its change must not be made: the lineage of the item shows that the request,
-    /// or another one with the same idempotency key, took effect before, or does not reach back far enough to tell. Nil
-    /// if the change is still to be made.
+    /// Returns the answer to the client if its change must not be made: the item's list of recent changes shows that
+    /// the request, or another one with the same idempotency key, took effect before, or does not reach back far enough
+    /// to tell. Nil if the change is still to be made.
     private func earlierRequest(in item: StoredItem?) -> Coordinator.ChangeAnswer? {
         guard goal.kind == .change, !PlantedFault.repeatedRequestExecuted.isPlanted else { return nil }
         return switch earlier.find(in: item) {
@@ -256,15 +260,16 @@ extension FencedWrite {
     }
 }
 
-// The second round of a conditional write: fences the key.
+// The second round of a conditional write: asks the replicas to refuse older writes of the key (a fence).
 extension FencedWrite {
-    /// Sets the fence, once the windows of the replicas have room for the write that follows it. `item` is the item
-    /// that the operation has read; nil if there is none, or if the operation has not read it.
+    /// Asks the replicas to refuse older writes of the key, once admission control has room for the write that follows.
+    /// `item` is the item that the operation has read; nil if there is none, or if the operation has not read it.
     private func fence(knowing item: StoredItem?) {
-        // Fences are used only when the program versions of all members support conditional writes. Before that, no
-        // item depends on an earlier one, and a strong read is enough to decide whether a write took effect.
+        // Fences (promises to refuse older writes) are used only when the program versions of all members support
+        // conditional writes. Before that, no item depends on an earlier one, and a strong read is enough to decide
+        // whether a write took effect.
         if let problem = context.services.fenceSupport.problem { return fail(.notReady(problem.text)) }
-        // Settling a key is a repair, which does not wait for room in the replica windows.
+        // Rewriting an item to decide an unfinished write is a repair, which bypasses admission control.
         guard goal.kind != .settle else { return sendFence(knowing: item) }
         let bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
@@ -297,7 +302,8 @@ extension FencedWrite {
 
     /// Begins anew after a pause, because another coordinator writes the key, too. The pauses grow and differ between
     /// coordinators, so that one of them finds the time for all its rounds. While a write of this operation may still
-    /// take effect, they stay short: the lineage of the item reaches back only a few writes.
+    /// take effect, they stay short: the item lists only its last few writes, and the operation learns from that list
+    /// whether its own took effect.
     private func startOver(after version: Version) {
         room.take()?.leaveAll()
         guard goal.kind != .settle else { return fail(.contended) }
@@ -336,8 +342,9 @@ extension FencedWrite {
         send(item, answering: .written(item))
     }
 
-    /// Returns the item that settles a key: the present item under a new version, or a tombstone if there is none.
-    /// Writing it removes the fence, and makes sure that W replicas hold the item.
+    /// Returns the item that decides an unfinished write of a key: the present item under a new version, or a tombstone
+    /// if there is none. Writing it ends the replicas' wait for the unfinished write, and makes sure that W replicas
+    /// hold the item.
     private func copy(of base: StoredItem?, as version: Version) -> StoredItem {
         let step = Lineage.Step(version: version, identity: .none)
         return StoredItem(

@@ -37,7 +37,7 @@ struct EarlierRequest {
         /// The client has used the idempotency key for another request before, which took effect.
         case otherRequest
         /// Nobody knows whether the request took effect: its client has had the time to repeat it at another node, and
-        /// the lineage of the item no longer shows all changes since the request arrived.
+        /// the item's list of recent changes no longer shows all changes since the request arrived.
         case forgotten
     }
 
@@ -54,9 +54,11 @@ struct EarlierRequest {
         arrivedAt = change.millisecondsUnread.map { time.milliseconds.subtractingToZero($0) }
     }
 
-    /// Looks for the request in the lineage of the item, which lists its last 32 changes. [A client sends an increment
-    /// to a frozen node, gets no answer, and repeats it at another node. After 32 further changes, the lineage does not
-    /// show the increment any more. The frozen node continues, reads the request, and increments the item once more.]
+    /// Looks for the request in the lineage of the item, which lists its last 32 changes. If the request has waited
+    /// long and the list does not reach back to its arrival, the result is unknown and the request is not executed.
+    /// [Otherwise: a client sends an increment to a frozen node, gets no answer, and repeats it at another node. After
+    /// 32 further changes, the lineage does not show the increment any more. The frozen node continues, reads the
+    /// request, and increments the item once more.]
     func find(in item: StoredItem?) -> Finding {
         if let step = item?.lineage?.steps.last(where: { $0.identity.hash == change.identity.hash }) {
             return step.identity == change.identity ? .effective(step.version) : .otherRequest

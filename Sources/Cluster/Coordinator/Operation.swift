@@ -12,8 +12,8 @@ protocol Operation: AnyObject {
     /// Answers that the operation timed out. Later answers of replicas are ignored.
     func expire(afterMilliseconds timeout: UInt64)
     /// The cluster has new members, and the operation must reach a quorum of them: it begins again, or ends. What
-    /// replicas have answered before does not count any more. [A write has its first acknowledgement when the members
-    /// change. The replica that gave it holds the item no longer afterwards.]
+    /// replicas have answered before does not count any more. [Otherwise: a write has its first acknowledgement when
+    /// the members change. The replica that gave it holds the item no longer afterwards.]
     func membersChanged()
 }
 

@@ -47,9 +47,9 @@ struct OperationContext {
     }
 
     /// Whether a replica still has the store in which it held an item. If its disk was replaced since, the replica does
-    /// not count as a holder. [A acknowledges, A's disk is replaced, B acknowledges: one disk holds the write.] [Only A
-    /// reports the newest version to a reader, A's disk is replaced, B stores the version: one disk holds what the read
-    /// returns, and the next reader does not find it.]
+    /// not count as a holder. [Otherwise: A acknowledges, A's disk is replaced, B acknowledges: one disk holds the
+    /// write.] [Otherwise: only A reports the newest version to a reader, A's disk is replaced, B stores the version:
+    /// one disk holds what the read returns, and the next reader does not find it.]
     func isCurrent(_ holder: Holder) -> Bool {
         holder.storeID == roster.storeID(of: holder.member) || PlantedFault.readCountsLostStore.isPlanted
     }

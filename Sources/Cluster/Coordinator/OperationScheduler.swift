@@ -28,10 +28,10 @@ final class OperationScheduler {
     var nextDeadline: UInt64 { deadlineClock + running.delayMilliseconds }
 
     /// Ends an operation if its deadline has passed, and returns whether it has. A strong operation calls this before
-    /// it uses the answer of a replica, because `tick` may not have run since the deadline. [A node is frozen for
-    /// longer than the operation timeout. When it continues, it reads the answers of replicas from its sockets before
-    /// its timers run. A replica that had acknowledged the write has lost its disk meanwhile and has recovered without
-    /// the write: a recovery waits only until all operations must have timed out.]
+    /// it uses the answer of a replica, because `tick` may not have run since the deadline. [Otherwise: a node is
+    /// frozen for longer than the operation timeout. When it continues, it reads the answers of replicas from its
+    /// sockets before its timers run. A replica that had acknowledged the write has lost its disk meanwhile and has
+    /// recovered without the write: a recovery waits only until all operations must have timed out.]
     func expire(_ operation: any Operation, ifPast deadline: UInt64) -> Bool {
         guard isPast(deadline) else { return false }
         operation.expire(afterMilliseconds: timeoutMilliseconds)

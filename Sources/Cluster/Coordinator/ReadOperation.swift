@@ -12,7 +12,8 @@ final class StrongRead: Operation {
         /// The item, or its tombstone, that W replicas hold; nil if there was never one.
         case item(StoredItem?)
         /// The read gave up, because newer writes of the key overtook its write-back again and again. `above` is the
-        /// highest version seen. Only a read that was told not to settle the key ends like this.
+        /// highest version seen. Only a read that was not allowed to write the newest item again under a new version
+        /// ends like this.
         case undecided(above: Version)
         case noTable
         case unavailable(Unavailable)
@@ -24,7 +25,8 @@ final class StrongRead: Operation {
 
     private var replicas: ReplicaSet
     private let context: OperationContext
-    /// Whether the read settles the key if newer writes overtake its write-back again and again. Otherwise it gives up.
+    /// Whether the read writes the newest item again under a new version if newer writes overtake its write-back again
+    /// and again. Otherwise it gives up.
     private let settles: Bool
     private var completion: ((Outcome) -> Void)?
     private var state = State.askingVersions
@@ -110,8 +112,9 @@ final class StrongRead: Operation {
         conclude(item)
     }
 
-    /// Answers that there is no item, once a fence quorum has reported none. Until then, more replicas are asked: R
-    /// replicas may be fewer than a majority, and there is no row on W replicas that would prove the answer.
+    /// Answers that there is no item, once enough replicas have reported none: the largest of R, N - W + 1 and a
+    /// majority. Until then, more replicas are asked: R replicas may be fewer than a majority, and there is no row on W
+    /// replicas that would prove the answer.
     private func answerNothing(_ versions: VersionRound) {
         if versions.isQuorum(PlantedFault.absentForOneReplica.isPlanted ? .read : .fence) {
             return answer(.item(versions.newest.map { StoredItem(tombstone: $0.version) }))
@@ -169,7 +172,7 @@ final class StrongRead: Operation {
     }
 
     /// Begins the read anew, because newer writes have overtaken its write-back. After several attempts, the read
-    /// settles the key instead, or gives up.
+    /// writes the newest item again under a new version instead, or gives up.
     private func startOver(above version: Version) {
         attempts += 1
         let maySettle = !settles || context.services.fenceSupport.problem == nil
@@ -217,8 +220,8 @@ final class StrongRead: Operation {
 /// An eventual read: the answer of this node's own replica, or of the first live replica that answers.
 ///
 /// If this node has just acknowledged an eventual write of the item, the read waits longer for the replica that the
-/// write has waited for. [The replica asked first is slow, another one is asked after 10 ms, and it does not hold the
-/// client's own write yet.]
+/// write has waited for. [Otherwise: the replica asked first is slow, another one is asked after 10 ms, and it does not
+/// hold the client's own write yet.]
 final class EventualRead: Operation {
     private var replicas: ReplicaSet
     private let context: OperationContext

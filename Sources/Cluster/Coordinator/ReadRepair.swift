@@ -15,8 +15,7 @@ final class ReadRepair {
         _ item: StoredItem, _ replicas: ReplicaSet, held: [(holder: Holder, version: HeldVersion?)],
         _ context: OperationContext
     ) {
-        // A key that counts as deleted by a purge mark needs no read repair: all replicas held its tombstone before it
-        // was purged.
+        // A key whose tombstone was purged needs no read repair: all replicas held the tombstone before the purge.
         guard !item.version.isPurgeMark else { return }
         for (holder, version) in held where (version.map { $0.version < item.version } ?? true) {
             send(item, replicas, to: holder.member, context)

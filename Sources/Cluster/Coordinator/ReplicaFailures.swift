@@ -1,6 +1,6 @@
 /// The reasons why replicas failed an operation, for its error text. Each replica that answered with a failure is
-/// named, and of those that did not answer only the last one. [One replica answers that its row is damaged, and a
-/// healthy one is down: the error must not name only the healthy one.]
+/// named, and of those that did not answer only the last one. [Otherwise: one replica answers that its row is damaged,
+/// and a healthy one is down: the error names only the healthy one.]
 struct ReplicaFailures {
     private var answers: [String] = []
     private var silence: String?

@@ -1,8 +1,8 @@
 /// A list of slow replicas: an eventual operation has recently waited for each of them in vain. For a while, eventual
 /// writes do not wait for them, and eventual reads ask other nodes first.
 ///
-/// [A node freezes. The failure detector suspects it after seconds, and until then each eventual operation that prefers
-/// it would wait.] With this list, each client waits only once in two seconds. Bound to the loop.
+/// [Otherwise: a node freezes. The failure detector suspects it after seconds, and until then each eventual operation
+/// that prefers it waits.] With this list, each client waits only once in two seconds. Bound to the loop.
 final class SlowReaders {
     private let clock: any TimeSource
     private var entries: [(member: MemberIndex, endMilliseconds: UInt64)] = []

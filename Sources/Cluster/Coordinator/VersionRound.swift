@@ -27,7 +27,8 @@ final class VersionRound {
     private(set) var held: [(holder: Holder, version: HeldVersion?)] = []
     /// The item of the replica that was asked for it, once it has answered.
     private(set) var item: StoredItem?
-    /// The highest purge promise of the replicas that answered: a write with a version up to it would be rejected.
+    /// The highest timestamp up to which a replica that answered rejects writes, in order to purge tombstones of that
+    /// age. The version of a new write must be above it.
     private(set) var floor = HybridTimestamp(rawValue: 0)
     private let replicas: ReplicaSet
     private let context: OperationContext
@@ -55,8 +56,8 @@ final class VersionRound {
     var isFinished: Bool { completion == nil }
 
     /// The greatest version that any replica holds; nil if none holds any. Among replicas with the same version, one
-    /// that holds the item with its lineage is preferred to one that was restored from a backup, which lacks the
-    /// lineage.
+    /// that holds the item with its lineage (the list of its latest conditional writes) is preferred to one that was
+    /// restored from a backup, which lacks the lineage.
     var newest: HeldVersion? {
         held.compactMap(\.version).max {
             ($0.version, $0.checksum, $0.isConditional ? 1 : 0) < ($1.version, $1.checksum, $1.isConditional ? 1 : 0)

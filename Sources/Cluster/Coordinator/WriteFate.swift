@@ -7,12 +7,14 @@ enum WriteFate: Equatable {
     case ineffective
     /// The item is older than the write, which may still take effect.
     case open
-    /// Nobody can tell: a later write has replaced the item, and its lineage does not reach back to the write.
+    /// Nobody can tell whether the write took effect: a later write has replaced the item, and the item's list of
+    /// recent changes does not reach back far enough.
     case unknowable
 
     /// Decides whether a write took effect. `versions` are those under which it was sent to replicas, one after
     /// another. `item` is the present item of its key; nil if there is none. `isPlain` is true if the write did not
-    /// depend on an earlier item, and `isFenced` if a fence keeps it from reaching a quorum any more.
+    /// depend on an earlier item, and `isFenced` if so many replicas have promised to refuse it that it can no longer
+    /// reach a quorum.
     init(of versions: [Version], in item: StoredItem?, isPlain: Bool, isFenced: Bool) {
         let lineage = item?.lineage?.steps ?? []
         let present = item?.version ?? .zero

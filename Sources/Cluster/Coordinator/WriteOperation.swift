@@ -5,7 +5,8 @@
 /// write with a later version hides.
 ///
 /// An eventual write takes one acknowledgement, and waits for that of the replica that an eventual read through this
-/// node would ask first. [Another replica acknowledges sooner, and the client's next read does not find the item.]
+/// node would ask first. [Otherwise: another replica acknowledges sooner, and the client's next read does not find the
+/// item.]
 final class WriteOperation: Operation {
     enum Kind {
         case put([UInt8])
@@ -27,7 +28,7 @@ final class WriteOperation: Operation {
     private var deadline: UInt64 = 0
     private var versions: VersionRound?
     private var round: WriteRound?
-    /// The bytes that the write occupies in the windows of its replicas; nil once the write is sent to them.
+    /// The write's share of each replica's limit for the bytes of unanswered writes; nil once the write is sent.
     private var room: WriteRoom?
     /// A timestamp that no version in this node's own replica exceeds, so that the replica need not be asked for its
     /// version. Read once per operation, because cluster time may change before the timestamp is used.
@@ -80,7 +81,7 @@ final class WriteOperation: Operation {
         }
     }
 
-    /// The approximate size of the write in bytes, for which it requests room in the replica windows.
+    /// The approximate size of the write in bytes, which counts against each replica's limit for unanswered writes.
     private var weightBytes: Int {
         let value = if case .put(let value) = kind { value.count } else { 0 }
         return CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + value
@@ -244,8 +245,9 @@ extension WriteOperation {
             && services.fenceSupport.problem == nil
     }
 
-    /// Makes a plain write in the rounds of a conditional one. `isSent` is true if replicas were sent the write before,
-    /// under the version of `item`, so that it may still take effect.
+    /// Executes an unconditional put or delete by the consensus protocol of conditional writes, which orders it among
+    /// them. `isSent` is true if replicas were sent the write before, under the version of `item`, so that it may still
+    /// take effect.
     private func fence(_ item: StoredItem, isSent: Bool, above floor: Version) {
         state = .fencing
         room.take()?.leaveAll()

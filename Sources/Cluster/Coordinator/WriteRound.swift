@@ -4,8 +4,8 @@ final class WriteRound {
     enum Outcome: Equatable {
         case acknowledged
         /// So many replicas have refused the write that too few are left to acknowledge it. They hold a newer write of
-        /// the key, or a fence for one; `by` is the highest version that they named. The newer item may or may not have
-        /// been computed from the item of this write.
+        /// the key, or have promised a conditional write to refuse older ones; `by` is the highest version that they
+        /// named. The newer item may or may not have been computed from the item of this write.
         case overtaken(by: Version)
         case tableDeleted
         /// Too many replicas have failed: the required acknowledgements can no longer arrive.
@@ -20,12 +20,12 @@ final class WriteRound {
         /// is none.
         var awaited: MemberIndex?
         /// Whether the write copies an item that a replica holds already, as a write-back does. Replicas accept such a
-        /// copy even if their purge promise covers its version.
+        /// copy even if they reject new writes of that age in order to purge tombstones.
         var isRepair = false
         /// The replicas that hold the item already. They count in the quorum, and the item is not sent to them.
         var knownHolders: [Holder] = []
-        /// The bytes that a client's write occupies in the windows of its replicas; nil for a write-back, which needs
-        /// no room.
+        /// The write's share of each replica's limit for the bytes of unanswered client writes; nil for the write-back
+        /// of a read, which is not limited.
         var room: WriteRoom?
     }
 
@@ -44,10 +44,10 @@ final class WriteRound {
     private var awaited: MemberIndex?
     private let isRepair: Bool
     /// Whether the write is eventual. Then replicas that hold the item of a newer conditional write count as
-    /// acknowledgements, and so do replicas that do not vote yet.
+    /// acknowledgements, and so do replicas that do not count in read quorums yet.
     private let isEventual: Bool
-    /// The replicas that have refused the write, because they hold a newer write of the key or a fence for one, and the
-    /// highest version that they named.
+    /// The replicas that have refused the write, because they hold a newer write of the key or expect a newer
+    /// conditional one, and the highest version that they named.
     private var refusals: (members: [MemberIndex], by: Version) = ([], .zero)
     private let room: WriteRoom?
     private var pending: [MemberIndex] = []

@@ -24,8 +24,8 @@ final class Gossip {
     /// Addresses among the configured seeds that turned out to be this node's own. No heartbeat is sent to them.
     private var ownAddresses: Set<String> = []
     /// Names among the configured seeds that led to this node itself. They may lead to other nodes later, so they are
-    /// tried again while a member does not answer. [Three nodes have one common name as seed. The first two start when
-    /// the name has only their own address; they must find each other when it has both.]
+    /// tried again while a member does not answer. For example, three nodes have one common name as seed. The first two
+    /// start when the name has only their own address; they must find each other when it has both.
     private var ownNames: Set<String> = []
     /// The reason why the latest heartbeat to an address failed, by address, for operators.
     private var failures: [String: String] = [:]
@@ -98,8 +98,8 @@ final class Gossip {
             inFlight.remove(address)
             answered(result, from: address, target: target, sentAt: sentAt, sentAs: own)
             // If a heartbeat of the peer has arrived meanwhile, the link is back and the next heartbeat need not wait
-            // for its turn. [A heartbeat waits a second for its connection when a link returns. For another second
-            // this node takes the peer for dead and refuses strong operations.]
+            // for its turn. [Otherwise: a heartbeat from before the link returned fails after a second. For another
+            // second this node takes the peer for dead and refuses strong operations.]
             let isFailure = if case .failure = result { true } else { false }
             let isOutdated = outdated.remove(address) != nil
             if isOutdated || isFailure && arrivedMeanwhile.contains(address) { send(to: address, target: target) }
@@ -162,7 +162,8 @@ final class Gossip {
 
     /// The table states that the next heartbeat to the member `target` carries. None if its latest message had the same
     /// digest of the catalog as this node has, and none before a restarted node knows that its disk was not rolled
-    /// back. [An old copy of a disk has a table whose deletion the others have forgotten.]
+    /// back. [Otherwise: an old copy of a disk has a table whose deletion the others have forgotten, and the table
+    /// returns.]
     private func tableStates(for target: NodeID?) -> [TableState] {
         guard let target, let digest = digests[target], membership.ownIsConfirmed || membership.own.isRecovering
         else { return [] }

@@ -55,8 +55,8 @@ package struct HintTime: Equatable, Sendable {
 }
 
 /// A request to remove a stored hint, and the reason, which the hint totals count. It applies only to a hint of the
-/// given version: a newer hint for the same key may have taken its place. [A hint for v12 replaces v11 while v11 is
-/// being sent; the acknowledgement of v11 deletes the hint for v12.]
+/// given version: a newer hint for the same key may have taken its place. [Otherwise: a hint for v12 replaces v11 while
+/// v11 is being sent; the acknowledgement of v11 deletes the hint for v12.]
 package struct HintSettlement: Equatable, Sendable {
     package enum Fate: Equatable, Sendable {
         /// The hint is removed because its target holds the write, or a newer one.

@@ -119,9 +119,9 @@ final class HintReplay {
                 if item.isTombstone { deletes += 1 } else { puts += 1 }
                 settle(hint, .delivered)
             case .success(.tableDeleted): settle(hint, .superseded)
-            // The target rejected the hint, either because its purge promise covers the hint's version, so that it will
-            // never accept the hint, or because the call came too late. The hint stays until its hint window ends, and
-            // the replay pass continues with the next hints.
+            // The target rejected the hint, either because it no longer accepts writes of that age, in order to purge
+            // tombstones, or because the call came too late. The hint stays until its hint window ends, and the replay
+            // pass continues with the next hints.
             case .success(.expired): break
             default: allTaken = false
             }

@@ -2,8 +2,8 @@
 // commands that operators may give.
 
 extension ClusterNode {
-    /// How many fences this node's replica holds for conditional writes, and the age of the oldest one. Both are 0
-    /// before the node has joined its cluster.
+    /// How many fences (promises to refuse older writes of a key) this node's replica holds for conditional writes, and
+    /// the age of the oldest one. Both are 0 before the node has joined its cluster.
     package var fences: (count: Int, oldestMilliseconds: UInt64) {
         active?.replica.fences.summary ?? (0, 0)
     }

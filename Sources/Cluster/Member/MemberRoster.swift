@@ -135,8 +135,8 @@ extension MemberRoster {
     /// message (`Envelope`). If so, records which store ids of members have been replaced, as the header reports.
     func accepts(_ envelope: Envelope, from member: MemberIndex) -> Bool {
         guard envelope.sender == nodeID(of: member), rejectionReason(envelope) == nil else { return false }
-        // An answer from a store that has been replaced does not count. [A's acknowledgement is late, and B's answer
-        // has reported meanwhile that A's disk was replaced.]
+        // An answer from a store that has been replaced does not count. [Otherwise: B reports that A's disk was
+        // replaced, and a late acknowledgement of A still counts, although A has lost the write.]
         guard envelope.storeID == storeID(of: member) else { return false }
         learn(envelope.replacements)
         return true

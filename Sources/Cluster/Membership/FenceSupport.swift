@@ -59,7 +59,8 @@ final class FenceSupport {
     /// the cluster, conditional writes do not wait until this report has arrived, because every version of the program
     /// that can join a running cluster supports them. Only the end of the change of the members waits for it.
     var problem: Problem? {
-        // A fence protects from writes of other nodes. A node that is alone needs none.
+        // Conditional writes need the support of all members only to exclude concurrent writes of other nodes. A node
+        // that is alone can always make them.
         guard roster.record.memberIndexes.count > 1 else { return nil }
         guard settings.syncsEveryWrite else { return Self.problemWithoutSync(settings.nodeID) }
         if let problem = problem(of: roster.record.current.members) { return problem }
@@ -94,7 +95,7 @@ final class FenceSupport {
         .permanent("\(node) runs with --sync interval, and conditional writes need every write synced")
     }
 
-    /// Whether the member runs a version of the program that has conditional writes, so that it can be asked about its
-    /// fences.
+    /// Whether the member runs a version of the program that has conditional writes, so that it can be asked about
+    /// unfinished ones.
     func isKnown(of member: MemberIndex) -> Bool { published[roster.record.members[member].nodeID] != nil }
 }

@@ -5,9 +5,9 @@ final class Membership {
         var persisted: PersistedMember
         var metAt: UInt64
         var answeredAt: UInt64?
-        /// The boot nonce of the process that gave the peer's latest response. It can differ from the boot nonce that
-        /// this node has recorded for the peer: a peer that restarted on an earlier copy of its disk responds, but its
-        /// description of itself is not recorded.
+        /// The random id (boot nonce) of the process that gave the peer's latest response. It can differ from the boot
+        /// nonce that this node has recorded for the peer: a peer that restarted on an earlier copy of its disk
+        /// responds, but its description of itself is not recorded.
         var answeredBy: UInt64?
         var state = MemberState.suspect
         /// Whether the peer's disk was rolled back and the peer has not reported that yet.
@@ -91,8 +91,8 @@ final class Membership {
     /// All nodes that this node knows, except itself, ordered by id.
     var known: [NodeDescription] { peers.values.map(\.description).sorted { $0.nodeID < $1.nodeID } }
 
-    /// The nodes that answer, ordered by id. Gossip names only these to other nodes. [Two nodes go on telling each
-    /// other about a third one that is gone, and never forget it.]
+    /// The nodes that answer, ordered by id. Gossip names only these to other nodes. [Otherwise: two nodes go on
+    /// telling each other about a third one that is gone, and never forget it.]
     var answering: [NodeDescription] {
         peers.values.filter { $0.answeredAt != nil && $0.state != .dead }.map(\.description)
             .sorted { $0.nodeID < $1.nodeID }
@@ -206,8 +206,8 @@ extension Membership {
         let held = peer.description
         let isSameProcess = held.storeID == new.storeID && held.bootNonce == new.bootNonce
         let isNext = held.storeID == new.storeID && new.bootCounter > held.bootCounter
-        // The node describes itself with another store id but the same boot nonce, so it is the same process: it has
-        // given its store a new id while it was running.
+        // The node reports another id of its data directory (store id) but the same random id of its process (boot
+        // nonce). So it has not restarted: it has given its store a new id while it was running.
         if isDirect, held.storeID != new.storeID, held.bootNonce == new.bootNonce {
             adopt(new, of: peer)
             return .accepted
@@ -256,9 +256,9 @@ extension Membership {
     }
 
     /// Describes the conflict when a second process uses the node id of a known process that still answers; nil if the
-    /// known process has not answered within the failure timeout. Only answers of the known process itself count. [A
-    /// node restarts on an earlier copy of its disk. Its answers are taken for those of the known process, and it is
-    /// rejected as a second one, so that it never receives the later state that others know of its disk.]
+    /// known process has not answered within the failure timeout. Only answers of the known process itself count.
+    /// [Otherwise: a node restarts on an earlier copy of its disk, and its answers are taken for those of its previous
+    /// process. It is rejected as a duplicate forever, and never learns that its disk was rolled back.]
     private func conflict(_ other: NodeDescription, with peer: Peer, nowMilliseconds: UInt64) -> String? {
         let known = peer.description
         guard peer.state == .alive, let answeredAt = peer.answeredAt, peer.answeredBy == known.bootNonce,
@@ -287,8 +287,8 @@ extension Membership {
 
 // Records which members respond to this node, and derives from it which of them are alive.
 extension Membership {
-    /// Records that a node has answered a message of this node, and so is alive. `process` is the boot nonce of the
-    /// process that answered; nil for the known process.
+    /// Records that a node has answered a message of this node, and so is alive. `process` is the random id (boot
+    /// nonce) of the process that answered; nil for the known process.
     func answered(_ nodeID: NodeID, by process: UInt64? = nil, nowMilliseconds: UInt64) {
         guard var peer = peers[nodeID] else { return }
         peer.answeredAt = nowMilliseconds
@@ -325,8 +325,8 @@ extension Membership {
         }
         // When all peers have been dead since the start, this node assumes that its disk was not rolled back: no peer
         // is there to know a later state of it. That is safe where R > 1, because reads need another replica, which
-        // rejects a process that it does not know. With R = 1, this node alone is a read quorum, and might only be cut
-        // off from its peers.
+        // rejects a process that it does not know. With R = 1 the assumption is not made, because this node alone is a
+        // read quorum, and might only be cut off from its peers.
         guard let record, record.quorums.read > 1, detector.hasWaitedForAll else { return }
         if peers.values.allSatisfy({ $0.state == .dead }) { confirmed() }
     }

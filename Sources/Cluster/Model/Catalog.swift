@@ -145,11 +145,12 @@ package struct Catalog: Sendable {
 }
 
 // Forgetting deleted tables. The catalog counts their age in periods of equal length. The current period is in the
-// catalog itself: it is the generation of a deleted table with a reserved name. So members with equal catalogs take the
-// same deletions for old. The first member of the cluster record begins each period, when its store was open for long
-// enough since the last one; no clock that can be set has a part in it. [Suppose that clocks decided. Most of them are
-// a year ahead for an hour, and so is the current period from then on. When the clocks are right again, a table is
-// deleted. Its deletion counts as a year old and is forgotten at once, and a late write brings the table back.]
+// catalog itself: it is stored as the generation (the number that tells tables of one name apart) of a deleted table
+// with a reserved name. So members with equal catalogs take the same deletions for old. The first member of the cluster
+// record begins each period, when its store was open for long enough since the last one; no clock that can be set has a
+// part in it. [Suppose that clocks decided. Most of them are a year ahead for an hour, and so is the current period
+// from then on. When the clocks are right again, a table is deleted. Its deletion counts as a year old and is forgotten
+// at once, and a late write brings the table back.]
 //
 // An old deletion is forgotten when no member has the table any more, which their digests show. From then on the name
 // is unknown, as if it had never been used, with one difference: a new table gets a generation above that of every
@@ -157,26 +158,27 @@ package struct Catalog: Sendable {
 // 1, B's older deletion would delete it on all members.]
 extension Catalog {
     private static let periodName = TableName(reserved: "period")
-    /// The lowest generation of a table whose name the catalog may forget after the table is deleted. Tables with lower
-    /// generations were created before any table was deleted, or by an earlier version of the program. Their names are
-    /// kept forever, because nodes of that version include them in their digests.
+    /// The lowest generation (the number that tells tables of one name apart) of a table whose name the catalog may
+    /// forget after the table is deleted. Tables with lower generations were created before any table was deleted, or
+    /// by an earlier version of the program. Their names are kept forever, because nodes of that version include them
+    /// in their digests.
     private static let lowestForgottenGeneration: UInt64 = 1 << 16
 
-    /// The number of the current period, as the first member has announced it in the catalog. 0 before the first
-    /// period, which begins after a table was deleted.
+    /// The number of the current period (the unit of time in which the age of table deletions is counted), as the first
+    /// member has announced it in the catalog. 0 before the first period, which begins after a table was deleted.
     private var period: UInt64 { states[Self.periodName]?.generation ?? 0 }
 
-    /// The time that is recorded for a table that is deleted now: the number of the period, in milliseconds. Nil until
-    /// the first period has begun.
+    /// The time that is recorded for a table that is deleted now: the number of the current period times its length.
+    /// The catalog counts the age of deletions in such periods. Nil until the first period has begun.
     private var periodStartMilliseconds: UInt64? {
         guard period > 0, !PlantedFault.periodsByClock.isPlanted else { return nil }
         return min(period, WireLimits.wallMilliseconds / limits.periodMilliseconds) * limits.periodMilliseconds
     }
 
-    /// The catalog entry by which the first member begins the next period. Nil while the current period lasts, and
-    /// until a table is deleted. `uptime` is how long the store of this node has been open in all its runs, and
-    /// `uptimeAtStart` is its value when this process began. `nowMilliseconds`, by cluster time, decides only the
-    /// number of the first period.
+    /// The catalog entry by which the first member begins the next period, the unit of time in which the age of table
+    /// deletions is counted. Nil while the current period lasts, and until a table is deleted. `uptime` is how long the
+    /// store of this node has been open in all its runs, and `uptimeAtStart` is its value when this process began.
+    /// `nowMilliseconds`, by cluster time, decides only the number of the first period.
     ///
     /// The entry also records the uptime at which its period began. If the uptime is lower now, the store was replaced,
     /// or has lost its latest uptime in a crash. Then the period counts as begun when this process started.
@@ -193,9 +195,10 @@ extension Catalog {
         return TableState(name: Self.periodName, generation: next, isDeleted: true, createdAtMilliseconds: uptime)
     }
 
-    /// The lowest generation that a table with a new name gets: above those of all forgotten tables. It changes only
-    /// once in several periods. [Two members create one table at the same time, and only one of them knows that a
-    /// period has begun: they create different tables.]
+    /// The lowest generation (the number that tells tables of one name apart) for a name that is not in the catalog:
+    /// above those of all forgotten tables. It follows the catalog's count of time periods, but only in large steps.
+    /// [Otherwise: two members create one table at the same time, and only one of them knows that a new period has
+    /// begun. They choose different generations, and so create different tables.]
     private var lowestNewGeneration: UInt64 {
         if PlantedFault.nameForgottenWithoutFloor.isPlanted, period > 0 { return Self.lowestForgottenGeneration }
         return period - period % max(limits.periodsKept / 2, 1)

@@ -23,7 +23,7 @@ package struct CatalogLimits: Sendable {
     /// The length of one period. The catalog counts in periods how old the deletion of a table is. By default about 70
     /// minutes.
     package var periodMilliseconds: UInt64 = 1 << 22
-    /// The age, in periods, at which the catalog may forget the name of a deleted table.
+    /// The age, in periods of `periodMilliseconds`, at which the catalog may forget the name of a deleted table.
     package var periodsKept: UInt64 = 32
     /// How many names of deleted tables the catalog forgets at once.
     package var namesForgottenAtOnce = 1_024
@@ -66,13 +66,14 @@ enum CoordinatorLimits {
     /// How long the creation or deletion of a table, once a quorum has stored it, still waits for the other live
     /// members.
     static let graceMilliseconds: UInt64 = 1_000
-    /// How long a table without items refuses writes after a client has asked to delete it if it is empty. The deletion
-    /// begins in the first half of this time.
+    /// How long a table without items refuses writes after a client has asked to delete it if it is empty. The
+    /// coordinator begins the deletion only in the first half of this time, which leaves the second half to complete
+    /// it.
     static let sealMilliseconds: UInt64 = 10_000
     /// How many conditional writes of one item may wait. Further ones are refused.
     static let changesWaitingPerKey = 64
-    /// How often a strong read starts over when newer writes overtake the version that it writes back. After that it
-    /// settles the key.
+    /// How often a strong read starts over because replicas refuse its write-back in favour of newer writes. After that
+    /// it has the replicas refuse older writes, and writes the newest item again under a new version.
     static let readAttempts = 3
     /// The bytes that a write counts besides its key and value when a coordinator limits the writes that its replicas
     /// have yet to answer.
@@ -86,16 +87,17 @@ enum CoordinatorLimits {
 
 /// Delays and limits of conditional writes.
 enum FenceLimits {
-    /// The age at which a replica settles a key whose fence still stands. The operation that set the fence has ended by
-    /// then, unless its node has an unusually long operation timeout; the fence of a running operation may be settled,
-    /// too, and the operation then starts over.
+    /// How long a replica waits for a conditional write after promising to refuse older writes of its key (a fence).
+    /// Then it writes the newest item again under a new version, which decides whether the write took effect. An
+    /// operation with an unusually long timeout may still be running then; it starts over.
     static let settleMilliseconds: UInt64 = 10_000
-    /// The delay until a replica tries again to settle a key, after an attempt that failed.
+    /// The delay until a replica tries again to decide the outcome of an unfinished conditional write (to settle its
+    /// key), after an attempt that failed.
     static let againMilliseconds: UInt64 = 1_000
     static let settledAtOnce = 16
     /// The time after which a client that got no answer has perhaps repeated its request at another node. A conditional
-    /// write whose request is older than this is refused if the item's lineage no longer shows whether the request was
-    /// executed meanwhile.
+    /// write whose request is older than this is refused if the item's list of recent writes (its lineage) no longer
+    /// shows whether the request was executed meanwhile.
     static let repetitionMilliseconds: UInt64 = 1_000
     /// The longest pause of a conditional write that was disturbed by another one of the same key, before it begins
     /// anew. This limit doubles with each further attempt, up to `doublings` times.
@@ -103,8 +105,8 @@ enum FenceLimits {
     static let doublings = 5
 }
 
-/// Limits of the batches that are sent on each lane to a peer. The queue of a lane has a limit of its own,
-/// `WriteLimits.laneBytes`.
+/// Limits of the batches of calls that are sent to a peer. They apply to each kind of traffic (lane), such as reads or
+/// writes. The queue of a lane has a limit of its own, `WriteLimits.laneBytes`.
 enum LinkLimits {
     static let batchesInFlightPerLane = 2
     static let callsPerBatch = 256
@@ -178,7 +180,7 @@ enum AntiEntropyLimits {
 
 /// Purge of tombstones.
 enum PurgeLimits {
-    /// The number of purge rounds that each partition has within the time of one gc grace.
+    /// How often the old tombstones of a partition are purged within gc grace, the minimum lifetime of a tombstone.
     static let roundsPerGrace: UInt64 = 4
     /// The delay in milliseconds until a partition has its next purge round after one that failed. It is a quarter of
     /// gc grace instead, if that is shorter.

@@ -35,8 +35,8 @@ package struct HybridClock: Sendable {
     /// A timestamp that is further ahead of the time than the allowed skew comes from a wrong clock, and this clock
     /// does not continue from it. If `found` is such a timestamp, the returned one exceeds it, but later ones are close
     /// to the time again. If this clock itself issued such a timestamp, before the time was corrected, the next one is
-    /// close to the time again, and so below it. [A node that started alone with a clock an hour ahead meets the
-    /// others: for an hour, its writes would win over theirs.]
+    /// close to the time again, and so below it. [Otherwise: a node that started alone with a clock an hour ahead meets
+    /// the others: for an hour, its writes win over theirs.]
     package mutating func issue(
         above found: HybridTimestamp? = nil, nowMilliseconds now: UInt64
     ) -> HybridTimestamp {

@@ -41,8 +41,9 @@ package struct Lineage: Equatable, Sendable {
     /// items small in memory.
     private let versions: [Step]
 
-    /// The version of the latest plain write, on which the conditional writes of the item build. If the key was purged
-    /// before them, it is the version of the purge mark; if there never was a plain write, it is zero.
+    /// The version of the latest plain (unconditional) write, on which the conditional writes of the item build. If the
+    /// key's tombstone was purged before them, it is the version up to which tombstones were purged; if there never was
+    /// a plain write, it is zero.
     package var plainVersion: Version { versions[0].version }
     /// The latest conditional writes, oldest first. The last one has the version of the item itself.
     package var steps: ArraySlice<Step> { versions.dropFirst() }
@@ -75,9 +76,9 @@ extension StoredItem {
     /// The version of the latest plain write that led to this item: its own, unless a conditional write stored it.
     package var plainVersion: Version { lineage?.plainVersion ?? version }
 
-    /// The item's lineage shows all requests that have changed the item since this time: the time of the latest plain
-    /// write, or of the oldest conditional write in a full lineage. Whether an earlier request has changed the item is
-    /// unknown.
+    /// The item's list of recent writes (its lineage) shows all requests that have changed the item since this time:
+    /// the time of the latest unconditional write, or of the oldest conditional write in a full lineage. Whether an
+    /// earlier request has changed the item is unknown.
     var remembersRequestsSince: HybridTimestamp {
         guard let lineage, lineage.isCut, let oldest = lineage.steps.first else { return plainVersion.clock }
         return oldest.version.clock
@@ -102,8 +103,8 @@ extension Lineage {
         }
     }
 
-    /// The size of the lineage whose encoding begins at `offset`, in bytes; nil if `bytes` end before the number of its
-    /// steps.
+    /// The size in bytes of the encoded lineage (an item's list of recent writes) that begins at `offset`; nil if
+    /// `bytes` end before the field with the number of writes.
     package static func encodedBytes(in bytes: Span<UInt8>, at offset: Int) -> Int? {
         bytes.bigEndian(at: offset + Version.byteCount, as: UInt8.self).map { headerBytes + Int($0) * stepBytes }
     }

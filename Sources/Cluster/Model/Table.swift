@@ -63,13 +63,13 @@ package struct TableID: Hashable, Comparable, Sendable {
 /// earlier creation. So concurrent creates of a name make the same table, and an older create never undoes a delete.
 package struct TableState: Hashable, Sendable {
     package let name: TableName
-    /// The generation of the table: 1 for the first table of this name, one more each time the table is created again
-    /// after a delete.
+    /// The generation of the table: a number that tells tables of the same name apart. It is at least 1, and higher
+    /// each time the table is created again after a delete.
     package let generation: UInt64
     package let isDeleted: Bool
     /// When the table was created, in milliseconds since 1970 by the cluster time of the coordinator. If the table is
-    /// deleted, the period in which that happened, also in milliseconds. If two creates or two deletes are concurrent,
-    /// the earlier time is kept, so that all nodes converge to the same state.
+    /// deleted, the time of the deletion by the catalog's own coarse count of time, also in milliseconds. If two
+    /// creates or two deletes are concurrent, the earlier time is kept, so that all nodes converge to the same state.
     package let createdAtMilliseconds: UInt64
     /// The table's id, derived from its name and generation.
     package let id: TableID

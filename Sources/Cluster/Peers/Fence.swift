@@ -6,8 +6,9 @@ package struct FenceRequest: Equatable, Sendable {
     /// The version of the item that the coordinator has read before. A replica that still holds this version need not
     /// send the item again. Nil if there was no item.
     package let known: Version?
-    /// Whether the write only settles the key: it keeps the item, and decides earlier writes that too few replicas have
-    /// stored. A replica that recovers a lost disk grants only such fences.
+    /// Whether the write only settles the key: it stores the newest item again under a new version, which decides
+    /// whether earlier writes that too few replicas have stored take effect. A replica that recovers a lost disk
+    /// promises to refuse older writes only for such a write.
     package let settles: Bool
 
     package init(_ version: Version, known: Version?, settles: Bool = false) {
@@ -17,7 +18,7 @@ package struct FenceRequest: Equatable, Sendable {
     }
 }
 
-/// The answer of a replica that has granted a fence.
+/// The answer of a replica that has granted a fence: it has promised to refuse older writes of the key.
 package struct FenceGrant: Equatable, Sendable {
     package enum Held: Equatable, Sendable {
         /// The replica still holds the version that the coordinator has named, so it does not send the item again.
@@ -27,7 +28,7 @@ package struct FenceGrant: Equatable, Sendable {
     }
 
     package let held: Held
-    /// Whether the replica recovers a lost disk, so that it may have forgotten an earlier fence.
+    /// Whether the replica recovers a lost disk, so that it may have lost an earlier promise to refuse writes.
     package let isRecovering: Bool
 
     package init(_ held: Held, isRecovering: Bool = false) {

@@ -11,17 +11,17 @@ package enum PeerAnswer: Equatable, Sendable {
     /// `superseded`: the replica already held a newer version durably.
     case stored
     /// The answer to a `put` or `repair` call: the write or a newer one is durable, but the replica does not vote yet,
-    /// because its disk was lost or may have been rolled back. It may have forgotten a fence, so strong operations do
-    /// not count it.
+    /// because its disk was lost or may have been rolled back. It may have lost a promise to refuse this write (a
+    /// fence), so strong operations do not count it.
     case storedByNonvoter
     case superseded(by: Version)
     /// The answer to a `put` or `repair` call: the replica does not store the write, because it holds a newer version.
     /// A strong write does not count this as an acknowledgement, because the newer item may have been computed by a
     /// conditional write that did not know of this write.
     case overtaken(by: Version)
-    /// The answer to a `put` or `repair` call that came after the `fence` call of a newer conditional write, and to a
-    /// `fence` call that came too late. The write was not stored and never will be. The version is the highest that the
-    /// replica knows of for the key.
+    /// The replica refuses a write for good, because it has promised a newer conditional write to refuse older ones (a
+    /// fence). A request for such a promise gets this answer, too, if its version is too low. The version is the
+    /// highest that the replica knows of for the key.
     case fenced(by: Version)
     /// The answer to a `fence` call: from now on the replica refuses all older writes of the key.
     case granted(FenceGrant)
@@ -53,7 +53,7 @@ package enum PeerAnswer: Equatable, Sendable {
 
     // Answers that report a failure. A call of any kind may get them.
 
-    /// The call was not executed, because its table is deleted in the generation that the call names.
+    /// The call was not executed, because its table is deleted. A newer table of the same name may exist.
     case tableDeleted
     /// The member recovers from the loss of its disk and does not answer reads meanwhile.
     case recovering
@@ -113,7 +113,7 @@ extension PeerAnswer {
 package struct HeldVersion: Equatable, Sendable {
     package let version: Version
     package let isTombstone: Bool
-    /// Whether a conditional write stored the item, so that it has a lineage.
+    /// Whether a conditional write stored the item, so that it has a list of the writes that led to it (a lineage).
     package let isConditional: Bool
     package let checksum: UInt64
 

@@ -11,8 +11,8 @@ package struct PeerCall: Equatable, Sendable {
         case writeTable(TableState)
         case page(PageRequest)
         /// Reads the number of items, tombstones and bytes, and the digest, of each partition of a table. If the call
-        /// names the table as deleted, the caller is about to delete it, and a replica without items of it seals the
-        /// table.
+        /// names the table as deleted, the caller is about to delete it, and a replica without items of it refuses
+        /// writes to the table for a while.
         case sums(TableState)
 
         /// Stores a copy of an item that the caller read from another replica. The replica accepts the copy even at an
@@ -29,8 +29,8 @@ package struct PeerCall: Equatable, Sendable {
         /// Asks the replica to reject, from now on, client writes with versions up to the given timestamp, as all
         /// replicas must before they purge tombstones of that age.
         case promise(partition: PartitionID, HybridTimestamp)
-        /// Tells the replica to purge the tombstones of a partition up to a purge mark. Requires: all replicas hold
-        /// these tombstones.
+        /// Tells the replica to purge the tombstones of a partition up to the given timestamp. Requires: all replicas
+        /// hold these tombstones.
         case purge(partition: PartitionID, HybridTimestamp)
         /// One step of a change of the cluster's members, such as accepting the next cluster record.
         case change(ChangeCall)
@@ -38,9 +38,10 @@ package struct PeerCall: Equatable, Sendable {
         /// Begins a conditional write at the replica: asks it to refuse older writes of the key from now on, and to
         /// return the item that it holds.
         case fence(TableState, ItemKey, FenceRequest)
-        /// Asks whether the replica still has fences that it granted at least this many milliseconds ago, in the
-        /// partitions that it shares with the caller. The replica answers `stored` if it has none. Otherwise it refuses
-        /// the call, and settles the keys of these fences at once.
+        /// Asks whether the replica still has fences (promises to refuse writes older than a pending conditional write)
+        /// that it granted at least this many milliseconds ago, in the partitions that it shares with the caller. The
+        /// replica answers `stored` if it has none. Otherwise it refuses the call, and decides the outcome of these
+        /// conditional writes at once.
         case settleFences(olderThanMilliseconds: UInt32)
     }
 

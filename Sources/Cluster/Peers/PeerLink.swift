@@ -82,7 +82,7 @@ final class PeerLink {
         links.list(self)
     }
 
-    /// Sends the calls that wait on each lane to the peer, until the maximum number of batches is in flight.
+    /// Sends the calls that wait in each queue (lane) to the peer, until the maximum number of batches is in flight.
     func flush() {
         for lane in PeerLane.allCases {
             while lanes[lane.rawValue].batchesInFlight < LinkLimits.batchesInFlightPerLane,
@@ -228,8 +228,9 @@ extension PeerLink {
     ) -> Result<[PeerAnswer]?, PeerFailure> {
         do throws(WireError) {
             let batch = try AnswerBatch(decoding: bytes)
-            // The answer counts only if both nodes still work with the record under which the call was sent. [A replica
-            // takes a write, gives up the partition because the members have changed, and then acknowledges the write.]
+            // The answer counts only if both nodes still work with the cluster record (the list of members) under which
+            // the call was sent. [Otherwise: a replica takes a write, gives up the partition because the members have
+            // changed, and then acknowledges the write.]
             guard links.roster.recordHash == hash else { return .failure(Self.membersChanged) }
             if links.roster.isOfOtherRecord(batch.envelope) { return .success(nil) }
             guard links.roster.accepts(batch.envelope, from: member) else {

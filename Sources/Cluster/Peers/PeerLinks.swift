@@ -3,7 +3,7 @@
 final class PeerLinks {
     let roster: MemberRoster
     let transport: any PeerTransport
-    /// The maximum size of the calls that wait in one lane to a peer, in bytes.
+    /// The maximum size of the calls that wait in one of the send queues (lanes) to a peer, in bytes.
     let laneBytes: Int
     private let clock: any TimeSource
     private let scheduler: OperationScheduler

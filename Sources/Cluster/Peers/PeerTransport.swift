@@ -30,12 +30,12 @@ extension PeerTransport {
     }
 }
 
-/// Lanes have separate queues and connections, so that a read never waits behind a write that waits for the disk, and
-/// neither waits behind a large page.
+/// The kinds of traffic to a peer, called lanes. They have separate queues and connections, so that a read never waits
+/// behind a write that waits for the disk, and neither waits behind a large page.
 package enum PeerLane: Int, CaseIterable, Sendable {
     case reads
     case writes
-    /// The lane of scans, table operations, hint replay, anti-entropy, read repair and purges.
+    /// The queue and connections for scans, table operations, hint replay, anti-entropy, read repair and purges.
     case bulk
     case gossip
 }

@@ -9,11 +9,12 @@ enum Quorum {
     case read
     /// W replicas. Two write quorums share a replica.
     case write
-    /// Q replicas: R, a majority or N - W + 1, whichever is most. A fence quorum shares a replica with every write
-    /// quorum and with every other fence quorum.
+    /// Q replicas: R, a majority or N - W + 1, whichever is most. So many must promise to refuse older writes before a
+    /// conditional write is computed. Such a fence quorum shares a replica with every write quorum and with every other
+    /// fence quorum.
     case fence
     /// The replicas from which another replica can recover lost data: each acknowledged write that it may have lost is
-    /// on at least one of them, and so is each fence that it may have forgotten.
+    /// on at least one of them, and so is each promise to refuse older writes (fence) that it may have forgotten.
     case recovery
     /// So many replicas that every write quorum contains at least one of them.
     case everyWrite

@@ -22,13 +22,14 @@ package struct PurgeMark: Equatable, Sendable {
 }
 
 extension PurgeMark {
-    /// Decides on a write whose version is not above the purge promise. A late write of a client is rejected. A repair
-    /// of a key that this replica does not hold counts as superseded by a purged delete, if its version is not above
-    /// the purge mark. The result is nil for all other writes, which are handled as usual. Requires: `held`, the
-    /// version that this replica holds, is nil or older than the write.
+    /// Decides on a write whose version is not above the purge promise, the timestamp up to which tombstones may be
+    /// purged. A late write of a client is rejected. A repair of a key that this replica does not hold counts as
+    /// superseded by a purged delete, if its version is not above the purge mark, up to which they have been purged.
+    /// The result is nil for all other writes, which are handled as usual. Requires: `held`, the version that this
+    /// replica holds, is nil or older than the write.
     ///
-    /// [A coordinator frozen for longer than gc-grace, or a hint on a node whose clock was set back, delivers a write
-    /// of a purged key: the deleted item comes back.]
+    /// [Otherwise: a coordinator frozen for longer than gc-grace, or a hint on a node whose clock was set back,
+    /// delivers a write of a purged key: the deleted item comes back.]
     package func verdict(on write: ReplicaWrite, held: HeldVersion?) -> WriteResult? {
         let clock = write.item.version.clock
         guard clock <= promised else { return nil }
@@ -53,8 +54,8 @@ extension Version {
     package var isPurgeMark: Bool { writeID == .max }
 }
 
-/// One batch of a purge: raises the purge mark of a partition to `mark` and removes the tombstones in `rows`. A
-/// tombstone is removed only if it still has the version that is given with it.
+/// One batch of a purge: records that a partition's tombstones are purged up to the timestamp `mark`, and removes the
+/// tombstones in `rows`. A tombstone is removed only if it still has the version that is given with it.
 package struct Purge: Equatable, Sendable {
     package struct Row: Equatable, Sendable {
         package let table: TableID
@@ -71,8 +72,8 @@ package struct Purge: Equatable, Sendable {
     package let partition: PartitionID
     package let mark: HybridTimestamp
     package let rows: [Row]
-    /// Whether the rows are removed because this node no longer holds the partition. Then the purge mark, the purge
-    /// promise and the fences of the partition are removed as well.
+    /// Whether the rows are removed because this node no longer holds the partition. Then the partition's purge
+    /// timestamps and its promises to refuse older writes (fences) are removed as well.
     package let isRelease: Bool
 
     package init(partition: PartitionID, mark: HybridTimestamp, rows: [Row]) {
@@ -90,8 +91,8 @@ package struct Purge: Equatable, Sendable {
         isRelease = true
     }
 
-    /// Returns the purge promise and the purge mark that the partition has after this batch of a purge. `current` are
-    /// those that it has before.
+    /// Returns the partition's two timestamps after this batch of a purge: up to which late writes are rejected, and up
+    /// to which tombstones are removed. `current` are those that it has before.
     package func mark(after current: PurgeMark) -> PurgeMark {
         if isRelease { return PurgeMark() }
         let purged = max(current.purged, mark)

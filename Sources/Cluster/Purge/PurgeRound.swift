@@ -1,11 +1,11 @@
-/// Raises the purge mark of one partition, which removes its old tombstones from all replicas. Any replica may lead a
-/// round; all N replicas must take part.
+/// Removes the tombstones of one partition from all replicas, up to a timestamp called the purge mark. Afterwards a key
+/// without a row counts as deleted at that time. Any replica may lead a round; all N replicas must take part.
 ///
 /// First every replica durably promises to reject late writes up to the new mark. Then the leader compares the rows of
 /// all replicas, live rows included: for each row up to the mark on any replica, every replica must hold that row or a
-/// newer version. Only then the mark rises. [A live row that one replica never received would be treated as deleted.]
-/// Leaves with equal digests need no row lists, because after the promise a replica can only gain rows that another
-/// replica already had.
+/// newer version. Only then the mark rises. [Otherwise: a live row that one replica never received is treated as
+/// deleted.] Leaves with equal digests need no row lists, because after the promise a replica can only gain rows that
+/// another replica already had.
 final class PurgeRound {
     let partition: PartitionID
     let mark: HybridTimestamp
@@ -16,8 +16,8 @@ final class PurgeRound {
     private var unequal: [Int] = []
     private var missing = 0
     private var problem: String?
-    /// Called once at the end of the purge round, with nil if the purge mark was raised and otherwise with the reason
-    /// why not.
+    /// Called once at the end of the purge round, with nil if the old tombstones were purged and otherwise with the
+    /// reason why not.
     private var completion: ((_ problem: String?) -> Void)?
 
     init(
@@ -124,8 +124,8 @@ final class PurgeRound {
         }
     }
 
-    /// Describes a replica that lacks a row which another replica holds, among the rows with versions up to the new
-    /// purge mark. Nil if no replica lacks one.
+    /// Describes a replica that lacks a row which another replica holds, among the rows with versions up to the
+    /// timestamp up to which tombstones are to be purged. Nil if no replica lacks one.
     private func difference(_ lists: [[RowPlace: HeldVersion]]) -> String? {
         var newest: [RowPlace: Version] = [:]
         for (place, held) in lists.joined() where held.version.clock <= mark {

@@ -43,8 +43,9 @@ final class Purger {
 
     private func begin(_ partition: PartitionID) -> Bool {
         let grace = PlantedFault.tombstonePurgedEarly.isPlanted ? 0 : calls.roster.record.gcGraceMilliseconds
-        // The new purge mark is older than gc grace requires, by the allowed clock skew: other replicas reject a mark
-        // that is too young by their own cluster time, which may be a little behind this node's.
+        // Tombstones are purged only up to a timestamp that is older than gc grace requires, by the allowed clock skew:
+        // other replicas reject a timestamp that is too young by their own cluster time, which may be a little behind
+        // this node's.
         let margin = settings.maximumClockSkewMilliseconds
         let mark = HybridTimestamp(milliseconds: time.milliseconds.subtractingToZero(grace + margin))
         guard mark > replica.store.mark(of: partition).purged else { return false }

@@ -1,7 +1,7 @@
 /// The operation timeouts of all members. A node that recovers a lost disk waits until the operations of all members
-/// have ended, and each member sets its timeout by its own flag. [B has a timeout of a minute and A one of half a
-/// second. A loses its disk, waits by its own timeout, and votes while B still counts an acknowledgement of the lost
-/// disk.]
+/// have ended. Each member sets its own timeout, so the node waits for the longest one. [Otherwise: B has a timeout of
+/// a minute and A one of half a second. A loses its disk, waits by its own timeout, and votes while B still counts an
+/// acknowledgement of the lost disk.]
 ///
 /// Heartbeats do not name the timeout. A member publishes it in the table catalog if it is not the default.
 final class OperationTimeouts {

@@ -1,14 +1,15 @@
 /// Recovers a node whose disk was lost or rolled back, so that its store is not the one its cluster knows. Until the
-/// node holds again everything that it may have acknowledged, its replica does not count in read quorums. [A and B
-/// acknowledge a write; A's disk is replaced; A and C form a read quorum and report that the key is absent.]
+/// node holds again everything that it may have acknowledged, its replica does not count in read quorums. [Otherwise: A
+/// and B acknowledge a write; A's disk is replaced; A and C form a read quorum and report that the key is absent.]
 ///
 /// 1. It fetches table catalogs from enough members that one of them knows every deleted table. Until then it stores
 ///    nothing.
 /// 2. It waits until all operations that may have counted acknowledgements of the old store have ended.
-/// 3. It syncs each partition with enough other replicas that together they hold every acknowledged write, adopts their
-///    purge marks, and is recovered. Each of them first settles the fences that it had when the wait ended, because the
-///    lost disk may have had them, too. [A and B grant the fence of a conditional write. A's disk is replaced, and A
-///    acknowledges an older write, which it had promised to refuse. The conditional write arrives, and hides it.]
+/// 3. It syncs each partition with enough other replicas that together they hold every acknowledged write, adopts the
+///    timestamps up to which they have purged tombstones, and is recovered. Each of them first decides the conditional
+///    writes that were unfinished when the wait ended, because the lost disk may have held promises for them.
+///    [Otherwise: A and B promise to refuse writes older than a conditional write. A's disk is replaced, and A
+///    acknowledges an older write. The conditional write arrives, and hides it.]
 final class Recovery {
     enum Phase: Equatable {
         case catalog
@@ -38,7 +39,8 @@ final class Recovery {
     /// The names of all tables that other members know, from the catalogs that this node has fetched. After a rollback
     /// of the disk, an old table that is not among them is deleted.
     private var reportedNames: Set<TableName> = []
-    /// For each partition, the peers with which this node has synced it, and the purge mark that each peer had.
+    /// For each partition, the peers with which this node has synced it, and the timestamp up to which each peer had
+    /// purged tombstones.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
     private let ownPartitions: [PartitionID]
     private var session: AntiEntropySession?
@@ -232,8 +234,8 @@ extension Recovery {
     ///
     /// It is safe to end the recovery. An acknowledged write was on W disks, and fewer than W may be lost, so another
     /// member still holds the write; this node holds it, too, because its rows are the same. A node whose disk is empty
-    /// does not use this rule. [Two of three disks are lost with a write that only they had, and all three members hold
-    /// nothing.]
+    /// does not use this rule. [Otherwise: two of three disks are lost with a write that only they had. All three
+    /// members hold nothing, so the recovery ends and the loss goes unnoticed.]
     private func recoverIfAllAreEqual() {
         let roster = calls.roster
         let others = roster.record.memberIndexes.filter { $0 != roster.selfIndex }
@@ -286,8 +288,9 @@ extension Recovery {
         settleFences(of: peer) { [self] in compare(with: peer) }
     }
 
-    /// Asks a peer to settle the keys whose fences the lost disk may have had, too, and calls `next` if the peer has no
-    /// such fence any more. Members of an earlier version have no fences at all.
+    /// Asks a peer to decide the unfinished conditional writes for which the lost disk, too, may have promised to
+    /// refuse older writes (fences). Calls `next` if the peer has no such fence any more. Members of an earlier version
+    /// have no fences at all.
     private func settleFences(of peer: MemberIndex, then next: @escaping () -> Void) {
         guard fenceSupport.isKnown(of: peer), !PlantedFault.fencesNotSettled.isPlanted else { return next() }
         isStepping = true

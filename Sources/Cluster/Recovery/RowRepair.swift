@@ -4,8 +4,9 @@
 /// The node asks all other replicas of the key. The item that they hold is accepted in one of two cases:
 /// - The digest of the row's leaf, which the damage did not touch, shows that it is the very item that was damaged.
 /// - At least min(R, N - 1) other replicas answered, after all operations had ended that may have counted an
-///   acknowledgement of the damaged row. This is the rule by which a lost disk is recovered. [A and B acknowledge a
-///   write, and the row is damaged on A; A restores the older version of C, and A and C answer a read with it.]
+///   acknowledgement of the damaged row. This is the rule by which a lost disk is recovered. [Otherwise: A and B
+///   acknowledge a write, and the row is damaged on A; A restores the older version of C, and A and C answer a read
+///   with it.]
 final class RowRepair {
     private struct Row {
         let noticedAt: UInt64

@@ -8,8 +8,9 @@ final class DurableCatalog {
     private let store: any ReplicaStore
     private let observer: any ClusterObserver
     private var isForgetting = false
-    /// The uptime of the store when this process began. The present period of the catalog counts from here if its
-    /// stored beginning is later than the uptime is now, because the disk was replaced or has lost its latest uptime.
+    /// How long the store had been open, in all runs together, when this process began. The catalog counts the age of
+    /// table deletions in periods of this uptime. If a crash or a new disk has set the uptime back to before the stored
+    /// beginning of the present period, the period counts from this value instead.
     private let uptimeAtStart: UInt64
     /// The tables that accept no writes for a moment, because a client deletes them if they are empty, and the uptime
     /// of the store until which each is sealed.

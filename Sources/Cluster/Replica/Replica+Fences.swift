@@ -4,8 +4,9 @@ extension Replica {
     /// Grants the fence of a conditional write: durably refuses older writes of the key, and then returns the item that
     /// the new one replaces.
     ///
-    /// The item is read after the fence is durable, so that no write can come between them. [The item is read first,
-    /// another write is stored and acknowledged, then the fence: the conditional write overwrites that write unseen.]
+    /// The item is read after the fence is durable, so that no write can come between them. [Otherwise: the item is
+    /// read first, another write is stored and acknowledged, then the fence: the conditional write overwrites that
+    /// write unseen.]
     func fence(
         _ request: FenceRequest, of key: ItemKey, in table: TableState, _ trace: RequestTrace,
         _ completion: @escaping (PeerAnswer) -> Void
@@ -29,9 +30,10 @@ extension Replica {
         return .granted(FenceGrant(isKnown ? .known : .item(item), isRecovering: !policy.votes))
     }
 
-    /// Answers a member that recovers a lost disk, and may have lost fences with it. The member waits until no other
-    /// replica has such a fence any more. If this replica still has some, it refuses the call, and this node settles
-    /// their keys at once.
+    /// Answers a member that recovers a lost disk, and may have lost fences with it: promises to refuse writes older
+    /// than a pending conditional write. The member waits until no other replica has such a fence any more. If this
+    /// replica still has some, it refuses the call, and this node decides the outcome of their conditional writes at
+    /// once.
     func settleFences(olderThanMilliseconds age: UInt64, with member: MemberIndex) -> PeerAnswer {
         let shared = Set(policy.sharedPartitions(with: member))
         let old = fences.hasten(olderThanMilliseconds: age) { [policy] place in

@@ -9,8 +9,9 @@ protocol ReplicaPolicy: AnyObject {
     /// Whether the replica accepts writes. False after a disk loss until it has fetched the table catalogs of other
     /// members: without them, it could take a deleted table for a new one.
     var takesWrites: Bool { get }
-    /// Whether the replica grants fences to operations that settle a key. A replica that votes does. One that recovers
-    /// a lost disk does so, too, once all operations have ended that may have counted acknowledgements of that disk.
+    /// Whether the replica promises to refuse older writes (grants a fence) to operations that only write a key's item
+    /// again, to decide the outcome of unfinished writes. A replica that votes does. One that recovers a lost disk does
+    /// so, too, once all operations have ended that may have counted acknowledgements of that disk.
     var grantsSettlingFences: Bool { get }
     /// Whether this node's table catalog is complete. False until a recovering node has fetched the catalogs of other
     /// members, and after a start until a peer has confirmed that the disk was not rolled back.
@@ -30,9 +31,9 @@ extension Replica {
     /// replica. The digests include all writes that this replica has accepted before the call, even those that still
     /// wait in the commit queue.
     ///
-    /// [A conditional write waits for this replica's slow disk while the members change, and its coordinator fails. A
-    /// new replica copies the partition without that write. It then acknowledges a write with a lower version, which
-    /// the fences on the previous replicas would have refused. Later this replica stores the conditional write, which
+    /// [Otherwise: a conditional write waits for this replica's slow disk while the members change, and its coordinator
+    /// fails. A new replica copies the partition without that write. It then acknowledges a write with a lower version,
+    /// which the previous replicas had promised to refuse. Later this replica stores the conditional write, which
     /// replaces the acknowledged one.]
     func leaves(of partitions: [PartitionID], completion: @escaping (PeerAnswer) -> Void) {
         guard partitions.allSatisfy({ $0.index < policy.partitions }) else {

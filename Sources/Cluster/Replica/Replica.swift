@@ -133,10 +133,12 @@ final class Replica {
     }
 
     /// Returns the answer to a write. A replica that does not vote yet says so in its answer, and a strong write does
-    /// not count it as an acknowledgement: the disk that the replica has lost may have had a fence above the write.
+    /// not count it as an acknowledgement: the disk that the replica has lost may have had a fence, a promise to a
+    /// newer conditional write to refuse this one.
     ///
-    /// [A's disk is lost with the fence of a conditional write, and the new A holds a newer item. A plain write below
-    /// the fence reaches A and C, and A acknowledges it as superseded. The conditional write arrives, and hides it.]
+    /// [Otherwise: A's disk is lost with the fence of a conditional write, and the new A holds a newer item. A plain
+    /// write below the fence reaches A and C, and A acknowledges it as superseded. The conditional write arrives, and
+    /// hides it.]
     private func answer(_ result: WriteResult, to write: ReplicaWrite) -> PeerAnswer {
         switch result {
         // The replica has purged tombstones that are newer than this put, so it counts the key as deleted and does not
@@ -223,8 +225,9 @@ final class Replica {
             return completion(.tableDeleted)
         }
         catalog.seal(table.id)
-        // The number of items is correct only if it includes all writes that were accepted before the table was sealed.
-        // The store carries out its commands in order, so this is certain once it has carried out this empty command.
+        // The number of items is correct only if it includes all writes that were accepted before the table began to
+        // refuse writes. The store carries out its commands in order, so this is certain once it has carried out this
+        // empty command.
         store.submit(forgetting: []) { [self] result in
             let sums = store.sums(table.id)
             if result != .committed || sums.contains(where: { $0.live > 0 }) { catalog.unseal(table.id) }

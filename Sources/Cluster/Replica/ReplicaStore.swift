@@ -104,7 +104,8 @@ package enum WriteResult: Equatable, Sendable {
     /// Nothing was written, and this write never will be: the replica has promised the coordinator of a conditional
     /// write, which has the given version, to refuse all older writes of the key.
     case fenced(by: Version)
-    /// Nothing was written, because the table is deleted, or because this node does not know the table's generation.
+    /// Nothing was written, because the table is deleted, or because this node does not know it. A table that is
+    /// created again under an old name counts as another table.
     case tableDeleted
     /// The write was refused for the given reason, such as a full queue or disk. Nothing was written.
     case refused(WriteRefusal)
@@ -235,7 +236,8 @@ package protocol ReplicaStore: AnyObject {
 
     // Hints.
 
-    /// The hint totals of each member for which this node has ever stored a hint, as of the last commit.
+    /// The numbers of stored, delivered, dropped and pending hints of each member for which this node has ever stored a
+    /// hint, as of the last commit.
     var hintTotals: [MemberIndex: HintTotals] { get }
 
     /// Stores a hint. The result is `.superseded` if a hint with the same or a newer version exists. Hints share the

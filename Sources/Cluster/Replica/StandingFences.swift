@@ -1,23 +1,24 @@
-/// The fences on this replica with their ages. A fence normally disappears within milliseconds, when the conditional
-/// write arrives that it was made for. It stays if the coordinator of that write has crashed or could not go on; then
-/// nobody knows whether the write will still take effect, and this node settles the key.
+/// The fences on this replica with their ages: its promises to refuse writes of a key that are older than a pending
+/// conditional write. A fence normally disappears within milliseconds, when the conditional write arrives that it was
+/// made for. It stays if the coordinator of that write has crashed or could not go on; then nobody knows whether the
+/// write will still take effect, and this node settles the key: it writes the newest item again under a new version.
 ///
-/// [The coordinator of a put-if-absent dies, and its write is on one disk. It appears a year later, when another write
-/// of the key reads that disk.] Bound to the loop.
+/// [Otherwise: the coordinator of a put-if-absent dies, and its write is on one disk. It appears a year later, when
+/// another write of the key reads that disk.] Bound to the loop.
 final class StandingFences {
     private struct Fence {
         let version: Version
         /// When the fence was granted, by the monotonic clock, to know its age. Nil for a fence of an earlier run of
         /// the process, whose age is unknown.
         let grantedAt: UInt64?
-        /// When this node next tries to settle the key of the fence, if the fence still stands then.
+        /// When this node next tries to decide the outcome of the conditional write, if that is still unfinished then.
         var settledAt: UInt64
     }
 
     private let store: any ReplicaStore
     private let clock: any TimeSource
     /// Whether this node still holds a replica of the key. If a change of the members has moved the key to other nodes,
-    /// a fence that is left on this node has no effect any more, and the key need not be settled because of it.
+    /// this node need not decide the outcome of an unfinished conditional write of the key.
     private let isHeld: (RowPlace) -> Bool
     private var known: [RowPlace: Fence] = [:]
 
@@ -27,16 +28,16 @@ final class StandingFences {
         self.isHeld = isHeld
     }
 
-    /// Records the time at which a fence was granted. Called before the coordinator learns of the grant, so that the
-    /// fence is never older than it seems.
+    /// Records when this replica promised to refuse older writes of a key (granted a fence). Called before the
+    /// coordinator is answered, so that the recorded time precedes everything that relies on the promise.
     func granted(_ version: Version, at place: RowPlace) {
         guard known[place]?.version != version else { return }
         let now = clock.monotonicMilliseconds
         known[place] = Fence(version: version, grantedAt: now, settledAt: now + FenceLimits.settleMilliseconds)
     }
 
-    /// Updates the list of fences from the store: removes those that the store no longer has, and adds those that it
-    /// had when it was opened, whose age is unknown.
+    /// Updates the list of fences (promises to refuse older writes of a key) from the store: removes those that the
+    /// store no longer has, and adds those that it had when it was opened, whose age is unknown.
     private func refresh() {
         let standing = store.fences.filter { isHeld($0.key) }
         if standing.isEmpty { return known.removeAll() }
@@ -47,8 +48,9 @@ final class StandingFences {
         }
     }
 
-    /// Returns how many fences of the selected keys were granted at least `age` milliseconds ago or in an earlier run,
-    /// and makes this node settle their keys at once.
+    /// Returns how many fences (promises to refuse writes older than a pending conditional write) of the selected keys
+    /// were granted at least `age` milliseconds ago or in an earlier run, and makes this node decide the outcome of
+    /// these conditional writes at once.
     func hasten(olderThanMilliseconds age: UInt64, _ isSelected: (RowPlace) -> Bool) -> Int {
         refresh()
         let now = clock.monotonicMilliseconds
@@ -57,8 +59,8 @@ final class StandingFences {
         return old.count
     }
 
-    /// Returns the keys that this node should settle now, a limited number in ascending order, and postpones the next
-    /// attempt to settle them.
+    /// Returns the keys with an unfinished conditional write whose outcome this node should decide now, a limited
+    /// number in ascending order, and postpones the next attempt for each.
     func takeDue() -> [RowPlace] {
         if known.isEmpty, store.fences.isEmpty { return [] }
         refresh()
@@ -68,8 +70,9 @@ final class StandingFences {
         return Array(due)
     }
 
-    /// For operators: the number of fences on this replica, and the age in milliseconds of the oldest one that was
-    /// granted since this process started; 0 if there is none. The age of a fence from an earlier run is unknown.
+    /// For operators: the number of fences (promises to refuse older writes of a key) on this replica, and the age in
+    /// milliseconds of the oldest one that was granted since this process started; 0 if there is none. The age of a
+    /// fence from an earlier run is unknown.
     var summary: (count: Int, oldestMilliseconds: UInt64) {
         refresh()
         let oldest = known.values.compactMap(\.grantedAt).min()

@@ -2,8 +2,8 @@
 ///
 /// The cost of a scan follows the rows that it reads, deleted ones included, and not the client's limit. A round
 /// requests about as many rows as the client still needs items, so that a short answer is cheap. If fewer than half of
-/// these rows were live items, the next round requests four times as many, up to `rowsPerRound`. [With two rows in each
-/// round, `limit=1` in front of 100,000 deleted rows takes 50,000 messages to every member.]
+/// these rows were live items, the next round requests four times as many, up to `rowsPerRound`. [Otherwise: with two
+/// rows in each round, `limit=1` in front of 100,000 deleted rows takes 50,000 messages to every member.]
 package struct ClientScan {
     /// The maximum number of rows that one round of a scan requests. It exceeds the number of items that a client gets
     /// by default, so that one round can find all of them and the next row, which shows that more items follow.

@@ -41,7 +41,8 @@ extension Coordinator {
         sum(table, trace: trace) { answer in
             guard case .sums(let sums, let uncovered) = answer else { return completion(.noTable) }
             if let uncovered { return completion(.unavailable(services.readUnavailable(uncovered))) }
-            // The answers cover every partition, unless the members have changed since.
+            // A replica of every partition has answered, so adding up the counts fails only if the cluster's members
+            // have changed since the answers arrived.
             guard let count = TableCount(sums, in: services.roster) else {
                 let reason = Unavailable.Reason.tooFewReplicas(last: "the members of the cluster have just changed")
                 return completion(.unavailable(services.readUnavailable(reason)))

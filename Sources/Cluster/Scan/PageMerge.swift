@@ -2,8 +2,9 @@
 ///
 /// The result contains the newest version of each key, without tombstones. A page that is not the last of its member
 /// says nothing about keys after its end, so the merged page ends where the first of these pages ends in scan order.
-/// [After that key, a member with more rows may hold a newer version or the tombstone of a key that another member
-/// returned.] The work per page is bounded, so a page may be empty and still have a `next`.
+/// [Otherwise: the result lists a later key that one member returned, although the next page of another member holds a
+/// newer version or the tombstone of that key.] The work per page is bounded, so a page may be empty and still have a
+/// `next`.
 enum PageMerge {
     /// Merges pages that members have returned for `request`. Requires: each page's entries are sorted and within the
     /// requested range.

@@ -56,8 +56,8 @@ final class ScanOperation: Operation {
 
 extension Roster {
     /// Removes from a member's page the rows of partitions that the member no longer holds, or does not hold completely
-    /// yet. Such rows exist only after a change of the members. [A member has given up a partition and still has its
-    /// rows. An item is deleted and purged by the present replicas, and a scan lists it again.]
+    /// yet. Such rows exist only after a change of the members. [Otherwise: a member has given up a partition and still
+    /// has its rows. An item is deleted and purged by the present replicas, and a scan lists it again.]
     func valid(_ page: Page, of member: MemberIndex) -> Page {
         guard record.previousHash != 0 else { return page }
         let entries = page.entries.filter { entry in

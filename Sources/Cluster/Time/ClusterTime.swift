@@ -105,8 +105,8 @@ extension ClusterTime {
         let (chosen, error) = (choice.clock.offset, choice.clock.error(at: ownReading.takenAt))
         // Cluster time follows this node's own wall clock if that agrees with the chosen clock. The two must really be
         // close: if the chosen clock was measured long ago, its possible error is so large that a wrong clock seems to
-        // agree, too. [The chosen clock was last read a day ago, so that its error is 43 s. This node's clock is 5 s
-        // ahead.]
+        // agree, too. [Otherwise: the chosen clock was last read a day ago, so that its error is 43 s. This node's
+        // clock is 5 s ahead, and is followed nevertheless.]
         let isOwnRight = ownReading.isWithin(min(error, toleranceMicroseconds), of: chosen)
         let followed = isOwnRight ? ownReading.offset : chosen
         offset = followed
@@ -148,8 +148,8 @@ extension ClusterTime {
 // Reports on cluster time for operators and other parts of the node: whether it is known, and which clocks are wrong.
 extension ClusterTime {
     /// The reason, as text, why this node does not accept writes of clients yet: it has never known cluster time, and
-    /// other members may still tell it. Nil while it accepts them. [A node with a new disk and a clock that is a year
-    /// ahead creates versions that no other write exceeds for a year.]
+    /// other members may still tell it. Nil while it accepts them. [Otherwise: a node with a new disk and a clock that
+    /// is a year ahead creates versions that no other write exceeds for a year.]
     var problem: String? {
         guard offset == nil, !awaited.isEmpty else { return nil }
         let names = awaited.map(\.description).joined(separator: ", ")

@@ -19,7 +19,7 @@ struct StoredTime: Equatable, Sendable {
     }
 
     /// Returns the current cluster time, computed from the node's wall clock and the stored correction, but never a
-    /// time before the one that was stored. [A machine without a battery for its clock starts in 1970.]
+    /// time before the one that was stored. [Otherwise: a machine without a battery for its clock starts in 1970.]
     func milliseconds(wallMilliseconds: UInt64) -> UInt64 {
         max(UInt64(max(Int64(wallMilliseconds) + correctionMilliseconds, 0)), clusterMilliseconds)
     }

@@ -35,7 +35,8 @@ extension StoredItem {
 }
 
 extension WireReader {
-    /// Reads the lineage of an item. Throws if it does not end with `version`, the item's own version.
+    /// Reads the lineage of an item: the list of the writes that led to its value. Throws if it does not end with
+    /// `version`, the item's own version.
     fileprivate mutating func lineage(of version: Version) throws(WireError) -> Lineage {
         let start = offset
         let header = try bytes(Lineage.headerBytes, .lineage)

@@ -5,9 +5,9 @@ internal import HTTPServer
 
 // The console: a page for people in a browser. Its files are part of this program.
 extension API {
-    /// The console may load files from this node only, may run no script that is written into its page or made from
-    /// text, and may not be shown within another page. [An item contains a script. The page shows the item, and the
-    /// browser runs the script with the user's token.]
+    /// The Content-Security-Policy of the web console. The page may load files from this node only, may run no inline
+    /// script or script made from text, and may not be shown within another page. [Otherwise: the page shows an item
+    /// that contains a script, and the browser runs the script with the user's token.]
     private static let policy: StaticString = """
         default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; \
         form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'

@@ -5,7 +5,8 @@ internal import HTTPServer
 internal import Observability
 internal import Reactor
 
-// The handlers of requests that make conditional writes, such as an increment. These writes are always strong.
+// The handlers of writes that depend on the stored item (conditional writes), such as an increment. These writes always
+// use strong consistency.
 extension API {
     /// Applies the merge patch in the body of a PATCH request (RFC 7396).
     func patch(_ request: ItemRequest) throws(Failure) {
@@ -162,7 +163,8 @@ extension CoordinatorMetrics.EditOutcome {
 }
 
 extension Preconditions {
-    /// Whether an item must exist (true) or be absent (false) to meet the conditions of a write; nil if both may do.
+    /// Whether an item must exist (true) or be absent (false) to meet the conditions of a write; nil if neither is
+    /// required.
     fileprivate var requiredExistence: Bool? {
         if ifMatch != nil { return true }
         return ifNoneMatch == .any ? false : nil

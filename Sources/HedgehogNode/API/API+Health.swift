@@ -55,8 +55,8 @@ extension JSONWriter {
         }
     }
 
-    /// Writes the progress of this node's recovery into the current JSON object: how many partitions have caught up,
-    /// and how many there are.
+    /// Writes the progress of this node's recovery from a lost or rolled back disk into the current JSON object: how
+    /// many partitions have caught up, and how many there are.
     mutating func progress(_ recovery: ClusterNode.RecoveryStatus) {
         member("whole_partitions", recovery.wholePartitions)
         member("partitions", recovery.partitions)

@@ -77,9 +77,9 @@ extension API {
     }
 
     /// Throws if a command does not come from an operator. An operator shows a token with the role admin, or signs the
-    /// command with the cluster secret. Only if the node has neither tokens nor a secret, it accepts every command from
-    /// its own machine. [A proxy on the node's machine passes on requests of everybody, and they come from the loopback
-    /// address.]
+    /// command with the cluster secret. Coming from the node's own machine suffices only if the node has neither tokens
+    /// nor a secret. [Otherwise: a proxy on that machine forwards anybody's commands, and the node accepts them because
+    /// they come from the loopback address.]
     func requireOperator(_ exchange: Exchange) throws(Failure) {
         if exchange.context.client?.role == .admin { return }
         let isLocal = (try? SocketAddress(exchange.peer))?.isLoopback == true
@@ -134,7 +134,8 @@ extension Exchange {
 }
 
 extension ClusterNode.RecoveryStatus {
-    /// A sentence for the operator that says which data may be lost if a command ends the node's recovery now.
+    /// A sentence that tells the operator which data may be lost if a node whose disk was lost or rolled back counts
+    /// towards read quorums from now on, before it has caught up from the other replicas.
     fileprivate func cost(to nodeID: NodeID) -> String {
         let missing = partitions - wholePartitions
         return "\(nodeID) votes with the data it holds: \(wholePartitions) of its \(partitions) partitions are in "

@@ -57,7 +57,7 @@ private final class MetricsResponse {
     /// The copy of all metric values from which the metrics page is rendered. It is made when rendering begins, so a
     /// page that has waited in the queue of scrapes shows the values at the end of the wait.
     private lazy var exposition = node.registry.exposition(as: negotiated.format, showsCreation: showsCreation)
-    /// Whether the metrics page also tells since when each series counts, because the client has asked for that.
+    /// Whether the client has asked that the metrics page includes the time at which each series was created.
     private let showsCreation: Bool
     /// The slices of the metrics page that are not sent yet: in the order of the page while it is rendered, and in
     /// reverse order while they are sent one by one.

@@ -7,8 +7,8 @@ internal import HTTPServer
 // A client or a proxy may normalise the path of an item to the path of its table, or of another table: RFC 3986 removes
 // the segment `..`, also if it was written `%2e%2e`. So a request that deletes a table with its items must repeat the
 // table's name in the parameter `confirm`, which no request for an item has. Without it only an empty table is deleted,
-// for clients of the original API. [An application deletes the item `..`; its HTTP library sends `DELETE
-// /api/v1/tables/users`.]
+// for clients of the earlier HedgehogDB, which send no `confirm`. [Otherwise: an application deletes the item `..`, its
+// HTTP library sends `DELETE /api/v1/tables/users`, and the whole table is lost.]
 extension API {
     private struct DeleteTableBody: Decodable {
         let confirm: String?

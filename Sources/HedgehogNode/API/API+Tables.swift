@@ -57,7 +57,7 @@ extension API {
     }
 
     /// Answers with the number of items of a table. Nothing is scanned: every replica stores the item counts of its
-    /// partitions, updated in the same batch as the items.
+    /// partitions, updated in the same atomic write as the items.
     private func count(_ exchange: Exchange, _ table: LiveTable) {
         withCount(exchange, table) { count in
             JSONWriter.line {

@@ -223,7 +223,7 @@ final class API: RequestHandler {
     }
 
     /// Returns whether the body of a request is compressed with gzip. Throws an error that names the cause if it is
-    /// compressed in another way. [Compressed bytes would be refused as invalid JSON.]
+    /// compressed in another way. [Otherwise: the client gets a misleading error about invalid JSON.]
     func isCompressed(_ head: RequestHead) throws(Failure) -> Bool {
         guard head.framing != .none, case .single(let range) = head.values(of: .contentEncoding) else { return false }
         let given = String(repairing: head.bytes.span.extracting(range))
@@ -235,7 +235,7 @@ final class API: RequestHandler {
     }
 
     /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
-    /// applies to the unpacked body as well, so that little data cannot become much.
+    /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
     private func unpack(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         let (body, maximumBytes) = (takeBody(exchange), maximumBodyBytes(for: exchange.head))
         do {

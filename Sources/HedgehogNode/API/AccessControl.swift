@@ -40,8 +40,8 @@ final class AccessControl {
     func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         let (head, route) = (exchange.head, context.route)
         if let tokens { context.client = client(head, tokens) }
-        // The rules for browsers are not needed for a request with a valid token: a foreign page in a browser does not
-        // know the token. Internal routes apply a stricter rule for browsers themselves.
+        // The checks of Host and Origin, which keep foreign web pages from using the node through a browser, are
+        // skipped for a valid token, since such a page knows none. Internal routes refuse browsers themselves.
         if context.client == nil, !route.isHealthCheck, !route.isInternal { try browsers.check(head) }
         guard tokens != nil, head.method != .options else { return }
         guard let failure = refusal(head, context) else { return }
@@ -85,8 +85,8 @@ final class AccessControl {
         return client.mayUse(table: name)
     }
 
-    /// Counts a request that is served only because of `--auth-mode warn`, and logs its sender, so that an operator
-    /// finds the clients that need a token.
+    /// Counts a request that lacks a sufficient token and is served only because of `--auth-mode warn`. Logs its
+    /// sender, so that an operator finds the clients that need a token.
     private func tolerate(_ failure: Failure, _ exchange: Exchange) {
         guard let reason = failure.accessRefusal else { return }
         registry.increment(tolerated[reason])

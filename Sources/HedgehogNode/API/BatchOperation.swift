@@ -13,7 +13,7 @@ struct BatchOperation: Equatable, Sendable {
     let kind: Kind
     let key: ItemKey
     /// The conditions that the stored item must meet so that a put or a delete is carried out, such as a certain
-    /// version. An operation with conditions is strong.
+    /// version. An operation with conditions always uses strong consistency.
     var preconditions = Preconditions()
 
     /// The most operations of one batch request.

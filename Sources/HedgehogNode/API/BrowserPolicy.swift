@@ -6,9 +6,9 @@ internal import HTTP
 ///
 /// - A page of another origin cannot read answers, because no answer names its origin unless `--cors-origin` does. It
 ///   can still send simple requests, so a request that changes something is refused if its Origin field is foreign.
-/// - [A page of attacker.example is loaded. Then that name resolves to 127.0.0.1, and the browser takes the node for
-///   the origin of the page.] So the Host field must have a name that nobody else can register, or one of
-///   `--allowed-hosts`.
+/// - The Host field must have a name that nobody else can register, or one of `--allowed-hosts`. This prevents DNS
+///   rebinding. [Otherwise: a page of attacker.example is loaded, that name then resolves to 127.0.0.1, and the browser
+///   takes the node for the origin of the page.]
 package struct BrowserPolicy: Equatable, Sendable {
     /// Further names under which browsers may address this node (`--allowed-hosts`), in lower case and without ports;
     /// `*` allows all names.

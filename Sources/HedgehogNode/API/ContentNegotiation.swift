@@ -24,7 +24,8 @@ struct NegotiatedFormat: Equatable {
     }
 }
 
-/// The entry of an `Accept` field that names a page format most specifically, with its position in the field.
+/// The entry of an `Accept` field that names a given format of the metrics page most specifically, with its position in
+/// the field.
 private struct Match {
     /// How specifically an entry of an `Accept` field names a page format: 3 for type and version, 2 for the type
     /// alone, 1 for `type/*`, 0 for `*/*`.
@@ -56,8 +57,8 @@ private struct Match {
 }
 
 extension Preference {
-    /// How specifically this entry of an `Accept` field names the page format, from 0 to 3; nil if it names another
-    /// format or another version.
+    /// How specifically this entry of an `Accept` field names a format of the metrics page, from 0 (any type) to 3 (the
+    /// exact type and version); nil if it names another format or another version.
     fileprivate func precision(for format: PageFormat) -> Int? {
         switch (format, name) {
         case (.text, "text/plain"): precision(ofVersion: "0.0.4")

@@ -21,8 +21,8 @@ struct Failure: Error {
     var seen: SeenItem?
     /// The reason for which the node sheds load with this error, for the metrics; nil if the error has another cause.
     var shed: ShedReason?
-    /// The challenge of this node, which the sender of a refused message must name in a new signature; nil for errors
-    /// with another cause.
+    /// A random number of this node (its challenge) that every signature must include, so that old messages cannot be
+    /// replayed. An error for a missing or invalid signature passes it to the sender; nil for other errors.
     var challenge: String?
     /// The reason, such as a missing token, for which the rules of access refuse the request; nil for errors with
     /// another cause. The metrics count it.
@@ -347,8 +347,8 @@ extension Failure {
     /// The quorum that a failed operation did not reach: the one for reads or the one for writes.
     enum Quorum { case read, write }
 
-    /// The error for an operation that did not reach its quorum. `missing` lists the members that are not alive or do
-    /// not vote now.
+    /// The error for an operation that did not reach its quorum. `missing` lists the members that are not alive or are
+    /// still catching up after a loss of data.
     static func unavailable(
         _ unavailable: Unavailable, _ quorum: Quorum, missing: [MissingMember] = []
     ) -> Failure {
@@ -442,7 +442,8 @@ extension Failure {
         "with --auth-token-file, nodes must prove who they are, or anybody could pose as one; give all nodes "
             + "--cluster-secret-file, or --tls-peer-ca-file with --tls-mode require")
 
-    /// The error for a message without a valid signature. The sender signs the message again with the challenge.
+    /// The error for a message without a valid signature. It carries `challenge`, a random number of this node that
+    /// signatures must include to prevent replays, so that the sender can sign the message again with it.
     static func unsigned(challenge: String) -> Failure {
         var failure = Failure(
             .unauthenticated,

@@ -24,8 +24,8 @@ final class GzipReader {
     /// Whether the input so far ends with a complete compressed part. If the body ends elsewhere, it was cut.
     private(set) var isAtEnd = false
 
-    /// A body that unpacks to more than `maximumRatio` times its size is refused. [A few kilobytes that unpack to
-    /// gigabytes keep a node busy for minutes.]
+    /// A body that unpacks to more than `maximumRatio` times its size is refused. [Otherwise: a few kilobytes that
+    /// unpack to gigabytes keep a node busy for minutes.]
     init(maximumRatio: Int = .max) {
         self.maximumRatio = maximumRatio
         stream = .allocate(capacity: 1)

@@ -108,8 +108,8 @@ struct ImportReader: Sendable {
         }
     }
 
-    /// Reads the row of an import in `line`. Throws if the line is not a valid JSON object. So that the file of an
-    /// export can be imported, JSON members besides the key and the item are ignored, and so is the last line, which
+    /// Reads the row of an import in `line`. Throws if the line is not a valid JSON object. Exported files can be
+    /// imported: JSON members besides the key and the item are ignored, and so is an export's last line, which only
     /// says that the export is complete.
     private func read(_ line: ArraySlice<UInt8>, _ rows: inout Rows) throws(JSONObject.Problem) {
         var (key, item): (ArraySlice<UInt8>?, ArraySlice<UInt8>?)

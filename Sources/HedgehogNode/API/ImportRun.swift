@@ -171,7 +171,7 @@ final class ImportRun {
         }
         guard !batch.isEmpty else { return }
         let began = EventLoop.monotonicNanoseconds()
-        // An import has a single span: one for each item would be too many.
+        // The trace of an import has a single span: one for each item would be too many.
         api.node.member.put(
             batch.map { ($0.key, $0.value) }, table: table, consistency: consistency,
             trace: exchange.context.requestTrace.unrecorded

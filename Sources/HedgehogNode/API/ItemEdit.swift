@@ -10,7 +10,7 @@ struct EditedItem: Equatable {
     var sum: Int64?
 }
 
-/// A change of one item that depends on the item as it is: a write with conditions, a merge patch or an increment.
+/// A change of one item that depends on its stored state: a write with conditions, a merge patch or an increment.
 struct ItemEdit: Sendable {
     enum Action: Sendable {
         case put([UInt8])

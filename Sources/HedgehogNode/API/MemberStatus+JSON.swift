@@ -39,7 +39,7 @@ extension JSONWriter {
         if let offset = status.clockOffsetMilliseconds { member("clock_offset_ms", Int(offset)) }
     }
 
-    /// Writes the progress of this node's recovery, or null if the node is not recovering.
+    /// Writes as JSON how far this node has caught up after its disk was lost or rolled back, or null if it need not.
     mutating func recovery(_ recovery: ClusterNode.RecoveryStatus?) {
         guard let recovery else { return null() }
         object {
@@ -66,7 +66,7 @@ extension MemberStatus {
 }
 
 extension MemberState {
-    /// The number that stands for a member's state in the JSON of the original API.
+    /// The number for a member's state in JSON answers, as clients of the earlier HedgehogDB written in Go expect it.
     fileprivate var number: Int {
         switch self {
         case .alive: 0

@@ -1,15 +1,16 @@
 internal import Cluster
 
-/// A member that is missing from quorums now, because it does not answer or is recovering. Error answers name it,
-/// because the coordinator perhaps sent nothing to it, and then no failed request shows that it is missing.
+/// A member that is missing from quorums now, because it does not answer or is catching up after a loss of data. Error
+/// answers name it, because the coordinator perhaps sent nothing to it, and then no failed request shows that it is
+/// missing.
 struct MissingMember {
     let nodeID: NodeID
     let reason: String
 }
 
 extension ClusterNode {
-    /// The members that are not alive or are recovering. The error answer to an operation without a quorum lists them,
-    /// whether or not they hold the item of the request.
+    /// The members that are not alive or are catching up after a loss of data. The error answer to an operation without
+    /// a quorum lists them, whether or not they hold the item of the request.
     var missingMembers: [MissingMember] {
         members.compactMap { member in
             guard member.isRecovering || !member.isSelf && member.state != .alive else { return nil }
@@ -33,7 +34,7 @@ extension [MissingMember] {
 
     /// Returns the causes of a failed operation as text in brackets, to be added to the error's sentence; empty if no
     /// cause is known. First comes `last`, which describes the last failed requests to replicas, then the members that
-    /// are not alive or do not vote, except those that `last` names already.
+    /// are not alive or are catching up after a loss of data, except those that `last` names already.
     func causes(last: String?) -> String {
         var last = last
         var missing = self

@@ -76,7 +76,7 @@ extension Route {
         return needsCluster ? failures + [.serviceUnavailable] : failures
     }
 
-    /// The header fields that make an operation of this route depend on the item as it is.
+    /// The names of the header fields, such as If-Match, with which a client makes a write to this route conditional.
     fileprivate func conditions(of method: Method) -> [String] {
         switch self {
         case .item where method != .get, .increment: ["If-Match", "If-None-Match", "Idempotency-Key"]

@@ -23,7 +23,7 @@ final class RangeDeletion {
     /// The last key of the latest page that was deleted completely, after which the next page begins; nil during the
     /// first page.
     private var pageStart: [UInt8]?
-    /// The keys of the current page whose deletion has not begun.
+    /// A range of keys is deleted page by page. These are the keys of the current page whose deletion has not begun.
     private var keys: [ItemKey] = []
     private var running = 0
     private var deleted = 0
@@ -66,7 +66,7 @@ final class RangeDeletion {
         }
     }
 
-    /// Deletes the items of the current page, several at the same time.
+    /// Deletes the items of the page of keys that was read last from the range to delete, several at the same time.
     private func deleteKeys(then progress: ClientScan.Progress) {
         while running < Self.concurrentDeletions, failure == nil, let key = keys.popLast() {
             running += 1

@@ -61,8 +61,8 @@ final class RequestContext {
     /// Appends the header fields that every answer of the API has. `contentType` is nil for an answer without a body.
     func appendFields(to fields: inout [UInt8], contentType: StaticString? = "application/json") {
         if let contentType { fields.appendField("Content-Type", contentType) }
-        // The answer to a strong read must not be cached. [A cache answers a strong read with the version before the
-        // last acknowledged write.]
+        // The answer to a strongly consistent read must not be cached. [Otherwise: a cache answers such a read with a
+        // version that is older than the last acknowledged write.]
         if method == .get || method == .head {
             fields.appendField("Cache-Control", allowsRevalidation ? "no-cache" : "no-store")
         }

@@ -13,7 +13,7 @@ enum Route {
     case table(Range<Int>)
     case tableCount(Range<Int>)
     case items(Range<Int>)
-    /// A second path for the scan of a table, kept from the original API.
+    /// A second path for the scan of a table, kept for clients of the earlier HedgehogDB written in Go.
     case clusterItems(Range<Int>)
     case item(table: Range<Int>, key: Range<Int>)
     case increment(table: Range<Int>, key: Range<Int>)

@@ -35,7 +35,7 @@ final class ScanResponse {
     /// How long, in milliseconds, a running scan waits before it retries a read when the disk's queue is full.
     private static let retryMilliseconds: UInt64 = 20
     /// A scan with a filter ends its answer after it has examined about this number of items, even if few of them
-    /// fulfil the filter. [A filter that no item fulfils scans the whole table in one request.]
+    /// fulfil the filter. [Otherwise: a filter that no item fulfils scans the whole table in one request.]
     private static let examinedItems = 10_000
 
     private let exchange: Exchange
@@ -151,9 +151,9 @@ final class ScanResponse {
             return end(bytes, isWhole: progress == .complete)
         }
         if form == .lines { remainingNanoseconds = timeoutNanoseconds }
-        // If a page of a scan has no items and the client has closed its sending side, a line end is sent: whether the
-        // client has closed the whole connection shows only when something is sent. Between two items of a JSON array a
-        // line end has no meaning. [A client disconnects from a scan of deleted rows, which sends nothing.]
+        // A client that has closed its sending side may have disconnected, which shows only when something is sent to
+        // it. So such a client gets a line feed, which JSON ignores, for a page of a scan without items. [Otherwise: a
+        // scan that finds only deleted rows sends nothing, and keeps running after its client has disconnected.]
         if bytes.isEmpty, exchange.hasInputEnded { bytes.append("\n") }
         transmit(bytes, isLast: false) { [self] isWritable in
             guard !isWritable else { return readPage() }
@@ -210,8 +210,8 @@ final class ScanResponse {
         bytes.append(form == .page ? "}" : "}\n")
     }
 
-    /// Sends the head of the response to a scan, unless it was sent before. Returns the bytes to send next: `bytes`,
-    /// and before them the beginning of the JSON object if the answer is one and has only now begun.
+    /// Sends the head of the response to a scan, unless it was sent before. Returns `bytes` as the next part of the
+    /// body. The first call puts the opening `{"items":[` before them, unless the scan is an export.
     private func begin(_ bytes: [UInt8]) -> [UInt8] {
         guard !hasStarted else { return bytes }
         hasStarted = true

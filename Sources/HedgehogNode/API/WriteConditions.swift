@@ -2,8 +2,8 @@ internal import Base
 internal import Cluster
 internal import HTTP
 
-/// The header fields that make a write depend on the item as it is, or on whether the same request has taken effect
-/// before.
+/// The header fields that make a write depend on the stored item (If-Match, If-None-Match), or on whether the same
+/// request has taken effect before (Idempotency-Key).
 struct WriteConditions {
     let preconditions: Preconditions
     let idempotencyKey: ArraySlice<UInt8>?

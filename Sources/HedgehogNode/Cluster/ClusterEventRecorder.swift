@@ -10,8 +10,8 @@ final class ClusterEventRecorder: ClusterObserver {
     /// Called with each new state of a table once it is durable on this node, so that requests find new tables and no
     /// deleted ones. Set once, before the node takes part in the cluster.
     var onTableChange: ((TableState) -> Void)?
-    /// Callbacks that begin the work for which the node needs the cluster record. They are called once, in the order of
-    /// this list, when the record becomes known.
+    /// Callbacks that begin the work for which the node needs the cluster record: the agreed list of members and
+    /// replication settings. They are called once, in order, when the record becomes known.
     var onBootstrapped: [(ClusterRecord) -> Void] = []
     /// Called with the node ids of the members, by their index, whenever the members have changed, so that spans can
     /// name them. Set once, before the node takes part in the cluster.
@@ -157,7 +157,7 @@ final class ClusterEventRecorder: ClusterObserver {
 
     func name(_ member: MemberIndex) -> String { names[member].description }
 
-    /// The metric series that describe the repair of another member; nil for this node itself.
+    /// The metric series of hinted handoff to, and anti-entropy with, another member; nil for this node itself.
     func repairSeries(of member: MemberIndex) -> RepairSeries? { repairSeries[member] }
 }
 

@@ -48,7 +48,7 @@ final class HTTPPeerTransport: PeerTransport {
         signer = secret.map(MessageSigner.init)
     }
 
-    /// A message to a peer, with the lane on which it is sent and the time at which the sender gives it up.
+    /// A message to a peer, with its class of traffic (its lane: reads, writes, bulk or heartbeats) and its deadline.
     private struct Message {
         let body: [UInt8]
         let lane: PeerLane
@@ -120,8 +120,9 @@ final class HTTPPeerTransport: PeerTransport {
         }
     }
 
-    /// Sends a message to a peer. After a start of either node, the peer refuses the first message and answers with the
-    /// challenge that signatures must name; the message is then signed again and sent once more.
+    /// Sends a message to a peer. To prevent replays, a signature must include a random number that the peer chose at
+    /// its start (its challenge). After a start of either node this node lacks the number, so the peer refuses the
+    /// first message and returns the number. The message is then signed again and sent once more.
     private func post(
         _ message: Message, to address: String, isSecond: Bool = false,
         completion: @escaping (Result<[UInt8], PeerFailure>) -> Void

@@ -51,9 +51,9 @@ final class LiveTables {
         if !state.isDeleted { add(state) }
     }
 
-    /// Gives tables that share the label value `__other__` in the metrics a label value of their own, in the order of
-    /// their names, as far as the limit on label values allows. Called when the metric series of a dropped table are
-    /// gone, which makes room.
+    /// Only a limited number of tables have a label value of their own in the metrics; the rest share `__other__`. This
+    /// gives free label values to such tables, in the order of their names. Called when the metric series of a dropped
+    /// table are gone, which frees one.
     func labelSharedTables() {
         for table in all where table.series.label != table.state.name.description {
             guard metrics.hasFreeLabel else { return }

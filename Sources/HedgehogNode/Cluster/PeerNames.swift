@@ -3,8 +3,8 @@ internal import Reactor
 /// The addresses of peers whose hosts are given by name. Loop thread only.
 ///
 /// Messages go to the address at which a peer has answered. When one fails, the next address of the name is used, and
-/// the name is looked up again: the peer may have moved. [A pod is restarted and gets another address.] If a lookup
-/// fails, the earlier addresses stay in use, so that a failure of the name server does not cut working connections.
+/// the name is looked up again: the peer may have moved, as a restarted Kubernetes pod does. If a lookup fails, the
+/// earlier addresses stay in use, so that a failure of the name server does not cut working connections.
 final class PeerNames {
     typealias Lookup = (
         _ name: String, _ port: UInt16, _ completion: @escaping (Result<[SocketAddress], ReactorError>) -> Void
@@ -17,8 +17,9 @@ final class PeerNames {
     }
 
     private struct Entry {
-        /// The addresses that the latest successful lookup of the name found. Those that were known before come first,
-        /// in their earlier order: name servers shuffle the addresses, and each should get its turn.
+        /// The addresses that the latest successful lookup of a peer's host name found. They are tried one after
+        /// another. Known ones come first and keep their order: name servers shuffle them, so some could be skipped
+        /// otherwise.
         var addresses: [SocketAddress] = []
         var current: SocketAddress?
         var isBeingLookedUp = false
@@ -78,7 +79,7 @@ final class PeerNames {
 
     private var now: UInt64 { loop.nowMilliseconds }
 
-    /// Starts a lookup unless one is running or the latest one has begun a moment ago.
+    /// Starts a DNS lookup of a peer's host name, unless one is running or the latest one began a moment ago.
     private func startLookup(of endpoint: Endpoint) {
         guard case .name(let name, let port) = endpoint else { return }
         if entries.count >= TransportLimits.countedAddresses, entries[endpoint] == nil {

@@ -3,8 +3,8 @@ enum TransportLimits {
     /// The largest message between nodes, request or answer, in bytes. Large messages hold a batch of items or a page
     /// of a scan.
     static let messageBytes = 64 << 20
-    /// The most concurrent requests to one peer: a few per lane, and room for requests on a dead connection, which end
-    /// only with their timeout.
+    /// The most concurrent requests to one peer: a few for each class of traffic (reads, writes, bulk, heartbeats), and
+    /// room for requests on a dead connection, which end only with their timeout.
     static let requestsPerPeer = 32
     /// The most concurrent requests to all peers together.
     static let requests = 512

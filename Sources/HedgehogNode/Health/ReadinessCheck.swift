@@ -10,7 +10,7 @@ struct ReadinessCheck {
     let problem: String?
     /// A problem that an operator must look at although the readiness check passes; nil if there is none.
     var warning: String?
-    /// The progress of the recovery, if the node is not ready because it is recovering; nil otherwise.
+    /// How far the node has caught up after its disk was lost or rolled back, if that is why it is not ready; else nil.
     var progress: ClusterNode.RecoveryStatus?
 }
 

@@ -19,19 +19,19 @@ final class Scrubber {
     private(set) var passes: UInt64 = 0
     private var passEndedNanoseconds = EventLoop.monotonicNanoseconds()
 
-    /// `bytesPerSecond` is the speed at which the scrub reads the store. If it is 0, the scrub runs only after damage
-    /// was found.
+    /// `bytesPerSecond` is the speed at which the background check for damaged rows (the scrub) reads the store. If it
+    /// is 0, the scrub runs only after damage was found.
     init(store: Store, workers: WorkQueue, bytesPerSecond: Int) {
         self.store = store
         self.workers = workers
         bytesPerTick = bytesPerSecond / Self.ticksPerSecond
     }
 
-    /// The time since the scrub last completed a pass over the whole store, or since the start of the node if it has
-    /// not completed any.
+    /// The time since the background check for damaged rows (the scrub) last completed a pass over the whole store, or
+    /// since the start of the node if it has not completed any.
     var ageNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() - passEndedNanoseconds }
 
-    /// Starts a scrub of the whole store at once and at full speed, because damage was found.
+    /// Starts to check all stored rows for damage (a scrub) at once and at full speed, because some damage was found.
     func damageFound() {
         if !isUrgent { position = .start }
         isUrgent = true

@@ -20,8 +20,8 @@ final class ReplicationMetrics {
         /// A message was refused because this node has received the same message before: it may be a copy that an
         /// attacker sent.
         case replayed
-        /// A peer's message was refused because it belongs to another cluster or cluster record, is addressed to
-        /// another node, or comes from a node that is not a member.
+        /// A peer's message was refused because it belongs to another cluster or another configuration of this one
+        /// (members and replication settings), is addressed to another node, or comes from a node that is not a member.
         case mismatch
         /// A peer's message was refused because this node is shutting down or not ready yet.
         case notReady = "not_ready"

@@ -26,8 +26,8 @@ package struct ClusterConfiguration: Sendable {
     package let maximumClockSkewMilliseconds: UInt64
     package let antiEntropyIntervalMilliseconds: UInt64
     package let secret: ClusterSecret?
-    /// The settings that the operator has given explicitly and that a bootstrap stores in the cluster record, such as
-    /// N, R and W. When the node starts again, they are compared with the record.
+    /// The cluster-wide settings, such as N, R and W, that the operator has given explicitly. When the node starts
+    /// again, they are compared with the values that were stored when the cluster was created.
     package let fixedSettingsGiven: Set<Setting>
 
     static let maximumMembers = 99
@@ -107,8 +107,8 @@ extension ClusterConfiguration {
                     + "--heartbeat-interval-ms (\(heartbeatIntervalMilliseconds)), or one lost heartbeat makes a "
                     + "member suspect")
         }
-        // A tombstone must outlive all hints that are older than it. [A tombstone is purged, then an older hint with a
-        // put of the same key is delivered: the item is back.]
+        // A tombstone must outlive all hints that are older than it. [Otherwise: a tombstone is purged, then an older
+        // hint with a put of the same key is delivered: the item is back.]
         guard gcGraceMilliseconds >= 2 * hintWindowMilliseconds else {
             throw ConfigurationError(
                 "--gc-grace is \(gcGraceMilliseconds) ms; set it to at least twice --hint-window "

@@ -1,12 +1,12 @@
 internal import Cluster
 
 extension ClusterRecord {
-    /// Compares the explicitly given settings of a node with the cluster record. Returns a sentence about the first
-    /// setting that differs, with both values; nil if all agree. `ours` is the number of partitions of the data
-    /// directory.
+    /// Compares the explicitly given settings of a node with the cluster record, which holds the members and the
+    /// settings that they share. Returns a sentence about the first setting that differs, with both values; nil if all
+    /// agree. `ours` is the number of partitions of the data directory.
     func contradiction(of cluster: ClusterConfiguration, partitions ours: Int) -> String? {
-        // `--bootstrap-expect` is compared only with the first cluster record. Once members were added or removed,
-        // a different number of members is no error.
+        // `--bootstrap-expect`, the number of members of a new cluster, is checked only while the cluster has its first
+        // members. Once members were added or removed, a different number is no error.
         let expected = previousHash == 0 && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
         let given: [(Setting, stored: UInt64, given: UInt64, unit: String)] = [
             (.bootstrapExpect, UInt64(expected), UInt64(cluster.bootstrapExpect), ""),

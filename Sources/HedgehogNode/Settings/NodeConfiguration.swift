@@ -37,7 +37,8 @@ package struct NodeConfiguration: Sendable {
     package let blockCacheBytes: Int
     /// The most disk space that hints may take, in bytes.
     package let hintBudgetBytes: Int
-    /// The bytes per second that the scrub reads to find damage; 0 turns it off.
+    /// The bytes per second at which the scrub, a background scan of all stored rows, looks for damage on the disk; 0
+    /// turns it off.
     package let scrubBytesPerSecond: Int
     /// The most bytes per second at which this node copies the partitions that it gets by a change of the members, so
     /// that clients are not slowed down; 0 for no limit.
@@ -116,8 +117,9 @@ package struct NodeConfiguration: Sendable {
         shutdownTimeoutMilliseconds = try sources.duration(.shutdownTimeout, default: 10_000)
         var tracing: TracingSettings
         (tracing, tracingWarnings) = TracingSettings.read(sources.environment)
-        // The limit on traces per second can come from a flag, the configuration file or an environment variable. The
-        // variable was read above with all others of tracing, where a mistake causes only a warning.
+        // The limit on traces per second is read here only if it comes from a flag or the configuration file, where an
+        // invalid value is an error. Its environment variable was read above with the other tracing variables, where an
+        // invalid value causes only a warning.
         if let origin = sources.text(.tracesPerSecond)?.origin, origin != Setting.tracesPerSecond.environmentName {
             tracing.maximumTracesPerSecond = try sources.integer(.tracesPerSecond, default: 100, in: 0...1_000_000)
         }
@@ -128,7 +130,8 @@ package struct NodeConfiguration: Sendable {
     var publicAddress: SocketAddress? { bind.first { !$0.isLoopback } }
 
     /// Whether clients need tokens while other nodes have no way to prove who they are. Such a node accepts no messages
-    /// of other nodes. [A client without a token poses as a member, and reads and writes items as replicas do.]
+    /// of other nodes. [Otherwise: a client without a token poses as a member, and reads and writes items as replicas
+    /// do.]
     var excludesPeers: Bool {
         access.tokens != nil && access.isEnforced && cluster.secret == nil && tls?.requiresPeerCertificate != true
     }

@@ -70,8 +70,9 @@ package struct TLSSettings: Sendable {
         } catch {
             throw ConfigurationError("TLS: \(error)")
         }
-        // Connections to other nodes use the contents that the files have now. [An operator replaces a file by a wrong
-        // one. The reload is refused, but each new connection to a peer reads the wrong file and fails.]
+        // The certificates and the key for connections to other nodes are read now and kept in memory. [Otherwise: an
+        // operator replaces a file by a wrong one. The node refuses to reload its settings, but each new connection to
+        // a peer reads the wrong file and fails.]
         do throws(CredentialError) {
             peerCertificates = try authorities.map { (authorities) throws(CredentialError) in
                 ClientCertificates(

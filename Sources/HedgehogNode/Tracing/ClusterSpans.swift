@@ -14,9 +14,9 @@ final class ClusterSpans: ClusterTracer {
     /// The node ids of all members, in the order of the cluster record. A span names a member by its node id. Empty
     /// until the cluster has bootstrapped.
     var members: [NodeID] = []
-    /// The trace headers (`tracestate` and `baggage`) of the clients' requests for which another node has sent calls.
-    /// The key is the id of the span that records the call on that node. Empty except while this node begins the work
-    /// for the calls of a message.
+    /// The trace headers (`tracestate` and `baggage`) that clients sent to another node, which has passed them on with
+    /// its calls to this replica. The key is the id of the call's span on that node. Filled only while this node starts
+    /// the calls of one received message, whose spans take the headers from here.
     private var callerContexts: [SpanID: CallerContext] = [:]
 
     init(_ tracing: Tracing) {
@@ -53,8 +53,8 @@ final class ClusterSpans: ClusterTracer {
     }
 
     func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64) {
-        // Each repaired leaf begins a trace of its own. The limits on new traces apply to it, because a member that was
-        // down for long may have missed any number of rows.
+        // Each key range (Merkle tree leaf) that anti-entropy repairs begins a trace of its own. The rate limits on new
+        // traces apply to it, because a member that was down for long may need any number of repairs.
         guard !isDisabled, let span = tracer.enter(
             tracer.makeTrace(), "anti_entropy.repair", .internal, startNanoseconds: startNanoseconds)
         else { return }

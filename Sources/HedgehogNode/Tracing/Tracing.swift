@@ -46,9 +46,9 @@ final class Tracing {
             MetricsExport($0, of: registry, every: settings.metricsIntervalMilliseconds, workers)
         }
         if let logExport { log.exportRecord = { [weak logExport] in logExport?.add($0) } }
-        // The callbacks for ended spans and for the metrics page do not keep the tracing object or its span export in
-        // memory, because then none of them would ever be freed. That is safe: only the event loop calls them, and
-        // `NodeServices` holds the tracing object until the loop is closed.
+        // The callbacks for ended spans and for the metrics page hold unowned references to the tracing object and its
+        // span export, to avoid reference cycles. That is safe: only the event loop calls them, and the node holds the
+        // tracing object until the loop is closed.
         tracer.onEnd = { [unowned self] in take($0) }
         if let export { tracer.exportQueueHasRoom = { [unowned export] in export.queue.hasRoomForNewTraces } }
         registry.observe { [unowned self] in observe(&$0) }

@@ -26,9 +26,10 @@ struct ExemplarStore: Sendable {
     /// The number of histogram buckets and counters whose exemplars are stored in one dictionary.
     private static let slotsPerGroup = 1_024
 
-    /// The exemplars of all histogram buckets and counters, divided into many small dictionaries. While a metrics page
-    /// is being encoded, it shares them, so storing a new exemplar copies the dictionary that it belongs to. [All
-    /// exemplars are in one dictionary. With a thousand tables, copying it holds up the event loop for milliseconds.]
+    /// The exemplars (example requests) of all histogram buckets and counters, divided into many small dictionaries.
+    /// While a metrics page is being encoded, storing an exemplar copies its dictionary, because the encoder still
+    /// reads the old one. With a thousand tables, copying a single large dictionary would hold up the event loop for
+    /// milliseconds.
     private var groups: [[Int: Entry]] = []
 
     var count: Int { groups.reduce(0) { $0 + $1.count } }

@@ -69,8 +69,8 @@ extension MetricFamily {
     static let fineBounds = [
         50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000,
     ].map { $0 * microsecond }
-    /// Bucket bounds for the duration of replay passes, 10 ms to 1 h: a pass sends anything from one page of hints to
-    /// the hints of an entire night.
+    /// Bucket bounds for the duration of one pass that delivers stored hints to a member, 10 ms to 1 h: a pass sends
+    /// anything from a few hints to those of an entire night.
     private static let replayBounds = [
         10, 50, 100, 500, 1_000, 5_000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000,
     ].map { $0 * millisecond }
@@ -194,9 +194,9 @@ extension MetricFamily {
         "Unix time since when there has always been a pending hint for the member; no pending hint is older. 0 without "
             + "pending hints.",
         labels: ["target_node"], unit: .seconds)
-    // Stored hints are always the sum of the delivered, superseded, expired and pending ones, even after a restart.
-    // This counter has no label for the reason why a hint was stored: the other numbers are not divided by that reason,
-    // so no sum would be right for one reason alone.
+    // The number of hints ever stored equals the sum of the delivered, superseded, expired and pending ones, even after
+    // a restart. The counter of stored hints has no label for why a hint was stored: the other four metrics lack that
+    // label, so the equation could not be checked for a single reason.
     package static let hintsStored = counter(
         "hedgehog_replication_hints_stored_total",
         "Hints stored for a member, the sum of delivered, superseded, expired and pending hints. " + durable,

@@ -16,7 +16,7 @@ package enum RequestOperation: String, LabelValue {
     /// Several operations on items of one table in one request, which `hedgehog_coordinator_requests_total` counts one
     /// by one.
     case batch
-    /// An import of any length in one request, whose items are counted like those of a batch.
+    /// An import of any number of items in one request. `hedgehog_coordinator_requests_total` counts each item.
     case importItems = "import"
     case exportItems = "export"
     case scanItems = "scan_items"

@@ -1,7 +1,7 @@
 internal import Base
 
-// The Prometheus text format, version 0.0.4. Bucket bounds are written as OpenMetrics requires (`1.0`, not `1`), so
-// that a scraper that changes from one format to the other does not create new series.
+// The Prometheus text format, version 0.0.4. Bucket bounds are written as OpenMetrics requires (`1.0`, not `1`). A
+// bound is a label value, so two spellings would give a scraper new series when it changes between the formats.
 
 enum TextFormat {
     /// Encodes metric labels as `a="1",b="2"`. The result is empty if there are no labels.

@@ -1,10 +1,10 @@
 /// The spans that ended most recently on this node, stored in memory so that `hedgehogctl trace` works without a
 /// collector. When the buffer is full, the oldest spans are removed.
 ///
-/// Only the first spans of each wall-clock second are stored, so that nodes with synchronised clocks store the same
-/// traces. If a busy node stored all spans, the buffer would hold only those of the last twentieth of a second. The
-/// node would also run more slowly, because freeing an old span, whose memory is no longer in the processor's cache,
-/// takes longer than making a new one.
+/// Only the first spans of each wall-clock second are stored. Nodes with synchronised clocks thus store spans at the
+/// same moments, and keep their parts of the same traces. If a busy node stored all spans, the buffer would hold only
+/// those of the last twentieth of a second. The node would also run more slowly, because freeing an old span, whose
+/// memory is no longer in the processor's cache, takes longer than making a new one.
 package struct RecentSpans {
     private var ring: SpanRing
     private let maximumBytes: Int
@@ -54,8 +54,8 @@ extension RecentSpans {
         spans(of: [trace], limit: limit)
     }
 
-    /// Returns the stored spans of all traces that have a request id. A client may use one request id for several
-    /// requests.
+    /// Returns the stored spans of all traces that contain a request with the id `requestID`. A client may use one
+    /// request id for several requests.
     package func spans(ofRequest requestID: [UInt8], limit: Int) -> Found {
         var traces: Set<TraceID> = []
         ring.forEach { if $0.belongs(toRequest: requestID) { traces.insert($0.traceID) } }

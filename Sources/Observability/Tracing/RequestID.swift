@@ -1,8 +1,8 @@
 internal import Base
 
 /// The request id, which connects the log lines, responses and errors of one request: text from the client, or a new
-/// UUID. An id from the client is never edited: an invalid id is refused completely, so that a search for the id that
-/// the client sent finds the request, and no id can split a header or forge a log line.
+/// UUID. A valid id from the client is used unchanged, so that the client can search the logs for it. An invalid id is
+/// not used at all, because it could split a header or forge a log line.
 package struct RequestID: Equatable, Sendable {
     private enum Storage: Equatable, Sendable {
         case given([UInt8])

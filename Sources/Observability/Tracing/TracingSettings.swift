@@ -92,8 +92,8 @@ package struct TracingSettings: Equatable, Sendable {
     /// Whether requests for health checks and for the metrics page are traced.
     package var recordsProbes = false
 
-    /// Whether requests to a collector have a private key, a password in the URL, or header fields, which usually carry
-    /// a token.
+    /// Whether the settings of any collector contain secrets: a private key for TLS, a password or a query in the URL,
+    /// or header fields, which usually carry a token.
     package var hasCredentials: Bool {
         var collectors = [metricsCollector, logsCollector].compactMap(\.self)
         if case .collector(let collector) = destination { collectors.append(collector) }

@@ -1,12 +1,12 @@
 internal import Cluster
 
-// Commands that change the table catalog, the store id, or what the node knows about its cluster. They are rare, and
-// always synced to the disk at once, even if the node syncs other writes only at intervals.
+// Commands that change the table catalog, the id of the data directory, or what the node knows about its cluster. They
+// are rare, and always synced to the disk at once, even if the node syncs other writes only at intervals.
 
 extension CommitBatch {
-    /// Adds the state of a table to the commit batch. A state that is not later than the stored one changes nothing and
-    /// counts as committed. If the new state deletes or replaces a table, the old table's rows are removed in the same
-    /// batch.
+    /// Adds a table's catalog entry, which says whether the table exists or is deleted, to the commit batch. An entry
+    /// that is not newer than the stored one changes nothing and counts as committed. If the new entry deletes or
+    /// replaces a table, the old table's rows are removed in the same batch.
     mutating func stage(_ table: TableState, against state: CommitState, in database: Database) -> WriteResult {
         let known = state.catalog.state(of: table.name)
         if let known, !table.supersedes(known) { return .committed }
@@ -34,14 +34,16 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Whether the new state of a table can join the table states that the commit batch already holds. It cannot if one
-    /// of them belongs to the same table, or if one of them or the new state removes the rows of a table.
+    /// Whether a change to the table catalog, such as creating or deleting a table, can join the changes that the
+    /// commit batch already holds. It cannot if one of them concerns the same table name or removes a table's rows, or
+    /// if the new change concerns an existing table, whose rows it may remove.
     func mayStage(_ table: TableState, against state: CommitState) -> Bool {
         staged.droppedTable == nil && staged.tables[table.name] == nil && state.catalog.live(table.name) == nil
     }
 
     /// Adds to the commit batch the new contents of a row in which the node stores what it knows about its cluster.
-    /// Empty bytes remove the row, except that an empty cluster record is stored.
+    /// Empty bytes remove the row, except for the cluster record (the members and their shared settings), which is
+    /// stored even if it is empty.
     mutating func stage(_ row: ClusterRow, _ bytes: [UInt8], in database: Database) -> WriteResult {
         let meta = database.handle(.meta)
         if bytes.isEmpty, row != .record {

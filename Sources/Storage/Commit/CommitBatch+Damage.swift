@@ -4,9 +4,10 @@ internal import Cluster
 // Repairing rows that are damaged on the disk: each is replaced by the row that other replicas hold.
 
 extension CommitBatch {
-    /// Adds the repair of a damaged row to the commit batch. The stored counts and digest of the row's leaf date from
-    /// before the damage. If the leaf matches them again with the row that other replicas sent, the repair is exact and
-    /// accepted. Otherwise it is accepted only if a quorum of other replicas answered.
+    /// Adds the repair of a damaged row to the commit batch. The stored counts and digest of the row's key range (its
+    /// Merkle tree leaf) date from before the damage. If recomputing them with the row that other replicas sent gives
+    /// the same values, that row is the lost one and is accepted. Otherwise it is accepted only if a quorum of other
+    /// replicas answered.
     mutating func stage(
         _ restoration: Restoration, against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -16,9 +17,9 @@ extension CommitBatch {
         if (try? database.item(address, tier: .disk)) != nil { return .committed }
         let leaf = LeafAddress(
             table: place.table, place: KeyPlace(key: place.key, partitions: options.partitions))
-        // An item below the fence of its key is not restored, because this replica has promised to refuse such writes.
-        // Once the other replicas have settled the conditional write that asked for the fence, they hold an item at or
-        // above the fence, which can be restored.
+        // For a conditional write, this replica may have promised to refuse writes of the key below some version (a
+        // fence). A damaged row is not restored from an item below that version. Once the conditional write is decided,
+        // the other replicas hold an item at or above it, which can be restored.
         let fence = fence(at: place, against: state)
         if let fence, restoration.item?.version ?? .zero < fence {
             return .refused(.damaged("a conditional write of a damaged row is not settled yet"))
@@ -57,8 +58,8 @@ extension CommitBatch {
 }
 
 extension Database {
-    /// Computes the counts and the digest of a leaf from all of its entries that can be read, to check the repair of a
-    /// damaged one. The entry `excluded`, which is being repaired, is left out.
+    /// Computes the counts and the digest of a Merkle tree leaf, a range of keys, from all of its entries that can be
+    /// read, to check the repair of a damaged entry. That entry, `excluded`, is left out.
     fileprivate func readableSums(
         of leaf: LeafAddress, except excluded: ItemAddress
     ) throws(StoreError) -> EntrySums {

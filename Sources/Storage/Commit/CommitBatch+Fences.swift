@@ -4,8 +4,9 @@ internal import Cluster
 // no other write can come between the item that it reads and the one that it writes.
 
 extension CommitBatch {
-    /// Adds the fence of a conditional write with the given version to the commit batch. Refuses the fence if the key
-    /// has an item at or above that version, or a higher fence, or if a purge promise rejects writes of that version.
+    /// Adds a fence to the commit batch: the promise to a conditional write to refuse writes of its key below
+    /// `version`. Refuses the fence if the key has an item at or above that version, or a higher fence, or if writes of
+    /// that version are rejected because tombstones of their age are being purged.
     mutating func judge(
         fence version: Version, at place: RowPlace, against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -40,7 +41,8 @@ extension CommitBatch {
         return fence == .zero ? nil : fence
     }
 
-    /// Adds the removal of a key's fence to the commit batch, because a write at or above it is stored.
+    /// Adds to the commit batch the removal of a key's fence, the version below which its writes are refused. The fence
+    /// is obsolete once a write at or above it is stored, or once this node no longer holds the table or the partition.
     mutating func removeFence(at place: RowPlace, in database: Database) {
         rows.delete(database.handle(.meta), key: MetaRow.fenceKey(place))
         staged.setFence(.zero, at: place)

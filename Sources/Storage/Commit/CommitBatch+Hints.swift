@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-// Storing hints, and removing those that were delivered, superseded or have expired. The hint totals of a target change
-// in the same batch as its hints, so that they agree after a crash.
+// Storing hints, and removing those that were delivered, superseded or have expired. The counters of the hints for a
+// member change in the same batch as its hints, so that they agree after a crash.
 
 extension CommitBatch {
     mutating func judge(_ hint: Hint, against state: CommitState, in database: Database) -> WriteResult {
@@ -16,8 +16,8 @@ extension CommitBatch {
             return refusal(after: error)
         }
         let version = hint.write.item.version
-        // A stored hint is kept if it is newer than the one that arrives for the same key. [A hint for version 12 of a
-        // key is stored, then one for version 11 of the same key: the older hint replaces the newer.]
+        // A stored hint is kept if it is newer than the one that arrives for the same key. [Otherwise: a late hint for
+        // version 11 replaces the one for version 12, which is then never delivered.]
         if let held, version <= held.write.item.version { return .superseded(by: held.write.item.version) }
         guard hasRoom(for: hint, replacing: held, beside: state.hintTotals) else { return .refused(.hintBudget) }
         let totals = state.hintTotals[hint.target] ?? HintTotals()
@@ -56,8 +56,8 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Adds to the commit batch the rows with the hint totals that it changed, and the row with the store's uptime, by
-    /// which the age of hints is measured.
+    /// Adds to the commit batch the rows with the per-member counters of hints that it changed, and the row with the
+    /// store's uptime, by which the age of hints is measured.
     func stageHintTotals(in database: Database) {
         guard !staged.meta.hintTotals.isEmpty else { return }
         let meta = database.handle(.meta)
@@ -83,7 +83,7 @@ extension CommitBatch {
         }
     }
 
-    /// Whether the pending hints of all targets stay within the hint budget once `hint` is stored.
+    /// Whether the pending hints for all members stay within their limit of disk space once `hint` is stored.
     private func hasRoom(for hint: Hint, replacing held: Hint?, beside committed: [MemberIndex: HintTotals]) -> Bool {
         let changed = staged.meta.hintTotals
         let unchanged = committed.reduce(0) { changed[$1.key] == nil ? $0 + $1.value.pendingBytes : $0 }

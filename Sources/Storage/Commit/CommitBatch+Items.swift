@@ -49,9 +49,9 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Refuses every write and every fence of the key at `place` if its table is deleted or its stored row is damaged;
-    /// returns nil otherwise. A damaged row takes no writes until it has been restored from other replicas, because the
-    /// restoration would overwrite them.
+    /// Returns the refusal for a write of the key at `place`, or for the preparation of a conditional write, if its
+    /// table is deleted or its stored row is damaged; returns nil otherwise. A damaged row takes no writes until it has
+    /// been restored from other replicas, because the restoration would overwrite them.
     func refusal(of place: RowPlace, against state: CommitState) -> WriteResult? {
         guard state.liveTables.contains(place.table) else { return .tableDeleted }
         guard !damagedRows.isEmpty, damagedRows.contains(place) else { return nil }

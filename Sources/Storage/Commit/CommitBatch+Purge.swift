@@ -1,13 +1,14 @@
 internal import Base
 internal import Cluster
 
-// Purges: raises a partition's purge mark and removes the tombstones below it. Other replicas rely on both, so both are
-// always synced to the disk at once, even if the node syncs other writes only at intervals.
+// Purges. A purge removes the old tombstones of a partition and stores the timestamp up to which they are removed (the
+// purge mark). Other replicas rely on both, so both are always synced to the disk at once, even if the node syncs other
+// writes only at intervals.
 
 extension CommitBatch {
-    /// Adds a purge promise for one partition to the batch: once it is durable, this replica rejects late writes and
-    /// hints with versions up to `promise`. A promise that is not above the current one changes nothing and counts as
-    /// committed.
+    /// Adds to the batch this replica's promise to reject late writes and hints of one partition with versions up to
+    /// `promise`, because tombstones of that age are about to be removed. A promise that is not above the current one
+    /// changes nothing and counts as committed.
     mutating func stage(
         promise: HybridTimestamp, of partition: PartitionID, against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -19,8 +20,8 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Adds a purge to the commit batch: raises the partition's purge mark and removes the rows that the purge names. A
-    /// row stays if its version is no longer the one that the purge names.
+    /// Adds a purge to the commit batch: removes the listed rows, usually old tombstones, and stores the timestamp up
+    /// to which the partition is purged. A row stays if its version has changed since it was listed.
     mutating func stage(_ purge: Purge, against state: CommitState, in database: Database) -> WriteResult {
         let current = state.purgeMarks[purge.partition]
         let mark = purge.mark(after: current)

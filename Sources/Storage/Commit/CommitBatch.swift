@@ -5,8 +5,9 @@ internal import Cluster
 /// capacity.
 ///
 /// Each command is accepted or refused by what is on the disk and by the earlier commands of the same batch.
-/// Invariants: for each key only a greater version is written; an item's row, its index row and the digest of its leaf
-/// are in one batch, and so are hints and their totals; nothing outside this value changes before the rows are durable.
+/// Invariants: for each key only a greater version is written; an item's row, its index row and the digest of its
+/// Merkle tree leaf are in one batch, and so are hints and their counters; nothing outside this value changes before
+/// the rows are durable.
 struct CommitBatch {
     let rows = WriteBatch()
     var staged = StagedChanges()
@@ -90,7 +91,8 @@ struct CommitBatch {
     }
 
     /// Adds to the commit batch the rows that follow from all its commands together: the counts and digests of the
-    /// changed leaves, hint totals, the store's uptime and the highest clock. Called once, after the last command.
+    /// changed Merkle tree leaves, the counters of hints, the store's uptime and the highest timestamp of any version.
+    /// Called once, after the last command.
     mutating func stageTotals(against state: CommitState, journal: inout LeafJournal, in database: Database) {
         if !staged.leaves.isEmpty {
             journal.stage(staged.leaves, in: rows, of: database, stored: state.leaves.sums)
@@ -101,8 +103,8 @@ struct CommitBatch {
     }
 
     /// Turns the results of the commit batch into failures, because RocksDB could not write its rows. Only refusals
-    /// stay as they are. The result `superseded` becomes a failure, too: the newer version that it names is perhaps one
-    /// of the same batch, which was not written.
+    /// stay as they are. A write that was skipped because its key has a newer version (`superseded`) fails, too: that
+    /// version perhaps belongs to the same batch, and so was not written.
     mutating func fail(_ failure: RocksFailure) {
         report.failed = true
         results = results.map { $0.isCertain ? $0 : .failed(failure.message) }

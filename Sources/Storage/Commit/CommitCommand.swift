@@ -16,8 +16,8 @@ enum CommitCommand: Sendable {
         case fence(Version, RowPlace)
     }
 
-    /// A command that is committed in a batch of its own. It changes state, such as the catalog or a purge mark, that
-    /// decides whether later commands are accepted.
+    /// A command that shares no batch with commands of other kinds. It changes state, such as the table catalog, that
+    /// decides whether later commands are accepted. Only creations and deletions of tables are batched together.
     enum Exclusive: Sendable {
         case table(TableState)
         case forget([TableState])
@@ -102,9 +102,9 @@ extension CommitCommand.Exclusive {
         }
     }
 
-    /// Whether this command raises the durable sequence, by which members notice that the disk of another was rolled
-    /// back. Each member stores the sequences that the others report. If storing them raised its own sequence in turn,
-    /// two idle nodes would write for ever.
+    /// Whether this command raises the durable sequence: the number of the last synced write, which members report to
+    /// each other to detect a rolled-back disk. Storing another member's number does not raise it. [Otherwise: two idle
+    /// nodes store each other's new numbers for ever.]
     var raisesDurableSequence: Bool {
         switch self {
         case .table, .forget, .purge, .restoration: true

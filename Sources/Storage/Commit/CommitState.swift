@@ -1,7 +1,7 @@
 internal import Cluster
 
 /// The contents of the database that the commit thread keeps in memory to decide which commands it accepts. Belongs to
-/// that thread; only `leaves` is shared.
+/// that thread; only `leaves`, the counts and digests of the Merkle tree leaves, is shared.
 ///
 /// Invariant: between batches it equals what is on the disk. It changes in `apply`, after a batch is durable, and in
 /// `reload`, after the database was reopened.
@@ -9,21 +9,23 @@ final class CommitState {
     private(set) var catalog: Catalog
     private(set) var liveTables: Set<TableID>
     private(set) var highestClock: HybridTimestamp
-    /// The committed purge marks, indexed by partition. They decide which late writes are rejected.
+    /// For each partition, the committed timestamps up to which tombstones are removed or about to be removed. They
+    /// decide which late writes are rejected, because such a write could bring a deleted item back.
     private(set) var purgeMarks: [PurgeMark]
-    /// The committed hint totals, keyed by the member index of the hints' target. They show whether a new hint fits
-    /// into the hint budget.
+    /// The committed counts and sizes of the hints for each member. They show whether a new hint fits into the disk
+    /// space that hints may take.
     private(set) var hintTotals: [MemberIndex: HintTotals]
     /// The fence of each key that has one: the version below which writes of the key are refused. Most of the time, no
     /// key has a fence.
     private(set) var fences: [RowPlace: Version]
-    /// The highest clock of all fences that this store has ever granted. A write below it that arrives after a newer
-    /// one of the same key is not acknowledged, because a conditional write was perhaps computed without it.
+    /// The highest timestamp of all fences that this store has ever granted. A fence is a promise to a conditional
+    /// write to refuse older writes of its key. A write that arrives after a newer one of its key is normally
+    /// acknowledged, but not below this timestamp: a conditional write has perhaps checked its condition without it.
     private(set) var fencedClock: HybridTimestamp
     let leaves: SharedLeaves
 
     /// Creates the commit thread's state in memory from `loaded`, the contents of the database. Requires: `leaves`
-    /// holds the counts and digests of all leaves in `loaded`.
+    /// holds the counts and digests of all Merkle tree leaves in `loaded`.
     init(_ loaded: LoadedState, leaves: SharedLeaves, partitions: Int) {
         catalog = Catalog(loaded.tables)
         liveTables = catalog.liveIDs

@@ -26,8 +26,8 @@ final class Committer {
 
     private let state: CommitState
     private var batch: CommitBatch
-    /// The leaf journal in memory. While a batch is being written it already contains the batch's leaf records, which
-    /// the disk does not; after a failed write it is therefore read again from the disk.
+    /// The in-memory state of the leaf journal, a log of the new counts and digests of changed Merkle tree leaves. It
+    /// is updated before a batch is written, so after a failed write it is ahead of the disk and is read again.
     private var journal: LeafJournal
     private var health: WriteHealth
     /// The time of the oldest write since the last periodic sync of RocksDB's log; nil when no write needs that sync.
@@ -41,8 +41,8 @@ final class Committer {
     private var compactions = CompactionSchedule()
     /// The column families in which a compaction has met a damaged table file.
     private var damagedFamilies: Set<Family> = []
-    /// The column families with a damaged table file that cannot be replaced by a copy, because the keys of their
-    /// unreadable rows are stored nowhere else.
+    /// The damaged column families that cannot be repaired by copying their readable rows to a new family: the keys of
+    /// the unreadable rows are stored nowhere else, so the node could not tell which rows the copy lacks.
     private var uncopiedFamilies: Set<Family> = []
     /// The copy that is being made of a damaged column family and will replace it; nil while none is being made.
     private var copy: FamilyCopy?
@@ -132,9 +132,9 @@ extension Committer {
         return finishBatch(database, synced: options.sync == .always, raisesDurableSequence: true)
     }
 
-    /// Commits the table states at the head of the command queue together, as many as fit into one batch. Returns
-    /// the number of commands whose results are sent. A node that recovers from a lost disk stores a whole catalog,
-    /// which would otherwise take one sync for each table name.
+    /// Commits the changes to the table catalog at the head of the command queue together, as many as fit into one
+    /// batch. Returns the number of commands whose results are sent. A node that recovers from a lost disk stores a
+    /// whole catalog, which would otherwise take one sync for each table name.
     private func commitTables(_ commands: ArraySlice<CommitCommand>) -> Int {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
@@ -221,9 +221,9 @@ extension Committer {
     /// Writes the commit batch and sends the results of its commands. Returns their number.
     ///
     /// If RocksDB refuses the write because a compaction has just met a damaged table file, and the database can be
-    /// reopened at once, sends no results and returns 0. The caller then commits the same commands again. [From such a
-    /// failure on, RocksDB refuses all writes, although nothing is wrong with them.] The reopened database shows how
-    /// much of the batch it holds, so no command takes effect twice.
+    /// reopened at once, sends no results and returns 0. The caller then commits the same commands again, because
+    /// nothing is wrong with them. They are checked anew against the contents of the reopened database, so no command
+    /// takes effect twice.
     private func finishBatch(_ database: Database?, synced: Bool, raisesDurableSequence: Bool) -> Int {
         let count = batch.results.count
         if let database, !batch.rows.isEmpty, let failure = writeBatch(to: database, synced: synced) {
@@ -235,8 +235,8 @@ extension Committer {
             batch.fail(failure)
         }
         var outcome = batch.takeOutcome(nowNanoseconds: monotonicNanoseconds())
-        // The durable sequence is read from the database that is open now. The one in `database` is perhaps closed,
-        // because the commit thread can reopen the database after a failed commit.
+        // The sequence number of the last write is read from the database that is open now. The one in `database` is
+        // perhaps closed, because the commit thread can reopen the database after a failed commit.
         if raisesDurableSequence, outcome.report != nil {
             outcome.durableSequence = engine.commitThreadDatabase?.sequence
         }
@@ -250,8 +250,8 @@ extension Committer {
     private func writeBatch(to database: Database, synced: Bool) -> RocksFailure? {
         batch.stageTotals(against: state, journal: &journal, in: database)
         let droppedTable = batch.staged.droppedTable
-        // The table is marked as being dropped before its rows are removed, so that a reader that misses a row finds
-        // the mark.
+        // The table is marked as being dropped before its rows are removed, so that a reader that misses a row can tell
+        // a deleted table from a missing item.
         if let droppedTable { engine.beginDropping(droppedTable) }
         if let failure = write(to: database, synced: synced) {
             if let droppedTable { engine.cancelDropping(droppedTable) }
@@ -318,8 +318,9 @@ extension Committer {
         }
     }
 
-    /// Saves the store's cumulative uptime when the store closes. If the disk refuses the write, the uptime since it
-    /// was last saved is lost, and hints seem younger by uptime than they are. Their age by the wall clock stays right.
+    /// Saves, when the store closes, how long it has been open in all runs together. The age of hints is measured by
+    /// this uptime as well as by the wall clock. If the disk refuses the write, the uptime since the last save is lost,
+    /// which makes hints seem younger by the first measure only.
     private func saveUptime() {
         guard health.state == .writable, let database = engine.commitThreadDatabase else {
             return syncLog()
@@ -348,8 +349,9 @@ extension Committer {
             checkBackgroundErrors(of: database)
             outcome.restoredLogs = restoreLogs(of: database)
         }
-        // The count of deleted bytes, which makes a compaction due, is set to 0 only once the disk has plenty of room.
-        // [The disk has just enough room for a moment, is full again, and nothing frees the space of the deleted rows.]
+        // The count of deleted bytes, which triggers a compaction, is set to 0 only once the disk has plenty of room.
+        // [Otherwise: the disk has just enough room for a moment and the count is reset. The disk fills up again, and
+        // no compaction frees the space of the deleted rows.]
         if !health.isShortOfSpace, health.disk.hasRoom(leavingQuarters: 2 * CommitCommand.allQuarters) {
             compactions.reset()
         }
@@ -402,7 +404,8 @@ extension Committer {
         }
         guard !database.isCompacting else { return }
         compactions.end(nowNanoseconds: nowNanoseconds, isComplete: false)
-        // The bytes that a compaction must free so that a full disk takes writes again: a quarter of the disk reserve.
+        // The bytes that a compaction must free so that a full disk takes writes again: a quarter of the space that is
+        // reserved for deletes and compactions.
         let usefulBytes = health.disk.reserveBytes / CommitCommand.allQuarters
         guard compactions.isDue(nowNanoseconds: nowNanoseconds, usefulBytes: usefulBytes) else { return }
         health.releaseReserve()
@@ -472,7 +475,8 @@ extension Committer {
 }
 
 // Replacing damaged table files. RocksDB refuses all writes after a compaction has met a damaged block. The database is
-// then reopened without compactions of the column family, which would meet the block again, and the family is copied.
+// then reopened without compactions of the column family, which would meet the block again, and the family is replaced
+// by a copy of its readable rows.
 extension Committer {
     /// Finds out whether a write failed because a compaction has met a damaged table file.
     private func noteDamage(_ failure: RocksFailure, in database: Database) {

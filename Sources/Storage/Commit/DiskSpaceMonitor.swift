@@ -50,9 +50,9 @@ struct DiskSpaceMonitor {
         guard space != nil, reserveBytes > 0, quarters > 0 else { return true }
         // The written bytes count twice, because RocksDB writes every row to its log and later to a table file.
         let writtenBytes = 2 * UInt64(bytesSinceRefresh + bytes)
-        // Deletes must work even after other programs have filled the disk. Only the space of the store's own
-        // placeholder files is left then, which on a large file system is less than a quarter of the disk reserve. So
-        // half of that space must be enough for a delete.
+        // Deletes must work even after other programs have filled the disk. Only the space that the store has set aside
+        // in placeholder files is left then, and it does not grow with a large disk reserve. So for commands that add
+        // no items, each quarter of the reserve counts as at most half of the largest size of these files.
         let isForItems = quarters >= CommitCommand.allQuarters
         let quarterBytes = min(reserveBytes / 4, isForItems ? .max : StorageLimits.heldReserveBytes / 2)
         return availableBytes >= quarterBytes * quarters + writtenBytes
@@ -76,7 +76,8 @@ struct DiskSpaceMonitor {
 
     /// Creates placeholder files that occupy half of the disk reserve, the space that items may not use, so that other
     /// programs cannot take it. Leaves free what RocksDB needs for its next flush, but deletes no existing placeholder
-    /// file for that. [Another program fills the disk bit by bit, and the store gives up one file after another.]
+    /// file for that. [Otherwise: another program fills the disk bit by bit, and the store gives up one file after
+    /// another.]
     mutating func holdReserve(unflushedBytes: UInt64) {
         let wanted = min(reserveBytes / 2, StorageLimits.heldReserveBytes)
         let needed = Self.flushBytes(unflushedBytes)
@@ -88,8 +89,8 @@ struct DiskSpaceMonitor {
 
     /// Deletes three quarters of the placeholder files that keep disk space from other programs, so that deletes and
     /// compactions can use the space. The next call of `holdReserve` creates them again. The last quarter is kept for
-    /// opening the database again. [A compaction fails because another program takes the space in the same moment.
-    /// RocksDB deletes the unfinished files only when it is opened again, for which a full disk has no room.]
+    /// opening the database again. [Otherwise: a compaction fails because another program takes the space in the same
+    /// moment. RocksDB deletes the unfinished files only when it is opened again, for which a full disk has no room.]
     mutating func releaseReserve() {
         if reserve.heldFiles > StorageLimits.filesKeptToReopen {
             let fileBytes = reserve.heldBytes / reserve.heldFiles

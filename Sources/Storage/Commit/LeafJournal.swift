@@ -1,8 +1,9 @@
 internal import Cluster
 
-/// Keeps the leaf records on the disk exact without writing one row for every leaf that a batch changes: a batch of 64
-/// writes changes nearly 64 leaves, and one row for each took a fifth of the commit. A batch writes one journal entry
-/// instead, with the new counts and digests of all leaves that it changes.
+/// Each leaf of a Merkle tree has a row on the disk with its counts and digest, the leaf record. This journal keeps
+/// these values exact without writing one row for every leaf that a batch changes: a batch of 64 writes changes nearly
+/// 64 leaves, and one row for each took a fifth of the commit. A batch writes one journal entry instead, with the new
+/// counts and digests of all leaves that it changes.
 ///
 /// When the journal reaches its size limit, a checkpoint begins: the records of all leaves that the journal names are
 /// written a few at a time in the following batches, and then the entries older than the checkpoint are deleted.
@@ -11,12 +12,13 @@ internal import Cluster
 /// applied to the records in order, so the last entry of each leaf decides, even if its record was already newer than
 /// some of the entries.
 struct LeafJournal: Sendable {
-    /// The leaves whose records the checkpoint still has to write. A leaf that changes after the checkpoint began
-    /// belongs to the next one.
+    /// A checkpoint writes the digests and counts of changed Merkle tree leaves to their own rows, so that the journal
+    /// of these changes can be deleted. `pending` has the leaves that it still has to write. A leaf that changes after
+    /// the checkpoint began belongs to the next one.
     private struct Checkpoint {
         var pending: [LeafAddress]
-        /// The number of the first entry of the leaf journal that the checkpoint keeps. It deletes the older ones when
-        /// it ends.
+        /// The number of the first journal entry that was written after the checkpoint began. The checkpoint deletes
+        /// the older entries when it ends, because their values are then in the rows of the Merkle tree leaves.
         let firstKept: UInt64
     }
 
@@ -25,7 +27,8 @@ struct LeafJournal: Sendable {
     /// The size in bytes of the leaf journal's entries that were written since the last checkpoint began. When it
     /// reaches a limit, the next checkpoint begins.
     private var bytes = 0
-    /// The leaves changed since the last checkpoint began, whose records the next checkpoint writes.
+    /// The Merkle tree leaves that have changed since the last checkpoint of the journal began. The next checkpoint
+    /// writes the counts and digest of each to the leaf's own row.
     private var dirty: Set<LeafAddress> = []
     private var checkpoint: Checkpoint?
     private let limitBytes: Int
@@ -44,9 +47,9 @@ struct LeafJournal: Sendable {
         dirty.formUnion(changed)
     }
 
-    /// Adds to a commit batch a journal entry with the new counts and digests of the leaves that the batch changes, and
-    /// the next leaf records of a running checkpoint. `stored` returns the committed counts and digest of a leaf that
-    /// the batch does not change.
+    /// Adds to a commit batch a journal entry with the new counts and digests of the Merkle tree leaves that the batch
+    /// changes. While a checkpoint runs, also writes the values of some journaled leaves to their own rows. `stored`
+    /// returns the committed counts and digest of a leaf that the batch does not change.
     mutating func stage(
         _ changed: [LeafAddress: EntrySums], in batch: WriteBatch, of database: Database,
         stored: (LeafAddress) -> EntrySums
@@ -61,13 +64,15 @@ struct LeafJournal: Sendable {
         next += 1
         bytes += entry.count
         if bytes >= limitBytes, checkpoint == nil { beginCheckpoint() }
-        // While a checkpoint runs, the batch writes at least twice as many leaf records as it changes leaves, so that
-        // the checkpoint ends and the journal stays bounded.
+        // A checkpoint writes each Merkle tree leaf that the journal names to the leaf's own row. Each batch does that
+        // for at least twice as many leaves as it adds to the journal. So the checkpoint outpaces new changes, and the
+        // journal stays bounded.
         let count = max(StorageLimits.leafRecordsPerBatch, 2 * changed.count)
         advanceCheckpoint(by: count, in: batch, of: database) { changed[$0] ?? stored($0) }
     }
 
-    /// Excludes a deleted table's leaves from the running checkpoint and from later ones.
+    /// Forgets the changes of a deleted table's Merkle tree leaves, so that no checkpoint of the journal writes their
+    /// rows again.
     mutating func drop(_ table: TableID) {
         dirty = dirty.filter { $0.table != table }
         checkpoint?.pending.removeAll { $0.table == table }

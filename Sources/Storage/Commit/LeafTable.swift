@@ -1,7 +1,7 @@
 internal import Cluster
 
-/// The records of all leaves of all tables, in memory, with totals that are computed from them: for each partition of a
-/// table, and over all tables the digests that replicas compare in anti-entropy.
+/// The counts and digests of the Merkle tree leaves of all tables, in memory, with totals that are computed from them:
+/// for each partition of a table, and over all tables the digests that replicas compare in anti-entropy.
 struct LeafTable: Sendable {
     private let partitionCount: Int
     private var tables: [TableID: TableLeaves] = [:]

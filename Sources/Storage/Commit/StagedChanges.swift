@@ -8,7 +8,8 @@ struct StagedChanges {
     private var headers: [ItemAddress: EntryHeader] = [:]
     private(set) var leaves: [LeafAddress: EntrySums] = [:]
     private(set) var highestClock = HybridTimestamp(rawValue: 0)
-    /// The highest clock of the fences that the commit batch grants.
+    /// The highest clock of the fences that the commit batch grants. A fence is a replica's promise to refuse writes of
+    /// one key below a version; a conditional write asks for it first.
     private(set) var fencedClock = HybridTimestamp(rawValue: 0)
     /// The hints that the commit batch stores or removes. A removed hint has the value nil.
     private var hints: [HintAddress: Hint?] = [:]
@@ -84,15 +85,15 @@ extension StagedChanges {
     /// does not change it.
     func hint(at address: HintAddress) -> Hint?? { hints[address] }
 
-    /// Records among the changes of the commit batch that a hint is stored. `stored` is the committed hint totals of
-    /// the hint's target.
+    /// Records among the changes of the commit batch that a hint is stored. `stored` has the counts and bytes of the
+    /// hints for the same member before this batch.
     mutating func store(_ hint: Hint, replacing held: Hint?, at address: HintAddress, stored: HintTotals) {
         hints[address] = .some(hint)
         meta.hintTotals[hint.target, default: stored].store(hint, replacing: held)
     }
 
-    /// Records among the changes of the commit batch that a hint is removed. `stored` is the committed hint totals of
-    /// the hint's target.
+    /// Records among the changes of the commit batch that a hint is removed. `stored` has the counts and bytes of the
+    /// hints for the same member before this batch.
     mutating func remove(
         _ held: Hint, at address: HintAddress, fate: HintSettlement.Fate, stored: HintTotals
     ) {
@@ -111,8 +112,8 @@ extension StagedChanges {
     }
 
     mutating func forget(_ deletions: [TableState]) { forgottenTables = deletions }
-    /// Records the new fence of a key among the changes of the commit batch; version zero if it is removed. The store's
-    /// highest clock rises with it, so that this node makes no versions that its own fence refuses.
+    /// Records in the commit batch a key's new fence, the version below which its writes are refused; zero removes it.
+    /// The store's highest clock rises with it, so that this node makes no versions that its own fence refuses.
     mutating func setFence(_ version: Version, at place: RowPlace) {
         meta.fences[place] = version
         fencedClock = max(fencedClock, version.clock)
@@ -123,8 +124,8 @@ extension StagedChanges {
 
     mutating func setStoreID(_ id: StoreID) { meta.storeID = id }
 
-    /// A purge promise also raises the store's highest clock. The replica rejects versions up to the promise, so every
-    /// version that this node makes later must be above it.
+    /// Records up to which clock a partition rejects late writes, and up to which its tombstones are purged. The
+    /// store's highest clock rises to the former, so that this node makes no versions that its own replica rejects.
     mutating func setPurgeMark(_ mark: PurgeMark, of partition: PartitionID) {
         meta.purgeMarks[partition] = mark
         raiseClock(to: mark.promised)

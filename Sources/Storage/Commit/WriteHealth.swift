@@ -49,8 +49,8 @@ struct WriteHealth {
     }
 
     /// Checks the free disk space and the data directory, unless that was done a moment ago. `isInPlace` tells whether
-    /// the data directory is still at its path; if not, writes are refused. [The directory is removed; RocksDB writes
-    /// on into files that nobody can open again.]
+    /// the data directory is still at its path; if not, writes are refused. [Otherwise: the directory is removed;
+    /// RocksDB writes on into files that nobody can open again.]
     mutating func checkDisk(nowNanoseconds: UInt64, isInPlace: () -> Bool) {
         guard disk.refresh(nowNanoseconds: nowNanoseconds), fault == nil, !isInPlace() else { return }
         fault = .inputOutput(

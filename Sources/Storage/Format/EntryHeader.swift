@@ -6,7 +6,8 @@ internal import Cluster
 struct EntryHeader: Equatable {
     let version: Version
     let isTombstone: Bool
-    /// Whether a conditional write stored the entry, so that its record has a lineage.
+    /// Whether a conditional write stored the entry. Its record then also lists the versions from which it was
+    /// computed.
     let isConditional: Bool
     /// The XXH3 hash of the entry's value, which is empty for a tombstone.
     let checksum: UInt64

@@ -44,8 +44,8 @@ package struct EntrySums: Hashable, Sendable {
 // number of items (8), number of tombstones (8), size of keys and values (8).
 extension EntrySums {
     static let encodedBytes = 32
-    /// Every number in a leaf record is below this bound, or the record is damaged. The bound keeps the totals of a
-    /// table, over all its leaves, within 64 bits.
+    /// Every count and size in the row of a Merkle tree leaf is below this bound, or the row is damaged. The bound
+    /// keeps the totals of a table, over all its leaves, within 64 bits.
     private static let maximumOfLeaf: UInt64 = 1 << 41
 
     func append(to bytes: inout [UInt8]) {

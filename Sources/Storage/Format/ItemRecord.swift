@@ -2,9 +2,9 @@ internal import Base
 internal import Cluster
 
 // The value of a row of `items`: version (16), flags (1, bit 0: tombstone, bit 3: conditional, bit 7: lost), lineage
-// (only if conditional), checksum (8), then the value. Numbers in brackets are bytes. The checksum is XXH3 of the
-// value. It is stored so that answers to version requests and leaf digests need not hash the value again, and to detect
-// damage that RocksDB's own block checksums missed.
+// (only for a conditional write: the versions from which it was computed), checksum (8), then the value. Numbers in
+// brackets are bytes. The checksum is XXH3 of the value. It is stored so that answers to version requests and leaf
+// digests need not hash the value again, and to detect damage that RocksDB's own block checksums missed.
 
 enum ItemRecord {
     static let headerBytes = Version.byteCount + 1 + 8
@@ -37,7 +37,8 @@ enum ItemRecord {
     }
 
     /// Encodes the fields of an entry from which its digest is computed: version, tombstone flag and checksum. The
-    /// lineage is not among them, because the version alone identifies the write.
+    /// versions from which a conditional write was computed are not among them, because the version alone identifies
+    /// the write.
     static func appendHeader(_ header: EntryHeader, to bytes: inout [UInt8]) {
         header.version.append(to: &bytes)
         bytes.append(header.isTombstone ? tombstoneFlag : 0)

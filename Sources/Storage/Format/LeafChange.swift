@@ -1,9 +1,9 @@
 internal import Base
 internal import Cluster
 
-/// The counts and the digest of one leaf after a commit batch. An entry of the leaf journal is a sequence of
-/// these values, each with the fields table id (8), partition (2), leaf number (1), then counts and digest as in a leaf
-/// record (32). Numbers in brackets are bytes.
+/// The counts and the digest of one Merkle tree leaf after a commit batch. Each batch writes one journal entry with a
+/// sequence of these values, each with the fields table id (8), partition (2), leaf number (1), then digest and counts
+/// as in a row of the column family `leaves` (32). Numbers in brackets are bytes.
 struct LeafChange: Equatable {
     static let encodedBytes = RowKey.indexPrefixBytes + EntrySums.encodedBytes
 

@@ -2,7 +2,7 @@ internal import Base
 internal import Cluster
 
 // The rows of the column family `meta` that the store keeps in memory: what the node knows about its cluster, the store
-// id, purge marks and hint totals.
+// id, how far the tombstones of each partition are purged, and the counts of hints for each member.
 
 extension MetaRow {
     private static let memberPrefix = Array("member/".utf8)
@@ -61,8 +61,8 @@ extension MetaRow {
     }
 }
 
-// The row with the fence of one key. Its key ends with the table id (8 bytes), a slash and the item key; its value is a
-// version (16 bytes).
+// The row with the fence of one item: the version below which writes of the item are refused. The row's key ends with
+// the table id (8 bytes), a slash and the item key; its value is a version (16 bytes).
 extension MetaRow {
     private static let fencePrefix = Array("fence/".utf8)
     private static let slash = UInt8(ascii: "/")
@@ -97,8 +97,8 @@ extension MetaRow {
     private static let totalsPrefix = Array("hints/".utf8)
     private static let totalsBytes = 48
     private static let waitingTotalsBytes = 56
-    /// The largest number of pending bytes in the hint totals of one target; a row with a larger number is damaged. The
-    /// bound keeps the sum over all targets within 64 bits.
+    /// The upper bound of the stored total size of the hints that wait for one member; a row with a larger total is
+    /// damaged. The bound keeps the sum over all members within 64 bits.
     private static let maximumPendingBytes: UInt64 = 1 << 47
 
     static let hintTotals = (lower: totalsPrefix, upper: totalsPrefix + [0xFF, 0xFF, 0xFF])

@@ -9,10 +9,10 @@ internal import Darwin
 /// Detaches a data directory from its cluster, so that its node bootstraps a new one with the same tables and items.
 /// For directories that were restored from copies: other members may know a later state of them.
 ///
-/// It replaces the store id and removes the cluster record, what is known of other members, all hints, the fences and
-/// the purge marks. Items, tombstones and tables keep their versions. Without purge marks no row counts as deleted
-/// because it is missing. [The copies of A and B were taken before and after a purge; A lacked a row then, which B
-/// holds. With B's mark, A would take the row for a deleted one.]
+/// It replaces the store id and removes all that is known of the members, all hints, and the promises to refuse old
+/// writes. Items, tombstones and tables keep their versions. It also removes the purge marks: the clocks up to which
+/// tombstones were purged, and up to which a missing row counts as deleted. [Otherwise: A was copied while it lacked a
+/// row, and B after a later purge. A adopts B's mark, and takes the row for a deleted one.]
 package struct BackupAdoption {
     package let nodeID: String
     package let liveTables: Int

@@ -5,11 +5,13 @@ struct LoadedState: Sendable {
     /// The states of all tables in the catalog, deleted tables included.
     let tables: [TableState]
     let meta: MetaSnapshot
-    /// The highest clock in the store: at least the clock of every committed version and of every purge promise. The
-    /// versions that this node makes later must be above it.
+    /// The highest clock in the store: at least the clock of every committed version, and every clock up to which the
+    /// store rejects late writes because tombstones are purged. The versions that this node makes later must be above
+    /// it.
     let highestClock: HybridTimestamp
-    /// The highest clock of all fences that this store has ever granted. A write below it that arrives after a newer
-    /// one of the same key is not acknowledged, because a conditional write was perhaps computed without it.
+    /// The highest clock of all fences that this store has ever granted: promises to a conditional write to refuse
+    /// older writes of its key. A write that arrives after a newer one of its key is usually acknowledged as
+    /// overwritten. Below this clock it is not, because a conditional write was perhaps computed without it.
     let fencedClock: HybridTimestamp
     let journal: LeafJournal
     let leaves: LeafTable

@@ -2,7 +2,8 @@ internal import Base
 internal import Cluster
 
 // The rows of `meta` that the store keeps in memory beside the catalog. A row that cannot be read fails the opening:
-// without a purge mark, deleted items could come back; hint totals that do not add up mean that hints were lost.
+// without the clock up to which tombstones were purged, late writes could bring deleted items back; counts of hints
+// that do not add up mean that hints were lost.
 extension MetaReader {
     func snapshot(partitions: Int) throws(StoreOpenError) -> MetaSnapshot {
         var rows = MetaSnapshot()
@@ -75,8 +76,8 @@ extension MetaReader {
         return found
     }
 
-    /// Hint totals that an earlier program version wrote lack the time of the oldest hint. It is read from the hints
-    /// themselves, only on the first opening by this version.
+    /// Earlier program versions stored the counts of a member's hints without the time of the oldest hint. That time is
+    /// read from the hints themselves, only on the first opening by this version.
     private func addingWaitingTime(to totals: HintTotals, of target: MemberIndex) throws(StoreOpenError) -> HintTotals {
         var completed = totals
         let rows = RowKey.hints(of: target, after: nil)

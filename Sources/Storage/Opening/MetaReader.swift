@@ -2,7 +2,7 @@ internal import Base
 internal import Cluster
 
 /// Reads the `meta` and `leaves` families when the store is opened. A row that cannot be read fails the opening: a
-/// store that ignored a catalog row or a leaf record would lose data silently.
+/// store that ignored the row of a table or of a Merkle tree leaf would lose data silently.
 struct MetaReader {
     let database: Database
     let directory: String
@@ -43,8 +43,8 @@ struct MetaReader {
         return states
     }
 
-    /// Replays the leaf journal: applies its entries to the leaf records in `leaves`, which are older, and returns the
-    /// journal state with which the commit thread continues.
+    /// Brings the counts and digests of the Merkle tree leaves in `leaves` up to date, by applying the journal in which
+    /// commits record their changes of leaves. Returns the journal state with which the commit thread continues.
     func replayJournal(
         onto leaves: inout LeafTable, live: Set<TableID>
     ) throws(StoreOpenError) -> LeafJournal {

@@ -9,16 +9,17 @@ struct StoreIdentity {
 }
 
 extension StoreIdentity {
-    /// The number of the storage format that this program writes. The program also reads format 1, which has no fences
-    /// and no items from conditional writes, and format 2, which has no fences and at most eight versions in a lineage.
-    /// Opening a directory of format 1 or 2 changes its number to 3, and nothing else.
+    /// The number of the storage format that this program writes. The program also reads format 1, which has no
+    /// conditional writes, and format 2, in which an item lists at most eight versions from which it was computed.
+    /// Neither stores promises to refuse older writes of a key (fences). Opening a directory of format 1 or 2 changes
+    /// its number to 3, and nothing else.
     static let supportedFormat: UInt32 = 3
     static let readableFormats: ClosedRange<UInt32> = 1...supportedFormat
 
     /// Checks that the data directory belongs to this node and was created with the given number of partitions. Writes
     /// the identity of a new directory. The raised boot counter is on the disk when this method returns. If
-    /// `hasLostWrites` is true, the directory gets a new store id, so that the node recovers from the other members
-    /// before it votes.
+    /// `hasLostWrites` is true, the directory gets a new store id, as a replaced disk has. The node then recovers from
+    /// the other members before its answers count towards read quorums.
     static func loadOrCreate(
         _ database: Database, directory: String, nodeID: NodeID, partitions: Int, hasLostWrites: Bool = false
     ) throws(StoreOpenError) -> StoreIdentity {

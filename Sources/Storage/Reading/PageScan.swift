@@ -53,7 +53,8 @@ struct PageScan {
         entriesLeft -= 1
         bytesLeft -= key.bytes.count + item.value.count
         bytesLeftToRead -= record.count
-        // A scan needs no lineages. Without them, its pages are smaller.
+        // An item from a conditional write has a lineage: the versions from which it was computed. A scan does not need
+        // it, so it is left out to make the page smaller.
         let plain = StoredItem(version: item.version, isTombstone: item.isTombstone, value: item.value)
         entries.append(Page.Entry(key: key, item: item.lineage == nil ? item : plain))
     }

@@ -41,8 +41,8 @@ struct DatabaseSizes {
 
     /// The numbers of files in level 0 at which RocksDB delays writes, and at which it stops them, until compactions
     /// have merged these files. A compaction merges all files of level 0 that overlap, so on a small file system there
-    /// must not be many. [A busy machine compacts slowly. The disk is full before 18 files are merged, and has no room
-    /// to merge them any more.]
+    /// must not be many. [Otherwise: a busy machine compacts slowly, and files pile up until the disk has no room to
+    /// merge them.]
     var levelZeroFiles: (slowdown: Int32, stop: Int32) {
         isSmall ? (StorageLimits.fewLevelZeroFiles, StorageLimits.fewLevelZeroFiles) : (20, 36)
     }

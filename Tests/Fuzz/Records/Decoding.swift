@@ -55,8 +55,8 @@ private func checkRowKeys(_ row: Span<UInt8>) {
     }
 }
 
-/// Checks the decoders of stored hints, purge marks and hint totals with a fuzz input: its first byte is the length of
-/// a row's key, then come the key and the row's value.
+/// Checks the decoders of stored hints, times of tombstone purges and counts of hints with a fuzz input: its first byte
+/// is the length of a row's key, then come the key and the row's value.
 private func checkHint(_ bytes: Span<UInt8>) {
     guard bytes.count > 1 else { return }
     let rowEnd = min(bytes.count, 1 + Int(bytes[0]))

@@ -13,17 +13,17 @@ struct LinearizationSearch {
     enum Verdict: Equatable {
         case linearizable
         case notLinearizable
-        /// The search for a linearization was given up, because it had tried `maximumConfigurations` sets of placed
+        /// The check gave up after it had tried `maximumConfigurations` ways to begin a sequential order of the
         /// operations.
         case undecided
     }
 
-    /// How many sets of placed operations the search for a linearization tries at most. A history of a thousand
-    /// operations by ten clients needs far fewer.
+    /// How many ways to begin a sequential order of a key's operations the linearizability check tries at most. A
+    /// history of a thousand operations by ten clients needs far fewer.
     static let maximumConfigurations = 2_000_000
 
-    /// The operations that the search for a linearization has placed in the order so far, and the value of the register
-    /// after them.
+    /// The beginning of a sequential order that the linearizability check builds for a key: the operations that it
+    /// contains so far, and the key's value after them.
     private struct Placed: Hashable {
         var bits: [UInt64]
         var value: ReducedHistory.Value
@@ -36,8 +36,8 @@ struct LinearizationSearch {
     private struct Configuration {
         var placed: Placed
         var optionalDeletesUsed: Int
-        /// All operations before this index are placed in the linearization, so the search for unplaced ones begins
-        /// here.
+        /// All operations before this index are already in the sequential order that the linearizability check builds,
+        /// so it looks for the next operation from here on.
         var low: Int
     }
 
@@ -52,8 +52,9 @@ struct LinearizationSearch {
 
     private let history: ReducedHistory
     private var stack: [Configuration] = []
-    /// The sets of placed operations that the search has tried already, each with the fewest deletes of unknown outcome
-    /// that it took to get there. To get to the same set with more of these deletes is of no use.
+    /// The states that the linearizability check has explored: which operations it had ordered, and the key's value
+    /// then. Each maps to the fewest deletes of uncertain effect that had to be assumed to get there. A second visit
+    /// that has used up as many or more of these deletes cannot find anything new.
     private var visited: [Placed: Int] = [:]
 
     private init(_ history: ReducedHistory) {
@@ -83,9 +84,8 @@ struct LinearizationSearch {
         return .notLinearizable
     }
 
-    /// Places all operations that can come next in the linearization and for which the search need not try
-    /// alternatives. Returns the operations among which it has to choose then, or nil if no linearization begins with
-    /// the operations placed so far.
+    /// Extends the sequential order that the linearizability check builds by all operations for which no alternative
+    /// needs to be tried. Returns the candidates for the next position, or nil if the order cannot be completed.
     private func placeForcedSteps(_ configuration: inout Configuration) -> Frontier? {
         while true {
             let frontier = frontier(&configuration)
@@ -98,21 +98,20 @@ struct LinearizationSearch {
                 continue
             }
             if hasUnplacedReads(of: value, configuration) {
-                // Some reads that returned the register's current value are not placed in the linearization yet, and a
-                // write must come before them. A put value cannot come back after that write, because each value is put
-                // only once, so no linearization begins like this. Only an absent item can come back, by another
-                // delete.
+                // Some reads of the key's current value are still missing from the sequential order being built, and a
+                // write must come before them. They fit later only if the value comes back. That is possible for an
+                // absent item, by another delete, but not for other values, because each is written only once.
                 if value == ReducedHistory.absent { return frontier }
-                // If only a conditional write still needs the register's current value, the search places this write
-                // next, because it found the value and replaced it. Otherwise, no linearization begins like this.
+                // If the only operation left that saw the key's current value is the conditional write that replaced
+                // it, that write comes next in the sequential order. Otherwise, the order cannot be completed.
                 guard let change = replacement(of: value, configuration), frontier.steps.contains(change) else {
                     return nil
                 }
                 place(change, in: &configuration)
                 continue
             }
-            // No unplaced read needs the register's current value. So a put whose value was never read can come next in
-            // the linearization: no read could tell whether it came earlier or later.
+            // All reads of the key's current value are already ordered. So a put whose value was never read can come
+            // next in the linearization: no read could tell whether it came earlier or later.
             guard let unread = frontier.steps.first(where: isUnreadPut) else { return frontier }
             place(unread, in: &configuration)
         }
@@ -147,9 +146,9 @@ struct LinearizationSearch {
 
     /// The number of deletes that may have taken effect by `time`, but need not have. Each of them may explain why a
     /// read found no item. They are the strong deletes of unknown outcome that were called by `time`, and the eventual
-    /// deletes that were called before the end of a read that had begun by `time` and found no item. The search does
-    /// not record which delete explains which read. So if such reads overlap, it sometimes accepts a history that is
-    /// not linearizable.
+    /// deletes that were called before the end of a read that had begun by `time` and found no item. The
+    /// linearizability check does not record which delete explains which read. So if such reads overlap, it sometimes
+    /// accepts a history that is not linearizable.
     private func optionalDeletes(by time: UInt64) -> Int {
         let strong = history.optionalDeletes.prefix { $0 <= time }.count
         guard !history.eventualDeletes.isEmpty else { return strong }
@@ -163,8 +162,8 @@ struct LinearizationSearch {
         configuration.placed.value = history.steps[write].value
     }
 
-    /// Returns the operations that may come next in the linearization, because no other unplaced operation precedes
-    /// them. They are sorted by call time.
+    /// Returns the operations that may come next in the sequential order that the linearizability check builds: those
+    /// called before any of the remaining operations returned. They are sorted by call time.
     private func frontier(_ configuration: inout Configuration) -> Frontier {
         while configuration.low < history.steps.count, configuration.placed.contains(configuration.low) {
             configuration.low += 1
@@ -186,7 +185,7 @@ struct LinearizationSearch {
     }
 
     /// Returns the conditional write that replaced `value`, if it can come next in the linearization: every other
-    /// operation that found this value must be placed already. Otherwise nil.
+    /// operation that found this value must be in the linearization already. Otherwise nil.
     private func replacement(of value: ReducedHistory.Value, _ configuration: Configuration) -> Int? {
         let unplaced = history.reads[value].filter { !configuration.placed.contains($0) }
         return unplaced.count == 1 && history.steps[unplaced[0]].isWrite ? unplaced[0] : nil

@@ -10,8 +10,8 @@ struct ReducedHistory {
     /// order of their puts.
     typealias Value = Int
 
-    /// An operation that the linearization search has to place in the order. `source` is its index in the original
-    /// history.
+    /// An operation that the linearizability check has to fit into a sequential order. `source` is its index in the
+    /// recorded history of the key.
     struct Step {
         let called: UInt64
         let returned: UInt64
@@ -24,15 +24,15 @@ struct ReducedHistory {
 
     static let absent: Value = 0
 
-    /// All operations that the search for a linearization has to place in the order, sorted by call time.
+    /// All operations of the key that the linearizability check has to bring into an order, sorted by call time.
     private(set) var steps: [Step] = []
-    /// The sorted call times of strong deletes whose outcome is unknown, so that they may never have taken effect.
+    /// The sorted call times of strong deletes whose outcome is unknown. They may never have taken effect.
     private(set) var optionalDeletes: [UInt64] = []
     /// The sorted call times of eventual deletes. In the linearization, such a delete may stand before operations that
     /// ended before its call. But no read that returned before the call may observe it.
     private(set) var eventualDeletes: [UInt64] = []
     /// For each value, the strong reads that returned it and the conditional writes that replaced it, as positions in
-    /// the list of all operations that the search for a linearization has to place.
+    /// the list of all operations that are checked for linearizability.
     private(set) var reads: [[Int]] = [[]]
 
     /// Selects from the recorded operations of a key those that the search for a linearization needs. The caller must
@@ -129,8 +129,8 @@ struct ReducedHistory {
             first[value].add(called: operation.called, returned: returned)
         }
         // A conditional write that took effect counts as a read of the value that it replaced. Sometimes only later
-        // writes, which replaced its own result, prove that it took effect. Every conditional write makes the value
-        // longer, so those with the longest values are examined first.
+        // writes, which replaced its own result, prove that it took effect. So later writes are examined first: they
+        // have the longer values, because each conditional write of the tests appends text.
         let changes = history.filter(\.isAppend).sorted { $0.appendedLength > $1.appendedLength }
         for operation in changes where operation.outcome != .notApplied {
             guard case .change(let from?, let to?) = operation.action, let value = numbers[from],

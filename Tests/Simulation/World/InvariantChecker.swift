@@ -4,7 +4,8 @@ internal import HistoryChecker
 /// Checks the rules that every simulated run must keep. It receives the result of each operation when a node answers,
 /// and what each client observed. The first violation fails the run.
 final class InvariantChecker {
-    /// The item that an operation reads or writes: a key in one generation of a table.
+    /// The item that an operation reads or writes: a table and a key. A table that is dropped and created again counts
+    /// as another table.
     struct Subject {
         let table: TableState
         let key: ItemKey
@@ -25,8 +26,9 @@ final class InvariantChecker {
         /// How many microseconds the coordinator's process had been frozen in total when the operation began. The
         /// checker needs it to leave out frozen time when it checks that the operation was answered in time.
         let frozenBefore: UInt64
-        /// Returns whether the coordinator knows cluster time at the moment, and how large its error may be. The
-        /// checker needs the error to judge whether the versions of two writes are in the right order.
+        /// Returns whether the coordinator knows cluster time (the median of the members' clocks) at the moment, and
+        /// how large its error may be. The checker needs the error to judge whether the versions of two writes are in
+        /// the right order.
         let clusterTime: () -> ClusterTimeStatus
         let timeBefore: ClusterTimeStatus
         var isAnswered = false
@@ -56,8 +58,8 @@ final class InvariantChecker {
     private(set) var lostDisks = 0
     private(set) var failure: String?
     private(set) var repairs = RepairCounts()
-    /// The cluster records that were in force during the run, by epoch. The checker reads from them which W and which
-    /// members there were.
+    /// The configurations that the cluster had during the run, by their version number. The checker reads from them
+    /// which W and which members there were.
     private var records: [UInt32: ClusterRecord] = [:]
     private var pending: [PendingOperation] = []
     private var histories: [KeyHistory] = []
@@ -208,7 +210,7 @@ extension InvariantChecker {
         // replica may have acknowledged the version before its disk was lost.
         let lost = lostDisks - operation.lostBefore
         // A change of the members may lower W. So the checker expects the version of a strong write on as many disks as
-        // the smallest W of all cluster records of the run.
+        // the smallest W that the cluster has had during the run.
         let writeQuorum = records.values.map(\.quorums.write).min() ?? scenario.writeQuorum
         let required = (operation.consistency == .strong ? writeQuorum : 1) - lost
         let holders = disks().count { $0.holds(version, of: operation.subject, partitions: scenario.partitions) }

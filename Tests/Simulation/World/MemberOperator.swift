@@ -62,8 +62,8 @@ final class MemberOperator {
         world.after(0) { node.fail() }
     }
 
-    /// Whether a node that is no member was removed and has not noticed it yet: it still has an older cluster record. A
-    /// new node has none.
+    /// Whether a node that is no member was removed and has not noticed it yet: it still has an older list of members.
+    /// A new node has none.
     private func hasBeenRemoved(_ node: SimulatedNode, _ record: ClusterRecord) -> Bool {
         node.member?.record.map { $0.epoch < record.epoch } ?? false
     }

@@ -10,8 +10,8 @@ final class Nemesis {
     private var random: SeededRandom
     private var isRunning = false
     private(set) var counts = FaultCounts()
-    /// The node whose disk the nemesis rolled back last, and the store id that the disk had at that time. While the
-    /// node still has this store id, it has not detected the rollback.
+    /// The node whose disk was last rolled back to an earlier copy, and the id that its store had then. A node that
+    /// detects a rollback gives its store a new id, so the same id means that it has not detected it yet.
     private var lastRollback: (node: SimulatedNode, storeID: StoreID)?
 
     init(_ world: World, _ network: SimulatedNetwork, _ nodes: [SimulatedNode], _ plan: Scenario.FaultPlan) {
@@ -35,9 +35,9 @@ final class Nemesis {
         isRunning = false
         world.note("END   all faults")
         network.reconnectAll()
-        // After the end of all injected faults, the simulated network is fast, and only repeats some messages. [With
-        // delays of up to 400 ms in each direction and a replica timeout of 600 ms, the last writes may fail although
-        // nothing is wrong.]
+        // After the end of all injected faults, the simulated network is fast, and only repeats some messages.
+        // [Otherwise: with delays of up to 400 ms in each direction and a replica timeout of 600 ms, the last writes
+        // may fail although nothing is wrong.]
         network.conditions = SimulatedNetwork.Conditions()
         network.conditions.repeatPercent = initialConditions.repeatPercent
         for node in nodes {

@@ -203,8 +203,8 @@ extension Run {
         }
     }
 
-    /// Whether the node has deleted the rows and purge marks of all partitions that it no longer holds, as it must
-    /// after a change of the members.
+    /// Whether the node has deleted the rows, and the records of tombstone purges, of all partitions that it no longer
+    /// holds, as it must after a change of the members.
     private func holdsOnlyOwnPartitions(_ node: SimulatedNode) -> Bool {
         guard let member = node.member, let record = member.record else { return false }
         let used = Set(node.disk.items.keys.map { KeyPlace(key: $0.key, partitions: record.partitions).partition })
@@ -214,8 +214,9 @@ extension Run {
         }
     }
 
-    /// Whether the node has deleted all fences, as it must some time after the last conditional write of a simulated
-    /// run. Fences of keys that the node no longer holds have no effect and are not counted.
+    /// Whether the node has deleted all fences (promises to refuse writes older than a conditional write), as it must
+    /// some time after the last conditional write of a run. Fences of keys that the node no longer holds have no effect
+    /// and are not counted.
     private func hasNoFences(_ node: SimulatedNode) -> Bool {
         guard let member = node.member else { return false }
         return node.disk.fences.keys.allSatisfy { !member.preferenceList(of: $0.key).contains(node.id) }

@@ -194,8 +194,8 @@ package struct Scenario: Sendable {
         scenario.workMilliseconds = 400
         scenario.strongPercent = random.pick([100, 50, 0])
         scenario.workload = Workload(putPercent: 95, deletePercent: 0, thinkMicroseconds: 50...500)
-        // A replica window of 800 bytes has room for only a few client writes, which have about 140 bytes each. The
-        // queue of writes to a replica is larger than the window, so that the window fills first.
+        // A coordinator may have 800 bytes of unanswered writes at each replica: only a few writes of about 140 bytes.
+        // Its send queue for the replica is larger, so that the limit of 800 bytes is reached first.
         scenario.writeLimits.minimumWindowBytes = 800
         scenario.writeLimits.maximumWindowBytes = 800
         scenario.writeLimits.laneBytes = 2_000
@@ -257,7 +257,7 @@ package struct Scenario: Sendable {
         clockErrorMilliseconds = random.pick([0, tolerance / 4, tolerance])
         faults.clockJumpMilliseconds = Int(gcGraceMilliseconds) / 2
         faults.resetsClocks = true
-        // The store's write queue is never very short in runs with a short gc-grace, because purges and anti-entropy
+        // In runs that purge tombstones, the store's write queue is never very short, because purges and anti-entropy
         // need room in it.
         queueLimit = max(queueLimit, 50)
         // The run has few partitions, so that each of them has tombstones to purge, and long intervals between
@@ -275,8 +275,8 @@ package struct Scenario: Sendable {
             workload.thinkMicroseconds = 300_000...3_000_000
         }
         if faults.intervalMilliseconds != nil { faults.intervalMilliseconds = random.pick([300...3_000, 500...6_000]) }
-        // Half of the runs with a short gc-grace also roll disks back, which may bring back items whose tombstones have
-        // been purged everywhere else. With W = 1 no disk may be lost.
+        // Half of the runs that purge tombstones also roll disks back, which may bring back items whose tombstones are
+        // gone everywhere else. Runs with W = 1 do not, because a rollback could destroy the only copy of a write.
         guard writeQuorum > 1, random.chance(50) else { return }
         faults.losesDisks = true
         faults.kinds += Array(repeating: .diskRollback, count: faults.kinds.count / 2 + 1)

@@ -6,8 +6,8 @@ extension ScriptedRun {
     private func fence(on node: SimulatedNode) -> Version { node.disk.fences.values.max() ?? .zero }
 
     /// Makes `coordinator` begin a conditional write that appends a text to the item. Returns when all replicas in
-    /// `granting` have granted its fence and their answers are on the way, so that the script can then delay or lose
-    /// the write itself.
+    /// `granting` have promised to refuse older writes and their answers are on the way, so that the script can then
+    /// delay or lose the write itself.
     private func beginAppend(
         _ text: String, at coordinator: SimulatedNode, granting: [SimulatedNode]
     ) -> ScriptedRequests.Request<Coordinator.ChangeAnswer> {
@@ -20,10 +20,10 @@ extension ScriptedRun {
         return request
     }
 
-    /// [A conditional write X reaches A. B and C refuse it, because the coordinator of another write has fenced the
-    /// item. The coordinator of X tries again and forgets its first attempt. A third coordinator finds that attempt on
-    /// A and computes its own write from it, so X has taken effect, and the second attempt is refused. If the
-    /// coordinator of X tried a third time, X would take effect twice.]
+    /// Tests that a coordinator which retries a conditional write X checks whether any earlier attempt took effect.
+    /// [Otherwise: the first attempt is stored on A only, because B and C expect a newer write. During the second
+    /// attempt, another coordinator finds X on A and computes its own write from it, so X has taken effect. The second
+    /// attempt is refused, and with a third one X takes effect twice.]
     func takeAttemptFromOneReplica() {
         guard let (first, second) = others else { return }
         waitForConditionalWrites()
@@ -49,9 +49,10 @@ extension ScriptedRun {
         wait(for: item.get(at: b))
     }
 
-    /// [A conditional write reaches A only, and takes effect, because another one is computed from it. So many others
-    /// follow that the item's lineage no longer names the first one. Then B and C refuse the first one as too old. If
-    /// its coordinator wrote it again, it would take effect twice.]
+    /// Tests that a coordinator does not retry a conditional write X if it cannot tell whether X took effect.
+    /// [Otherwise: X reaches A only, and takes effect, because another write is computed from it. So many others follow
+    /// that X drops out of the item's list of its latest changes. Then B and C refuse X as too old, its coordinator
+    /// retries it, and it takes effect twice.]
     func changeOftenAfterAttempt() {
         guard let (second, third) = others else { return }
         waitForConditionalWrites()

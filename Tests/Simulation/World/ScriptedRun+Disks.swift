@@ -2,9 +2,9 @@ internal import Cluster
 
 // Scripted runs of the simulation in which a disk is lost or damaged.
 extension ScriptedRun {
-    /// [Only A holds the newest version. C reads it there and writes it to its own disk, which is slow. Meanwhile A's
-    /// disk is replaced, and C learns that. If C still counted A's copy, it would return a version that only one disk
-    /// holds.]
+    /// Tests that a strong read does not count a copy on a disk that its coordinator knows to be lost. [Only A holds
+    /// the newest version. C reads it there and writes it to its own disk, which is slow. Meanwhile A's disk is
+    /// replaced, and C learns that. If C still counted A's copy, it would return a version that only one disk holds.]
     func loseDiskDuringRead() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         putEverywhere("old", item)
@@ -25,8 +25,9 @@ extension ScriptedRun {
         }
     }
 
-    /// [A and B acknowledge a write that C misses. A's disk is replaced by an empty one, and B is unreachable. If A
-    /// voted with its empty disk, a read would ask A and C and not find the item.]
+    /// Tests that a replica with a lost disk counts for no read quorum until it has caught up. [Otherwise: A and B
+    /// acknowledge a write that C misses. A's disk is replaced by an empty one, and B is unreachable. A read asks A and
+    /// C and does not find the item.]
     func askEmptyDisk() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         cut(c, from: a, b)
@@ -42,8 +43,9 @@ extension ScriptedRun {
         }
     }
 
-    /// [A and B store an item that C misses. The item is damaged on A, and B is unreachable. If A answered that it has
-    /// no item, a read would ask A and C and not find the item.]
+    /// Tests that a replica does not report a damaged item as absent. [A and B store an item that C misses. The item is
+    /// damaged on A, and B is unreachable. If A answered that it has no item, a read would ask A and C and not find the
+    /// item.]
     func askForDamagedItem() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         cut(c, from: a, b)
@@ -54,9 +56,10 @@ extension ScriptedRun {
         wait(for: item.get(at: c))
     }
 
-    /// [Coordinator D has an operation timeout of ten seconds and A one of half a second. D sends a write and is
-    /// frozen. A loses its disk, waits by its own timeout and votes, while D may still count an acknowledgement of the
-    /// lost disk.]
+    /// Tests that a node with a lost disk waits for the longest operation timeout of all members before it counts for
+    /// quorums again. [Otherwise: coordinator D has a timeout of ten seconds and A one of half a second. D sends a
+    /// write and is frozen. A loses its disk, waits for its own timeout only and serves reads without the write, while
+    /// D may still count an acknowledgement of the lost disk.]
     func freezeCoordinatorWithLongTimeout() {
         let (d, a) = (nodes[Scenario.nodeWithLongTimeout], replicas[0])
         guard let process = d.process else { return checker.fail("the coordinator is not running") }
@@ -79,9 +82,9 @@ extension ScriptedRun {
         wait(for: write)
     }
 
-    /// [A coordinator sends a write and is frozen for longer than the operation timeout. Acknowledgements wait in its
-    /// sockets, and it reads them before its timers run. Meanwhile a replica that has acknowledged the write may have
-    /// lost its disk and recovered without the write.]
+    /// Tests that a coordinator counts no acknowledgement after the operation timeout. [Otherwise: a coordinator sends
+    /// a write and is frozen for longer than the timeout. Meanwhile a replica acknowledges the write, loses its disk
+    /// and recovers without the write. The coordinator continues, reads the old acknowledgement and reports success.]
     func freezeCoordinatorPastDeadline() {
         let a = nodes[0]
         guard let process = a.process else { return checker.fail("the coordinator is not running") }

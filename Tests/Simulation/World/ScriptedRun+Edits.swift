@@ -2,16 +2,16 @@ internal import Cluster
 
 // Scripted runs of the simulation in which an item is changed conditionally while a member leaves the cluster.
 extension ScriptedRun {
-    /// [A, B and C hold an item, and A leaves the cluster. D is going to hold the item, too. While a quorum in both
-    /// member sets is needed, the coordinator of a conditional write reaches only A and B. If their fence were enough,
-    /// the write would be stored on B. When A has left, C and D acknowledge an older plain write, which they have not
-    /// promised to refuse. Then a reader finds the conditional write on B, which was computed without the plain one.]
+    /// Tests that while the members change, a conditional write needs the promise to refuse older writes from a quorum
+    /// of both the old and the new replicas. [Otherwise: A, B and C hold an item, and D is replacing A. Only A and B
+    /// promise, and the conditional write is stored on B. When A has left, C and D acknowledge an older plain write.
+    /// Then a reader finds the conditional write on B, which was computed without the plain one and hides it.]
     func editWhileMemberLeaves() {
         waitForConditionalWrites()
         network.conditions.delayMicroseconds = usualDelay
         putEverywhere("a", item)
-        // C is the proposer, and asks A whether the change of the members may end. The script cuts C off from A, so
-        // that the change goes on for the time that this test needs.
+        // Node C leads the removal of member A, and needs an answer from A to complete it. The script cuts C off from
+        // A, so that the removal stays unfinished for the time that this test needs.
         let c = nodes[0]
         let former = replicas
         let others = former.filter { $0 !== c }
@@ -25,19 +25,19 @@ extension ScriptedRun {
         rest.removeAll { $0 === d }
         run(milliseconds: 3_000)
         // The coordinator of the plain write first asks the replicas for their versions. The script then delays the
-        // write itself, so that it is sent again under the next cluster record.
+        // write itself, so that it is sent again after the members of the cluster have changed.
         let put = item.put("w", at: rest[0])
         run(milliseconds: 8)
         delayNextMessages(milliseconds: 4_000)
         let coordinator = rest[1]
         _ = item.append("x", at: coordinator)
-        // After 12 ms, the coordinator of the conditional write has read the item, and its request for a fence is on
-        // the way. The script then cuts this coordinator off from C and D, so that only A and B grant the fence.
+        // After 12 ms, the coordinator of the conditional write has read the item, and is asking the replicas for a
+        // promise to refuse older writes. The script then cuts it off from C and D, so that only A and B promise.
         run(milliseconds: 12)
         cut(coordinator, from: c, d)
         wait(until: "A and B have granted the fence") { !a.disk.fences.isEmpty && !b.disk.fences.isEmpty }
-        // After 7 ms, the coordinator has received the grants of the fence and sent the conditional write. The script
-        // then cuts the coordinator off from A, so that the write arrives at B only.
+        // After 7 ms, the coordinator has sent the conditional write to replicas A and B. The script then cuts the
+        // coordinator off from A, so that the write arrives at B only.
         run(milliseconds: 7)
         cut(coordinator, from: a)
         run(milliseconds: 30)

@@ -1,8 +1,8 @@
 internal import Cluster
 
-// Scripted runs of the simulation in which something happens between the fence of a conditional write and the write
-// itself. A and B grant the fence, and the messages with the write are late. C, which the coordinator could not reach,
-// holds a plain write that is older than the conditional write but was not known when that was computed.
+// Scripted runs of the simulation that disturb a conditional write between its two steps. First, replicas A and B grant
+// a fence: they promise to refuse older writes of the item. Then the write itself is sent, and arrives late. Replica C,
+// which the coordinator could not reach, holds an older plain write that the conditional one did not see.
 extension ScriptedRun {
     var usualDelay: ClosedRange<Int> { 5_000...5_001 }
 
@@ -13,13 +13,13 @@ extension ScriptedRun {
         let change: ScriptedRequests.Request<Coordinator.ChangeAnswer>
     }
 
-    /// A fault of replica A after it has granted the fence of the conditional write.
+    /// A fault of replica A after it has promised the coordinator of a conditional write to refuse older writes.
     enum Accident {
         case none, restarts, losesDisk
     }
 
-    /// Returns the nodes that play A, B and C. A node that recovers its disk compares its rows with the other replicas
-    /// in the order of their node numbers. B has a lower number than C, so A asks B first.
+    /// Returns the three replicas of the item, which the scripts call A, B and C. B has a lower node number than C, so
+    /// A asks B first when it recovers a lost disk: recovery asks the other replicas in the order of their numbers.
     private var roles: (SimulatedNode, SimulatedNode, SimulatedNode)? {
         let sorted = replicas.sorted { $0.index < $1.index }
         guard sorted.count == 3 else { return nil }
@@ -37,9 +37,8 @@ extension ScriptedRun {
         return (others[0], others[1])
     }
 
-    /// Delays all messages that the simulated nodes send in the next 7 ms. A script calls this while the grants of a
-    /// fence are on their way to a coordinator, so that the conditional write which the coordinator then sends arrives
-    /// late.
+    /// Delays all messages that the simulated nodes send in the next 7 ms. A script calls this just before a
+    /// coordinator sends a conditional write to the replicas, so that the write arrives late.
     func delayNextMessages(milliseconds: Int) {
         network.conditions.delayMicroseconds = milliseconds * 1_000...milliseconds * 1_000 + 1
         run(milliseconds: 7)
@@ -60,8 +59,8 @@ extension ScriptedRun {
         cut(coordinator, from: c)
         let change = item.append("x", at: coordinator)
         wait(until: "A and B have granted the fence") { !a.disk.fences.isEmpty && !b.disk.fences.isEmpty }
-        // A and B have granted the fence, and their answers are on their way to the coordinator. The script now slows
-        // the network down, so that the write which the coordinator sends next arrives late.
+        // A and B have promised to refuse older writes, and their answers are on their way to the coordinator. The
+        // script now slows the network down, so that the write which the coordinator sends next arrives late.
         run(milliseconds: 1)
         network.reconnectAll()
         delayNextMessages(milliseconds: delayMilliseconds)
@@ -73,10 +72,10 @@ extension ScriptedRun {
         return LateWrite(a: a, b: b, c: c, change: change)
     }
 
-    /// [A and B have granted the fence of a conditional write, and A loses its disk, or only the fence when it
-    /// restarts. A plain write reaches C and A, which has forgotten the fence. If A's acknowledgement counted, the
-    /// client would be told that the plain write took effect. Then the conditional write, computed without it, reaches
-    /// B and C and hides it.]
+    /// Tests that a fence, a replica's promise to refuse writes older than a conditional write, survives a restart, and
+    /// that a replica which has lost it with its disk does not count for a write quorum. [Otherwise: A and B grant the
+    /// fence, and A loses it. A and C acknowledge an older plain write. Then the conditional write, computed without
+    /// the plain one, reaches B and C and hides it.]
     func writeBesideLateWrite(_ accident: Accident) {
         var put: ScriptedRequests.Request<Coordinator.WriteAnswer>?
         let late = beginLateWrite(delayMilliseconds: 3_500, accident) { c in
@@ -94,9 +93,10 @@ extension ScriptedRun {
         wait(for: item.get(at: late.b))
     }
 
-    /// [A and B have granted the fence of a conditional write, and A loses its disk. A recovers from B and C, and gets
-    /// a plain write that only C held. If B had not settled the key of its fence before, A and C would return the plain
-    /// write to a reader. Then the conditional write, computed without it, arrives at B and C and hides it.]
+    /// Tests that before a replica recovers a lost disk, its peers decide their unfinished conditional writes, by
+    /// writing these items again with new versions. [Otherwise: A and B promise to refuse writes older than a
+    /// conditional write, and A loses the promise with its disk. A recovers an older write that only C held, and both
+    /// return it to a reader. Then the conditional write, computed without it, arrives at B and C and hides it.]
     func recoverWithoutFence() {
         guard let late = beginLateWrite(delayMilliseconds: 6_000, .losesDisk, putOnlyAtOneReplica) else { return }
         wait(until: "the lost disk is recovered") {
@@ -119,7 +119,8 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// [A and B have granted the fence of a conditional write. A strong read finds an older write on C, copies it to A,
+    /// Tests that a replica which has promised to refuse writes older than a conditional write also refuses them in a
+    /// read repair. [Otherwise: A and B have promised that. A strong read finds an older write on C, copies it to A,
     /// and returns it. Then the conditional write, computed without it, arrives and hides it.]
     func copyBesideFence() {
         guard let late = beginLateWrite(delayMilliseconds: 2_000, .none, putOnlyAtOneReplica) else { return }

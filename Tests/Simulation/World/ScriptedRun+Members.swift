@@ -33,8 +33,8 @@ extension ScriptedRun {
         }
     }
 
-    /// Whether a change of the members is complete, as far as the node knows: its cluster record has at least this
-    /// epoch, and no change is under way.
+    /// Whether a change of the members is complete, as far as the node knows: its list of members has at least the
+    /// version number `epoch`, and no change is under way.
     private func isStable(_ node: SimulatedNode, epoch: UInt32) -> Bool {
         node.member?.record.map { $0.next == nil && $0.epoch >= epoch } ?? false
     }
@@ -45,8 +45,9 @@ extension ScriptedRun {
         for other in others(than: node) { cut(node, from: other) }
     }
 
-    /// [An eventual write is acknowledged by one replica, whose member then leaves the cluster. If the members that
-    /// take over the partition copied it from a single other replica, the write would be lost.]
+    /// Tests that a new replica of a partition copies it from all former replicas. [An eventual write is acknowledged
+    /// by one replica, whose member then leaves the cluster. If the members that take over the partition copied it from
+    /// a single other replica, the write would be lost.]
     func removeMemberWithNewestItem() {
         // A member that takes over a partition copies it from the replicas in the order of their node numbers. The
         // script gives the new item to the last replica and removes it, because a copy of the first replica alone would
@@ -61,9 +62,9 @@ extension ScriptedRun {
         wait(until: "the member has left") { staying.allSatisfy { isStable($0, epoch: 3) } }
     }
 
-    /// [A member has left, and a write is acknowledged by two of the new replicas. The one that left and another node
-    /// still work with the previous record. If a quorum of the former replicas were enough, they would answer a read
-    /// with the old item.]
+    /// Tests that a node needs a quorum of both the former and the new replicas until it learns that a change of the
+    /// members has ended. [Otherwise: a member has left, and two of the new replicas acknowledge a write. The one that
+    /// left and another former replica do not know that the change has ended, and answer a read with the old item.]
     func readAtOutdatedMember() {
         let former = replicas
         guard let proposer = nodes.first, let new = nodes.first(where: { node in !former.contains { $0 === node } })
@@ -81,8 +82,8 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// [The network between the only two members is cut. Each takes the other for failed. If one could decide alone,
-    /// there would be two clusters.]
+    /// Tests that one of only two members cannot remove the other as failed. [Otherwise: the network between them is
+    /// cut, each removes the other, and there are two clusters.]
     func removeEachOther() {
         let (a, b) = (nodes[0], nodes[1])
         cut(a, from: b)
@@ -94,8 +95,9 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// [All members have accepted the next record, and it is in force on the member that proposed it, which fails. If
-    /// the others removed that member by a record of their own, two records would follow the first one.]
+    /// Tests that members keep to a new member list that they have accepted, even if its proposer fails. [Otherwise:
+    /// all have accepted the list, but only the proposer has put it in force when it fails. The others agree on another
+    /// list that removes the proposer, and two different lists have the same version number.]
     func loseProposerAfterDecision() {
         let (proposer, other) = (nodes[0], nodes[1])
         begin(.remove(nodes[2].id), at: proposer)
@@ -111,9 +113,9 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// [With R = 1 and W = 3, one replica is a read quorum. A member is cut off from the others, which remove it and
-    /// then store a new item. A client asks the removed member for the item. If that member could tell from its own
-    /// replica alone that there is none, the acknowledged item would seem to be lost.]
+    /// Tests that a strong read reports an item as absent only after a majority of the replicas has answered.
+    /// [Otherwise: with R = 1 and W = 3, a member is cut off from the others, which remove it and then store a new
+    /// item. A client asks the removed member, which answers from its own replica that there is no such item.]
     func askRemovedMember() {
         let removed = replicas[0]
         let staying = others(than: removed)

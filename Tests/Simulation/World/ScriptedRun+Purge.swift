@@ -2,8 +2,9 @@ internal import Cluster
 
 // Scripted runs of the simulation that test the purge of tombstones.
 extension ScriptedRun {
-    /// [A deleted item's tombstone is purged. C's disk returns to a state from before the delete. If the others forgot
-    /// the purge, C's copy would be newer than nothing, and the item would come back.]
+    /// Tests that replicas store the time up to which they have purged tombstones, and refuse older copies of items
+    /// that they lack. [Otherwise: a deleted item's tombstone is purged. C's disk returns to a state from before the
+    /// delete, the others copy the item from C, and it comes back.]
     func rollBackBehindPurge() {
         let c = nodes[2]
         putEverywhere("a", item)
@@ -18,8 +19,9 @@ extension ScriptedRun {
         c.start()
     }
 
-    /// [C lacks an item that A and B hold. If the partition were purged without a comparison, the item would count as
-    /// deleted on C.]
+    /// Tests that replicas purge the tombstones of a partition only when their rows are equal, because afterwards a
+    /// missing old item counts as deleted. [Otherwise: C lacks an item that A and B hold, and after the purge C takes
+    /// the item for deleted.]
     func purgeWithMissingItem() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         putEverywhere("a", otherItem)
@@ -31,9 +33,9 @@ extension ScriptedRun {
         wait(for: item.get(at: c))
     }
 
-    /// [The replicas have compared their rows, and all hold a live item. Before they purge, an old delete of the item
-    /// reaches one of them. If that replica took it, it would purge the tombstone, and the item would be deleted on
-    /// this replica and live on the others.]
+    /// Tests that a replica which is about to purge tombstones refuses writes as old as these. [Otherwise: the replicas
+    /// have compared their rows, and all hold a live item. Then an old delete of it reaches one of them, which stores
+    /// and purges the tombstone. The item is deleted on this replica and live on the others.]
     func deleteLateDuringPurge() {
         putEverywhere("a", item)
         putEverywhere("a", otherItem)
@@ -55,8 +57,9 @@ extension ScriptedRun {
         wait(for: item.get(at: replicas[0]))
     }
 
-    /// [All replicas promise a purge, and the replica that leads the purge round is frozen. Another one loses its disk
-    /// and recovers before the purge. Its new disk has no promise, so it would keep its tombstones for ever.]
+    /// Tests that a replica which has missed a purge of tombstones makes up for it during anti-entropy. [Otherwise: all
+    /// replicas agree to a purge, and the one that leads it is frozen. Another one loses its disk and recovers before
+    /// the purge. Its new disk has no record of the agreement, so it keeps its tombstones for ever.]
     func loseDiskDuringPurge() {
         putEverywhere("a", item)
         deleteEverywhere(item)
@@ -66,8 +69,8 @@ extension ScriptedRun {
         wait(until: "all replicas have promised the purge") {
             replicas.allSatisfy { $0.disk.mark(of: 0).promised > deleted }
         }
-        // The replica that leads the purge round asks the others for the digests of all rows. The script freezes it
-        // before their answers arrive.
+        // The replica that leads the purge of tombstones asks the others for the digests of all rows. The script
+        // freezes it before their answers arrive.
         run(milliseconds: 9)
         process.freeze()
         run(milliseconds: 12)

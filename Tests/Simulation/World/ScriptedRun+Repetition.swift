@@ -9,8 +9,8 @@ extension ScriptedRun {
         }
     }
 
-    /// [An increment takes effect, but its answer is lost. The client repeats it at another node, which adds once
-    /// more.]
+    /// Tests that a repeated request for a conditional write takes effect only once. [Otherwise: an increment takes
+    /// effect, but its answer is lost. The client repeats it at another node, which adds once more.]
     func repeatRequest() {
         waitForConditionalWrites()
         wait(for: item.append("a", at: nodes[0]))
@@ -19,9 +19,10 @@ extension ScriptedRun {
         wait(for: item.get(at: nodes[1]))
     }
 
-    /// [A frozen node gets an increment. The client repeats it at another node, where it takes effect. Other clients
-    /// then change the item so often that it no longer remembers this increment. The frozen node continues, and adds
-    /// once more.]
+    /// Tests that a node does not execute a conditional write that has waited too long to be recognised as a
+    /// repetition. [Otherwise: a frozen node gets an increment. The client repeats it at another node, where it takes
+    /// effect. Other clients then change the item so often that it no longer remembers this increment. The frozen node
+    /// continues, and adds once more.]
     func readRequestLate() {
         waitForConditionalWrites()
         guard let process = nodes[2].process else { return }

@@ -2,9 +2,9 @@ internal import Cluster
 
 // Scripted runs of the simulation that test the table catalog.
 extension ScriptedRun {
-    /// [Five of nine members store a new table, A among them. A's disk is lost, and A can reach only the four members
-    /// that do not know the table. If A relied on their catalogs, it would create the table again with these four,
-    /// which are a majority together with A.]
+    /// Tests that a member with a lost disk recovers the list of tables from enough members to overlap every majority.
+    /// [Otherwise: five of nine members store a new table, A among them. A's disk is lost, and A reaches only the four
+    /// members that do not know the table. Together with A they are a majority, and create the table a second time.]
     func createUnknownTable() {
         let name = tableName("fresh")
         let (a, others, unaware) = (nodes[0], nodes[1...4], nodes[5...])
@@ -19,9 +19,9 @@ extension ScriptedRun {
         if create(name, at: nodes[5]) == .done { checker.fail("a table was created although it existed") }
     }
 
-    /// [A table was dropped long ago, and A and C have forgotten its name. B has not, because its disk refuses writes.
-    /// The table is created again. If its generation were not above the forgotten one, B's old deletion would delete it
-    /// on all members.]
+    /// Tests that a new table counts as newer than a dropped one of the same name, even if the record of the drop has
+    /// been discarded. [Otherwise: A and C discard this record, but B keeps it, because its disk refuses writes. The
+    /// table is created again, and B's old record spreads and deletes it on all members.]
     func createForgottenTable() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         let name = tableName("fresh")
@@ -46,9 +46,9 @@ extension ScriptedRun {
         }
     }
 
-    /// [The clocks of all members are a day ahead for some seconds. Afterwards a table is dropped, and a coordinator
-    /// that has found the table before sends a write of it. If the members measured the age of the deletion by their
-    /// clocks, they would have forgotten it at once, and the write would bring the table back.]
+    /// Tests that wrong clocks do not make members discard the record of a dropped table early. [Otherwise: all clocks
+    /// are a day ahead for some seconds. Afterwards a table is dropped. The record of the drop seems a day old and is
+    /// discarded at once, and a late write to the table brings the table back.]
     func dropTableAfterWrongClocks() {
         let (a, b) = (nodes[0], nodes[1])
         let name = tableName("fresh")
@@ -73,8 +73,9 @@ extension ScriptedRun {
         }
     }
 
-    /// [All replicas report that a table is empty. A write is acknowledged, and then the deletion of the table arrives:
-    /// the item is lost.]
+    /// Tests that replicas refuse writes to a table that is about to be deleted on condition that it is empty.
+    /// [Otherwise: all replicas report that a table is empty. A write is acknowledged, and then the deletion of the
+    /// table arrives: the item is lost.]
     func writeDuringDropOfEmptyTable() {
         let (a, b) = (nodes[0], nodes[1])
         let name = tableName("fresh")

@@ -2,8 +2,9 @@ internal import Cluster
 
 // Scripted runs of the simulation that test the order of versions and the delivery of hints.
 extension ScriptedRun {
-    /// [R is 1 and W is 3. A holds a version that no other replica has, and returns it at once; the next reader asks
-    /// another replica and does not find it.]
+    /// Tests that a strong read returns a version only when W replicas hold it. [Otherwise: R is 1 and W is 3. A holds
+    /// a version that no other replica has, and returns it at once; the next reader asks another replica and does not
+    /// find it.]
     func readOneCopy() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         cut(a, from: b, c)
@@ -12,8 +13,8 @@ extension ScriptedRun {
         wait(for: item.get(at: a))
     }
 
-    /// [Two nodes whose clocks agree stamp a write of one item in the same millisecond. If the clock were the whole
-    /// version, the replicas could keep different values under one version.]
+    /// Tests that two writes never get the same version. [Otherwise: two nodes whose clocks agree write one item in the
+    /// same millisecond, and the replicas keep different values under one version.]
     func writeAtTheSameTime() {
         for number in 0..<20 {
             world.run(until: (world.now / 1_000 + 20) * 1_000)
@@ -22,8 +23,8 @@ extension ScriptedRun {
         }
     }
 
-    /// [A has a hint for C and delivers it. Before C acknowledges it, a newer write misses C, and its hint replaces the
-    /// first one. The acknowledgement must not remove the newer hint.]
+    /// Tests that the acknowledgement of a hint does not remove a newer hint. A delivers a hint to C. Before C
+    /// acknowledges it, a newer write of the item misses C, and its hint replaces the first one on A.
     func replaceHintInFlight() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         c.kill()

@@ -22,8 +22,9 @@ final class SimulatedDisk {
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds
     private(set) var items: [Address: StoredItem] = [:]
-    /// The items for which the disk returns wrong bytes, each with the time at which the scrub of the disk finds it.
-    /// `items` still has their right values, from which digests are computed: the damage does not change leaf records.
+    /// The items for which the disk returns wrong bytes, each with the time at which the background check of the disk
+    /// finds it. Merkle trees are still computed from the right values in `items`, because a real store keeps its
+    /// hashes apart from the items, so that damage to an item does not change them.
     private(set) var damaged: [Address: UInt64] = [:]
     private(set) var tables: [TableName: TableState] = [:]
     /// The ids of deleted tables, whose rows are no longer on the simulated disk. Reads of these tables fail, instead
@@ -33,9 +34,9 @@ final class SimulatedDisk {
     private(set) var marks: [PartitionID: PurgeMark] = [:]
     /// The fences on this disk: for each item, the version below which the replica refuses writes.
     private(set) var fences: [Address: Version] = [:]
-    /// The highest clock of all fences that this simulated disk ever stored. If a write arrives after a newer one of
-    /// the same key, the replica acknowledges it only if the write has a higher clock than all these fences, and
-    /// otherwise reports it as overtaken.
+    /// The highest timestamp below which this replica has ever promised a conditional write to refuse other writes. A
+    /// write up to this timestamp that arrives after a newer one of the same key is not acknowledged, because a
+    /// conditional write was perhaps computed without it.
     private(set) var fencedClock = HybridTimestamp(rawValue: 0)
     private(set) var hints: [HintAddress: Hint] = [:]
     private(set) var hintTotals: [MemberIndex: HintTotals] = [:]
@@ -124,7 +125,7 @@ final class SimulatedDisk {
     }
 }
 
-/// The changes that the commit thread writes to the disk in one sync. A nil item, fence or hint is a deletion.
+/// The changes that the commit thread writes to the disk in one sync. A nil value deletes its entry.
 struct SimulatedBatch {
     var items: [SimulatedDisk.Address: StoredItem?] = [:]
     var tables: [TableState] = []

@@ -197,8 +197,8 @@ extension SimulatedStore {
         let address = SimulatedDisk.Address(table: restoration.place.table, key: restoration.place.key)
         guard isLive(address.table, batch) else { return .tableDeleted }
         guard disk.damaged[address] != nil, batch.items[address] == nil else { return .committed }
-        // A real store compares leaf digests to see whether a restored item equals the one that was damaged. The
-        // simulated store compares the items themselves.
+        // A real store compares hashes of its Merkle tree to see whether a restored item equals the one that was
+        // damaged. The simulated store compares the items themselves.
         guard restoration.isQuorum || restoration.item == disk.items[address] else {
             return .refused(.damaged(Self.damage))
         }
@@ -405,7 +405,8 @@ extension SimulatedStore {
     }
 }
 
-// The part of the simulated store that keeps the fences of conditional writes.
+// The part of the simulated store that keeps fences: promises to refuse writes of a key that are older than a
+// conditional write under way.
 extension SimulatedStore {
     var fences: [RowPlace: Version] {
         if disk.fences.isEmpty { return [:] }

@@ -18,7 +18,8 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: the network between two members is cut, and operators remove each of them through the
     /// other.
     case membersRemoveEachOther = "members-remove-each-other"
-    /// Simulated situation: the member that proposes cluster records fails when the next one is in force on it alone.
+    /// Simulated situation: a member has proposed a new list of members, and fails when it alone has put the list in
+    /// force.
     case proposerFailsAfterDecision = "proposer-fails-after-decision"
     /// Simulated situation: a member is removed because it seems to have failed, but it runs and is asked for an item.
     case removedMemberIsAsked = "removed-member-is-asked"
@@ -46,11 +47,11 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: tombstones are old enough to be purged while one replica lacks an item that the others
     /// hold.
     case purgeWithMissingItem = "purge-with-missing-item"
-    /// Simulated situation: a delete of an item arrives late, after the replicas have compared their rows for a purge
-    /// and before they purge.
+    /// Simulated situation: a delete of an item arrives late, after the replicas have compared their rows and before
+    /// they purge old tombstones.
     case lateDeleteDuringPurge = "late-delete-during-purge"
-    /// Simulated situation: a replica that has promised a purge loses its disk, and recovers before the other replicas
-    /// purge.
+    /// Simulated situation: a replica that has agreed to purge old tombstones loses its disk, and recovers before the
+    /// other replicas purge.
     case diskLostDuringPurge = "disk-lost-during-purge"
     /// Simulated situation: a coordinator with a long operation timeout is frozen, while a node with a shorter
     /// timeout loses its disk and recovers.
@@ -70,23 +71,23 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a coordinator is frozen until after the deadline of its write, while the acknowledgements
     /// arrive.
     case coordinatorFrozenPastDeadline = "coordinator-frozen-past-deadline"
-    /// Simulated situation: a disk is lost between the fence of a conditional write and the write itself, and a plain
-    /// write of the same item takes place between them, too.
+    /// Simulated situation: a replica promises to refuse writes older than a conditional write, and loses its disk. An
+    /// older plain write of the item then arrives before the conditional write.
     case diskLostAfterFence = "disk-lost-after-fence"
-    /// Simulated situation: a replica restarts between the fence of a conditional write and the write itself, and a
-    /// plain write of the same item takes place between them, too.
+    /// Simulated situation: a replica promises to refuse writes older than a conditional write, and restarts. An older
+    /// plain write of the item then arrives before the conditional write.
     case restartAfterFence = "restart-after-fence"
-    /// Simulated situation: after the fence of a conditional write, and before the write itself, a strong read copies
-    /// an older write of the item from one replica to others.
+    /// Simulated situation: replicas have promised to refuse writes older than a conditional write. Before that write
+    /// arrives, a strong read tries to copy an older write of the item to them.
     case copyBesideFence = "copy-beside-fence"
     /// Simulated situation: a conditional write reaches only one replica and is tried again. Meanwhile another
     /// conditional write is computed from the first attempt.
     case attemptTakenFromOneReplica = "attempt-taken-from-one-replica"
-    /// Simulated situation: a conditional write reaches only one replica. It takes effect there, and the item changes
-    /// so often that it forgets the write, before the coordinator tries again.
+    /// Simulated situation: a conditional write reaches only one replica and takes effect. Before its coordinator tries
+    /// again, so many writes follow that it drops out of the item's list of its latest changes.
     case attemptBehindManyChanges = "attempt-behind-many-changes"
-    /// Simulated situation: a replica with the fence of a conditional write loses its disk. Before the conditional
-    /// write arrives, the replica recovers a plain write of the same item from another replica.
+    /// Simulated situation: a replica that has promised to refuse writes older than a conditional write loses its disk.
+    /// Before the conditional write arrives, the replica recovers a plain write of the same item from another replica.
     case recoveryBesideFence = "recovery-beside-fence"
     /// Simulated situation: a member leaves the cluster, and the coordinator of a conditional write reaches only the
     /// leaving member and one that stays. Afterwards the replicas of the new member set store an older write.

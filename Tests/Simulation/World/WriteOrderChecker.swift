@@ -10,8 +10,9 @@ struct WriteOrderChecker {
         let begun: UInt64
         let ended: UInt64
         let version: Version
-        /// How far cluster time may have been wrong during the write, as its coordinator estimated. Nodes can measure
-        /// another clock only as exactly as the delays of the network allow.
+        /// How far the version's time source, the median of the members' clocks, may have been wrong during the write,
+        /// as its coordinator estimated. Nodes can measure another clock only as exactly as the delays of the network
+        /// allow.
         let errorMicroseconds: UInt64
     }
 

@@ -15,8 +15,8 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
 BINARY = os.environ.get("HEDGEHOGDB") or os.path.join(ROOT, ".build/release/hedgehogdb")
 TICKS = os.sysconf("SC_CLK_TCK")
 PAGE = os.sysconf("SC_PAGE_SIZE")
-# The ports for servers under test lie below those that the system gives to outgoing connections. [A connection takes
-# the port of a node that was killed, and the node cannot start again.]
+# The ports for servers under test lie below those that the system gives to outgoing connections. [Otherwise: a
+# connection takes the port of a node that was killed, and the node cannot start again.]
 PORTS = range(20000, 32000)
 RETURNED_PORTS = set()
 # Time limits for tested nodes, so long that no request fails only because the machine is slow.
