@@ -20,15 +20,21 @@ groups:
       - record: slo:hedgehog_error_budget:ratio
         labels: {slo: write-latency}
         expr: vector(0.01)
-      - record: job_slo:hedgehog_fast_requests:rate5m
+      # One query subtracts the fast requests from all. [Two rules count them at different times. While traffic grows,
+      # the difference looks like slow requests.]
+      - record: job_slo:hedgehog_bad_requests:rate5m
         labels: {slo: read-latency}
         expr: |
-          sum by (job) (rate(hedgehog_http_request_duration_seconds_bucket{operation="get_item",le="0.05"}[5m]))
-      - record: job_slo:hedgehog_fast_requests:rate5m
+          clamp_min(
+            sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation="get_item"}[5m]))
+            - sum by (job) (rate(hedgehog_http_request_duration_seconds_bucket{operation="get_item",le="0.05"}[5m])), 0)
+      - record: job_slo:hedgehog_bad_requests:rate5m
         labels: {slo: write-latency}
         expr: |
-          sum by (job) (
-            rate(hedgehog_http_request_duration_seconds_bucket{operation=~"(put|delete)_item",le="0.1"}[5m]))
+          clamp_min(
+            sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation=~"(put|delete)_item"}[5m]))
+            - sum by (job) (
+              rate(hedgehog_http_request_duration_seconds_bucket{operation=~"(put|delete)_item",le="0.1"}[5m])), 0)
 
   # Batches count as writes. A failed request has a 5xx status. A get of a missing key (404) has not failed.
   - name: hedgehog-slo-requests
@@ -63,9 +69,6 @@ groups:
           sum by (job) (
             rate(
               hedgehog_http_requests_total{status="5xx",operation=~"(put|delete)_item|batch|(create|delete)_table"}[5m]))
-      - record: job_slo:hedgehog_bad_requests:rate5m
-        expr: |
-          clamp_min(job_slo:hedgehog_requests:rate5m{slo=~".*-latency"} - job_slo:hedgehog_fast_requests:rate5m, 0)
       - record: job_slo:hedgehog_budgeted_requests:rate5m
         expr: |
           job_slo:hedgehog_requests:rate5m * on (slo) group_left () slo:hedgehog_error_budget:ratio
