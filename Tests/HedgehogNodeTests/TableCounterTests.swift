@@ -34,7 +34,7 @@ private final class ScriptedCounts {
         }
     }
 
-    /// Plays the members of the cluster: answers every request for the item count of a table, until none is left.
+    /// Answers all waiting requests for the item count of a table, as the members of a cluster would.
     func answerAll() {
         while !asked.isEmpty { asked.removeFirst().1(.init(total: 7, members: [7])) }
     }

@@ -95,8 +95,8 @@ final class VersionRound {
         while !unasked.isEmpty { askNext() }
     }
 
-    /// Records the item that a replica returned, either while versions were collected or in answer to a later request
-    /// for the item alone.
+    /// Records the item that a replica returned. A strong read asks most replicas for their version only, and fetches
+    /// the item afterwards if one of them has a newer version.
     func note(_ member: MemberIndex, holds item: StoredItem?) {
         note(member, holds: item.map(HeldVersion.init))
         if let item { self.item = item }

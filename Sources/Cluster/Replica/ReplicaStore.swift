@@ -95,8 +95,8 @@ package enum WriteResult: Equatable, Sendable {
     /// replace only one particular version also has this result if the replica holds another version; the write is not
     /// stored then.
     case superseded(by: Version)
-    /// The replica already holds a newer version, but the write is not acknowledged: a conditional write may have been
-    /// computed without it.
+    /// The replica refuses a late write, because it holds a newer item that a conditional write, such as an increment,
+    /// may have computed from an even older one. An acknowledged late write would be a lost update.
     case overtaken(by: Version)
     /// The write is so old that a tombstone of its key may have been purged already: before a purge, this replica
     /// promised to reject late writes up to a timestamp, and the write is not newer than that. Nothing was written.

@@ -38,8 +38,8 @@ extension [MissingMember] {
     func causes(last: String?) -> String {
         var last = last
         var missing = self
-        // If the last failed request says only that a member is dead, the error's sentence leaves it out: the list of
-        // missing members says more about that member.
+        // The error text for a missed quorum names each member once. The reason "dead" is dropped, because the list of
+        // missing members has a more detailed one.
         if missing.contains(where: { last == "\($0.nodeID): dead" }) { last = nil }
         if let last { missing.removeAll { last.contains("\($0.nodeID): ") } }
         var causes = [last].compactMap(\.self) + missing.prefix(Self.named).map { "\($0.nodeID): \($0.reason)" }

@@ -44,8 +44,7 @@ final class SimulatedNode {
     static func id(_ index: Int) -> NodeID { "node-\(index + 1)" }
     static func address(_ index: Int) -> String { "10.0.0.\(index + 1):8080" }
 
-    /// Whether the simulated node has failed for a long time: no process starts on it until all faults of the run have
-    /// ended.
+    /// Whether the simulated node is kept down: no process starts on it until all faults of the run have ended.
     private var hasFailed = false
 
     /// Ends the process of the simulated node. No process starts on the node again until `repair` is called.
