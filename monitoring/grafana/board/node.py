@@ -2,7 +2,7 @@
 
 from board.dashboard import Board, variables
 from board.panels import BLUE, GREEN, RED, YELLOW, heatmap, series, stat, steps, table
-from board.queries import Target, per, per_node, percentiles, quantile, rate, total
+from board.queries import Target, loop_utilization, per, per_node, percentiles, quantile, rate, total
 
 LAG = "hedgehog_event_loop_lag_seconds"
 ITERATION = "hedgehog_event_loop_iteration_seconds"
@@ -77,7 +77,6 @@ def process(board):
 
 def loop(board):
     board.row("Event loop: one thread serves all requests of a node", leads_to="overview")
-    idle = rate("hedgehog_event_loop_idle_seconds_total")
     board.add(
         8,
         8,
@@ -92,7 +91,7 @@ def loop(board):
             "Event loop utilization",
             "Share of the time in which the loop is not idle. Near 100 % the node is saturated.",
             "percentunit",
-            Target(f"1 - avg by (node_id) ({idle})", "{{node_id}}"),
+            loop_utilization(),
             limit=0.9,
         ),
         heatmap("Distribution of iteration times", "Number of loop iterations in each time bucket.", ITERATION),

@@ -30,7 +30,7 @@ from board.panels import (
     table,
     value_words,
 )
-from board.queries import Target, per, quantile, quantile_per, rate
+from board.queries import Target, loop_utilization, per, quantile, quantile_per, rate
 
 ALERTS = 'ALERTS{alertname=~"Hedgehog.*",alertname!="HedgehogWatchdog"'
 BAD_REQUESTS = 'job_slo:hedgehog_bad_requests:rate5m{job=~"$job"}[$__range]'
@@ -173,7 +173,6 @@ def operations(board):
 
 
 def saturation(board):
-    idle = rate("hedgehog_event_loop_idle_seconds_total")
     board.leads_to = "node"
     board.add(
         6,
@@ -188,7 +187,7 @@ def saturation(board):
             "Event loop utilization",
             "Share of the time in which the thread that serves requests is busy. Near 100 % the node is saturated.",
             "percentunit",
-            Target(f"1 - avg by (node_id) ({idle})", "{{node_id}}"),
+            loop_utilization(),
             limit=0.9,
         ),
         series("Memory usage", "Resident memory.", "bytes", per("node_id", "process_resident_memory_bytes{@}")),

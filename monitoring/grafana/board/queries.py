@@ -94,3 +94,11 @@ def percentiles(family):
         quantile_per("node_id", fraction, family, f"{{{{node_id}}}} p{round(fraction * 100)}")
         for fraction in (0.5, 0.99)
     ]
+
+
+def loop_utilization():
+    """The share of the measured time in which each node's event loop worked. Time in which a node was down is neither
+    work nor sleep; "1 - sleep" would show it as work."""
+    busy = rate("hedgehog_event_loop_iteration_seconds_sum")
+    idle = rate("hedgehog_event_loop_idle_seconds_total")
+    return per("node_id", f"{busy} / ({busy} + {idle})", function="avg")
