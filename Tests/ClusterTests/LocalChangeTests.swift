@@ -58,8 +58,10 @@ import Testing
         #expect(append("a", fingerprint: 2) == .otherRequest && group.values == ["ab"])
     }
 
-    @Test("[A request was read late, and 32 changes have hidden its repetition] It changes nothing")
-    func lateRequest() {
+    @Test("[A request was read late, and 32 changes have hidden its repetition] It changes nothing", arguments: [
+        0, 100_000,
+    ])
+    func lateRequest(clockAheadMilliseconds: UInt64) {
         func change(_ text: String, millisecondsUnread: UInt64?) -> Coordinator.ChangeAnswer? {
             let answer = Answer<Coordinator.ChangeAnswer>()
             let hash = text.utf8.reduce(1) { $0 &* 257 &+ UInt64($1) }
@@ -76,6 +78,7 @@ import Testing
         group.advance(2_000)
         for number in 10..<(10 + Lineage.maximumSteps) { _ = change("\(number)", millisecondsUnread: 0) }
         let value = group.values
+        group.nodes[0].clock.wallMilliseconds += clockAheadMilliseconds
         guard case .unavailable(let refusal)? = change("late", millisecondsUnread: 2_100) else {
             return _ = Issue.record("the change was made again")
         }

@@ -63,9 +63,12 @@ struct EarlierRequest {
         if let step = item?.lineage?.steps.last(where: { $0.identity.hash == change.identity.hash }) {
             return step.identity == change.identity ? .effective(step.version) : .otherRequest
         }
-        guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted,
-            time.milliseconds.subtractingToZero(arrivedAt) >= FenceLimits.repetitionMilliseconds
-        else { return .none }
+        guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }
+        // A node that was frozen may be wrong about the time. So it executes no request that it has read late if the
+        // item's list of recent changes is full, whatever times the list shows.
+        let wasReadLate = change.millisecondsUnread ?? 0 >= FenceLimits.repetitionMilliseconds
+        if wasReadLate, item.lineage?.isCut == true { return .forgotten }
+        guard time.milliseconds.subtractingToZero(arrivedAt) >= FenceLimits.repetitionMilliseconds else { return .none }
         return item.remembersRequestsSince.milliseconds > arrivedAt ? .forgotten : .none
     }
 }
