@@ -201,8 +201,10 @@ browser: ## pages in a headless Chromium cannot read or change a node of another
 environments: ## a node without /proc, with closed or full outputs, few descriptors and more
 	$(call system_test,)
 
-race-test: setup ## three nodes built with ThreadSanitizer, under load and faults: no data race (SECONDS=120 SEED=...)
+race-build: setup ## build hedgehogdb with ThreadSanitizer, into .build/tsan
 	swift build -c release --sanitize=thread --scratch-path .build/tsan --product hedgehogdb
+
+race-test: race-build ## three such nodes under load and faults: no data race (SECONDS=120 SEED=...)
 	$(call system_test,SECONDS SEED)
 
 check-metrics: ## promtool, a strict parser and hostile requests against /metrics (REQUESTS=100000 SEED=...)
