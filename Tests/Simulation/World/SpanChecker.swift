@@ -6,7 +6,8 @@ final class SpanChecker: ClusterTracer {
     private let node: NodeID
     private let checker: InvariantChecker
     private var begun: UInt64 = 0
-    private var open: [UInt64: String] = [:]
+    /// For each open span, a function that describes it. Describing all spans in advance took 45 % of a simulated run.
+    private var open: [UInt64: () -> String] = [:]
 
     init(_ node: NodeID, _ checker: InvariantChecker) {
         self.node = node
@@ -15,7 +16,7 @@ final class SpanChecker: ClusterTracer {
 
     /// Descriptions of the spans that are still open, sorted. If there are any at the end of a simulated run, the run
     /// fails.
-    var unfinished: [String] { open.values.sorted() }
+    var unfinished: [String] { open.values.map { $0() }.sorted() }
 
     func began(_ work: ClusterWork, parent: RequestTrace) -> RequestTrace { begin("\(work)", parent) }
 
@@ -36,7 +37,7 @@ final class SpanChecker: ClusterTracer {
         }
     }
 
-    private func begin(_ description: String, _ parent: RequestTrace) -> RequestTrace {
+    private func begin(_ description: @autoclosure @escaping () -> String, _ parent: RequestTrace) -> RequestTrace {
         if !parent.isRecorded { checker.fail("\(node) recorded a span for a request that is not sampled") }
         begun += 1
         open[begun] = description
