@@ -23,9 +23,9 @@ package final class TLSServer {
         package let atMilliseconds: UInt64
     }
 
-    /// How many steps of handshakes run in one loop iteration. A step costs up to a millisecond of processor time, to
-    /// sign with an RSA key; clients beyond the limit wait for a later iteration.
-    private static let stepsPerIteration = 16
+    /// How many steps of handshakes run in one loop iteration. A step takes several milliseconds on a slow machine;
+    /// clients beyond the limit wait for a later iteration.
+    private static let stepsPerIteration = 2
     static let plainBytes = 65_536
     private static let outputBytes = 131_072
 
