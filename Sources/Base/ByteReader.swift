@@ -1,8 +1,9 @@
 /// Decodes a buffer from the front. Every read returns nil when too few bytes are left, so truncated or foreign input
 /// is rejected and cannot crash the process.
+@usableFromInline
 package struct ByteReader {
-    private let bytes: [UInt8]
-    private var offset = 0
+    @usableFromInline let bytes: [UInt8]
+    @usableFromInline var offset = 0
 
     package init(_ bytes: [UInt8]) {
         self.bytes = bytes
@@ -11,6 +12,7 @@ package struct ByteReader {
     package var isAtEnd: Bool { offset == bytes.count }
 
     /// Reads the next bytes of the buffer as a big-endian integer.
+    @inlinable
     package mutating func integer<Integer: FixedWidthInteger & UnsignedInteger>(
         _ type: Integer.Type = Integer.self
     ) -> Integer? {
