@@ -70,6 +70,9 @@ final class AntiEntropySession {
     /// The partitions whose Merkle trees have different roots on the two nodes, and whose leaves are still to be
     /// compared.
     private var differing: [PartitionID] = []
+    /// For each partition whose Merkle leaves are about to be compared a second time: the leaves that differed the
+    /// first time, and the time up to which the peer had then purged tombstones.
+    private var firstSample: [PartitionID: (leaves: [Int], purged: HybridTimestamp)] = [:]
     private var leaves: [LeafComparison] = []
     private var comparing: [ObjectIdentifier: LeafComparison] = [:]
     /// For each partition whose leaves are being compared, the peer's leaf digests and the number of leaves still to be
@@ -172,15 +175,40 @@ final class AntiEntropySession {
             guard case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == chunk else {
                 return finish(answer.failureText)
             }
+            if firstSample.isEmpty, isBusy(), sampleAgainLater(theirs) { return }
             take(theirs[...])
         }
     }
 
-    /// Compares the Merkle leaves of each partition with the peer's. If the peer has purged tombstones up to a later
-    /// time, this replica does the same: before the comparison if it has already promised to reject writes up to that
-    /// time, and otherwise after the comparison.
+    /// Notes which Merkle leaves differ from the peer's, and arranges for their digests to be compared once more after
+    /// a pause. Returns false if so few differ that their rows can be listed at once.
+    ///
+    /// Under load, most leaves differ only because a write has reached one replica and not yet the other. Such a leaf
+    /// is equal a moment later, while one that lacks a row differs both times.
+    private func sampleAgainLater(_ theirs: [PartitionLeaves]) -> Bool {
+        let different = theirs.map(differentLeaves)
+        guard different.joined().count > AntiEntropyLimits.leavesListedAtOnce else { return false }
+        for (partition, leaves) in zip(theirs, different) {
+            firstSample[partition.partition] = (leaves, partition.purged)
+            differing.append(partition.partition)
+        }
+        pausedUntil = clock.monotonicMilliseconds + AntiEntropyLimits.secondSampleMilliseconds
+        return true
+    }
+
+    private func differentLeaves(_ theirs: PartitionLeaves) -> [Int] {
+        let ours = store.leaves(of: theirs.partition)
+        return (0..<KeyPlace.leavesPerPartition).filter { ours[$0] != theirs.digests[$0] }
+    }
+
+    /// Compares the Merkle tree leaves of each partition with the peer's. If the peer has purged tombstones up to a
+    /// later time T than this replica, this replica purges up to T, too. A purge makes it reject rows older than T, so
+    /// it first copies missing rows from the peer, unless it rejects such rows already.
     private func take(_ theirs: ArraySlice<PartitionLeaves>) {
-        guard let next = theirs.first else { return advance() }
+        guard let next = theirs.first else {
+            firstSample = [:]
+            return advance()
+        }
         let rest = theirs.dropFirst()
         let mark = store.mark(of: next.partition)
         let purgesFirst = mark.promised >= next.purged && !takesAll
@@ -199,8 +227,10 @@ final class AntiEntropySession {
             outcome.isPartial = true
             return
         }
-        let ours = store.leaves(of: theirs.partition)
-        let different = (0..<KeyPlace.leavesPerPartition).filter { ours[$0] != theirs.digests[$0] }
+        var different = differentLeaves(theirs)
+        if let first = firstSample[theirs.partition], first.purged == theirs.purged {
+            different = different.filter(first.leaves.contains)
+        }
         guard !different.isEmpty else { return completePartition(theirs) }
         open[theirs.partition] = (theirs, different.count, false)
         for leaf in different {

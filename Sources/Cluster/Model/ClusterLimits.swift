@@ -165,8 +165,11 @@ enum AntiEntropyLimits {
     static let busyRows = 32
     static let busyPauseMilliseconds: UInt64 = 20
     static let rowsPerList = 512
-    /// Anti-entropy records the repaired rows of a leaf in a span, for operators. The span names at most this many
-    /// rows.
+    /// If more Merkle leaves than this differ from a peer's while clients are served, anti-entropy compares their
+    /// digests again after `secondSampleMilliseconds`, and reads the rows of only those leaves that still differ.
+    static let leavesListedAtOnce = 4
+    static let secondSampleMilliseconds: UInt64 = 200
+    /// The maximum number of repaired rows that anti-entropy lists in the trace span for one Merkle tree leaf.
     static let tracedRowsPerLeaf = 128
     static let repairsInFlightPerLeaf = 16
     /// While a conditional write of a key is under way, a replica refuses to copy older rows of the key. A node that
