@@ -303,9 +303,9 @@ final class AntiEntropySession {
         guard copiedBytesPerSecond > 0, result.pulled > 0 else { return }
         let bytes = max(result.pulledBytes, result.pulled * ChangeLimits.copiedItemBytes)
         let now = clock.monotonicMilliseconds
-        copiedUntil = max(copiedUntil, now.subtractingToZero(ChangeLimits.copyBurstMilliseconds))
-            + UInt64(bytes * 1_000 / copiedBytesPerSecond)
-        if copiedUntil > now { pausedUntil = copiedUntil }
+        copiedUntil = max(copiedUntil, now.subtractingToZero(ChangeLimits.copyBurstMilliseconds) * 1_000)
+            + UInt64(bytes * 1_000_000 / copiedBytesPerSecond)
+        if copiedUntil / 1_000 > now { pausedUntil = copiedUntil / 1_000 }
     }
 
     /// Ends the anti-entropy session without reporting a result.
