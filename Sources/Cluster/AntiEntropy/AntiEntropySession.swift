@@ -27,8 +27,11 @@ final class AntiEntropySession {
         var failure: String?
         /// Some differences remain after the anti-entropy session, so that another session with the peer is needed.
         var isPartial = false
-        /// The peer declined the anti-entropy session for now: table changes or hints that are about to be delivered
-        /// will remove some of the differences without it.
+        /// Why the peer did not list the rows of a Merkle leaf, which stays unrepaired; nil if it listed all.
+        var leafProblem: String?
+        /// Whether the peer declined the anti-entropy session for now. It does so while hints, or creations and
+        /// deletions of tables, are about to be delivered, because these will remove some differences between the
+        /// replicas anyway.
         var isPostponed = false
     }
 
@@ -248,6 +251,7 @@ final class AntiEntropySession {
         outcome.pushed += result.pushed
         outcome.dropped += result.dropped
         if !result.isComplete { outcome.isPartial = true }
+        outcome.leafProblem = result.problem ?? outcome.leafProblem
         if result.repaired > 0 { onRepaired(result) }
         let partition = leaf.place.partition
         guard var state = open[partition] else {

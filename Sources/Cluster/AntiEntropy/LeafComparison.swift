@@ -10,6 +10,8 @@ final class LeafComparison {
         var dropped = 0
         /// Whether every row that differed in the leaf has been repaired.
         var isComplete = true
+        /// Why the peer did not list the rows of the Merkle leaf; nil if it did.
+        var problem: String?
 
         var repaired: Int { pulled + pushed + dropped }
     }
@@ -53,7 +55,10 @@ final class LeafComparison {
     private func list() {
         let request = LeafRequest(place, after: after, limit: AntiEntropyLimits.rowsPerList)
         session.call(.list(request)) { [self] answer in
-            guard case .success(.rows(let list)) = answer else { return finish(complete: false) }
+            guard case .success(.rows(let list)) = answer else {
+                result.problem = answer.failureText
+                return finish(complete: false)
+            }
             session.store.list(request) { [self] ours in
                 guard case .success(let ours) = ours else { return finish(complete: false) }
                 compare(ours, list)

@@ -318,7 +318,9 @@ extension Recovery {
         for (partition, mark) in outcome.inSync { compared[partition, default: [:]][peer] = mark }
         let (done, all) = progress
         problem = "\(done) of \(all) partitions are caught up"
-        if let failure = outcome.failure { problem += "; \(calls.roster.record.members[peer].nodeID): \(failure)" }
+        let name = calls.roster.record.members[peer].nodeID
+        if let failure = outcome.failure ?? outcome.leafProblem { problem += "; \(name): \(failure)" }
+        if outcome.leafProblem != nil { problem += "; if that lasts, /readyz of \(name) names the way out" }
         if !outcome.isPartial { nextAt = 0 }
     }
 
