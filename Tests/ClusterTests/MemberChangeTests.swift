@@ -14,7 +14,8 @@ import Testing
         group.run(milliseconds: 3_000)
     }
 
-    private func request(_ change: MemberChange, at index: Int) -> String? {
+    private func request(_ change: MemberChange, at index: Int, in other: MemberGroup? = nil) -> String? {
+        let group = other ?? group
         let answer = Answer<String?>()
         group.member(index).request(change) { answer.set($0) }
         group.member(index).endIteration()
@@ -176,6 +177,61 @@ import Testing
         #expect(group.member(2).record?.next == nil)
         #expect(names(2) == ["node-1", "node-2", "node-3"])
         #expect(group.read(at: 2) == "a")
+    }
+
+    @Test("An operator's request waits for the calls of the member that proposes, instead of being refused")
+    func requestWhileAsking() {
+        group.loses = { $0 == "node-4" || $1 == "node-4" }
+        #expect(request(.add("node-4"), at: 0) == nil)
+        group.run(milliseconds: 3_000)
+        group.nodes[0].clock.monotonicMilliseconds += 1_000
+        group.member(0).tick()
+        let answer = Answer<String?>()
+        group.member(0).request(.cancel) { answer.set($0) }
+        group.member(0).endIteration()
+        group.run(milliseconds: 3_000)
+        #expect(answer.value == .some(nil) && names(2).count == 3)
+    }
+
+    /// Returns a cluster of one member to which a second one is being added. The second has not copied anything yet.
+    private func oneBecomingTwo() throws -> MemberGroup {
+        let group = try MemberGroup.bootstrapped(1)
+        try group.start(group.add(MemberGroup.settings("node-2", expect: 0, seeds: ["node-1"]), store: 9))
+        group.run(milliseconds: 3_000)
+        group.losesMessage = { (try? CallBatch(decoding: $1)) != nil }
+        #expect(request(.add("node-2"), at: 0, in: group) == nil)
+        group.run(milliseconds: 3_000)
+        try #require(group.member(1).record?.next != nil)
+        group.losesMessage = { _, _ in false }
+        return group
+    }
+
+    @Test("A single member that has restarted can cancel the addition of a node that has died")
+    func cancellingAlone() throws {
+        let group = try oneBecomingTwo()
+        for index in 0..<2 { group.stop(index) }
+        try group.start(group.nodes[0])
+        #expect(request(.cancel, at: 0, in: group) == nil)
+        group.run(milliseconds: 2_000)
+        _ = group.write("a", at: 0)
+        #expect(group.read(at: 0) == "a")
+    }
+
+    @Test("A joining node that is asked to remove the only member, which is dead, answers with an error")
+    func removingOnlyMember() throws {
+        let group = try oneBecomingTwo()
+        group.stop(0)
+        group.run(milliseconds: 12_000)
+        #expect(request(.remove("node-1"), at: 1, in: group)?.contains("start it again") == true)
+    }
+
+    @Test("The table catalogs of the current members suffice for a recovery while a joining node is dead")
+    func recoveryDuringChange() throws {
+        group.stop(3)
+        #expect(request(.replace("node-3", with: "node-4"), at: 0) == nil)
+        group.run(milliseconds: 3_000)
+        let record = try #require(group.member(0).record)
+        #expect(record.next != nil && record.isQuorum(.complete) { $0 == 1 || $0 == 2 })
     }
 
     @Test("A member that restarts in the middle of a change continues it")

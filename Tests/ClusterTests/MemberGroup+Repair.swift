@@ -13,6 +13,7 @@ extension MemberGroup {
         group.run(milliseconds: 5_000)
         let made = Answer<Coordinator.TableAnswer>()
         group.member(0).createTable(tableName("t"), trace: .none) { made.set($0) }
+        group.member(0).endIteration()
         group.settle()
         try #require(made.value == .done)
         group.run(milliseconds: 1_000)

@@ -31,6 +31,8 @@ final class ChangeAgreement {
     /// The failed member that an operator has asked this member to remove; nil if there is none. The others agree on
     /// the next cluster record without it.
     private var absent: MemberIndex?
+    /// An operator's request to change the members, which waits until this member's calls to the others have ended.
+    private var postponed: (change: MemberChange, completion: (PeerAnswer) -> Void)?
     private var isAsking = false
     private var nextAt: UInt64 = 0
     /// Why the change of the members does not go on, as text for operators; nil if nothing is known to hold it up.
@@ -88,7 +90,9 @@ final class ChangeAgreement {
     /// record.
     func tick() {
         let now = clock.monotonicMilliseconds
-        guard now >= nextAt, !isAsking, !isStoring else { return }
+        guard !isAsking, !isStoring else { return }
+        if let (change, completion) = postponed.take() { return begin(change, completion: completion) }
+        guard now >= nextAt else { return }
         nextAt = now + ChangeLimits.againMilliseconds
         let noteProblem = { [self] (answer: PeerAnswer) in
             problem = answer == .stored ? nil : answer.explanation
@@ -136,6 +140,8 @@ extension ChangeAgreement {
             let advice = "; " + Recovery.adviceForSimultaneousLoss(membership.own.nodeID)
             return .refused("recovering from the loss of its disk" + (next.failedMember == nil ? "" : advice))
         }
+        // The only member of a cluster can always cancel the addition of a second one, which may be dead.
+        if record.current.members.count == 1, next.current == record.current, next.next == nil { return .stored }
         guard membership.ownIsConfirmed else { return .refused("not sure yet that its disk was not rolled back") }
         guard next.current == record.next, !PlantedFault.changeEndsEarly.isPlanted, let why = unreadiness() else {
             return .stored
@@ -184,7 +190,13 @@ extension ChangeAgreement {
             return completion(.refused("the members are just changing; try again"))
         }
         guard !isAsking, !isStoring, !isCollecting else {
-            absent = absent ?? failed
+            if !isCollecting, postponed == nil { return postponed = (change, completion) }
+            // All members were ready for the cluster configuration that this one is asking them to accept. So a member
+            // that has failed since can be left out now. [Otherwise: a member is left out of the check for readiness,
+            // stays in the cluster, and answers for partitions that it has not copied.]
+            if isCollecting, let failed, (try? requireEnoughOthers(without: record.members[failed].nodeID)) != nil {
+                absent = absent ?? failed
+            }
             return completion(.refused("another step of a change of the members is under way; try again"))
         }
         do throws(Refusal) {

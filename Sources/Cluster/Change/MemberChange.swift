@@ -49,8 +49,9 @@ extension ClusterRecord {
     /// The member that proposes the next cluster record if the member `failed` cannot, because it has failed for good.
     func proposer(without failed: MemberIndex?) -> MemberIndex {
         let staying = current.members.first { $0 != failed && next?.members.contains($0) ?? true }
-        guard let proposer = staying else { preconditionFailure("a change replaces all members") }
-        return proposer
+        // If no working member stays, a leaving or the failed member is named. The operator's request then ends with an
+        // error, because a failed member of so small a cluster cannot be removed.
+        return staying ?? current.members.first { $0 != failed } ?? current.members[0]
     }
 
     /// The first of the two cluster records of a change that adds a member. `replicas` is the number of replicas that

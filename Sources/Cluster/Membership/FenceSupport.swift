@@ -79,7 +79,7 @@ final class FenceSupport {
     }
 
     private func problem(of members: [MemberIndex]) -> Problem? {
-        for index in members where index != roster.selfIndex {
+        for index in members where index != roster.selfIndex && index != roster.record.failedMember {
             let member = roster.record.members[index]
             let number = published[member.nodeID]
             if number == Self.withoutSync { return Self.problemWithoutSync(member.nodeID) }

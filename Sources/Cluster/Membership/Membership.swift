@@ -78,6 +78,7 @@ final class Membership {
     /// Adopts the next cluster record after a change of the members, and forgets all nodes that it does not list.
     func replaceRecord(by record: ClusterRecord) {
         self.record = record
+        if record.memberIndexes.count == 1 { isConfirmed = true }
         dropOthers()
     }
 

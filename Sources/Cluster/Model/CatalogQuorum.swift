@@ -15,7 +15,9 @@ extension ClusterRecord {
     /// Whether the members for which `isCounted` is true are enough for a quorum of the given kind, such as a majority.
     /// While the members change, they must be enough among the current ones and among the next ones.
     func isQuorum(_ quorum: CatalogQuorum, where isCounted: (MemberIndex) -> Bool) -> Bool {
-        current.isQuorum(quorum, where: isCounted) && (next?.isQuorum(quorum, where: isCounted) ?? true)
+        guard current.isQuorum(quorum, where: isCounted) else { return false }
+        // Every table is known to a majority of the current members, so a recovering node need not ask those that join.
+        return quorum == .complete || next?.isQuorum(quorum, where: isCounted) ?? true
     }
 
     /// The number of members that a quorum of the given kind needs.
