@@ -33,14 +33,16 @@ package struct Preconditions: Equatable, Sendable {
     /// Whether a write may change a resource. `current` is the strong entity tag of the resource, or nil if the
     /// resource does not exist. If-Match uses the strong comparison, in which a weak tag equals no tag, and
     /// If-None-Match the weak one. Both conditions must hold.
-    package func allowWrite(to current: EntityTag?) -> Bool {
+    /// `aliases` are earlier entity tags of the resource that count like the current one.
+    package func allowWrite(to current: EntityTag?, aliases: [EntityTag] = []) -> Bool {
+        let all = current.map { [$0] + aliases } ?? []
         let matches =
             switch ifMatch {
             case nil: true
             case .any: current != nil
-            case .tags(let tags): current.map { tags.contains($0) } ?? false
+            case .tags(let tags): all.contains(where: tags.contains)
             }
-        return matches && !(ifNoneMatch?.lists(current) ?? false)
+        return matches && !all.contains { ifNoneMatch?.lists($0) ?? false }
     }
 }
 

@@ -346,7 +346,7 @@ extension FencedWrite {
     /// if there is none. Writing it ends the replicas' wait for the unfinished write, and makes sure that W replicas
     /// hold the item.
     private func copy(of base: StoredItem?, as version: Version) -> StoredItem {
-        let step = Lineage.Step(version: version, identity: .none)
+        let step = Lineage.Step(version: version, identity: .rewrite)
         return StoredItem(
             version: version, isTombstone: base?.isTombstone ?? true, value: base?.value ?? [],
             lineage: Lineage(adding: step, to: base))

@@ -15,6 +15,8 @@ package struct OperationIdentity: Hashable, Sendable {
     /// Stands for "no request" in a lineage, at the plain write with which it begins. Only conditional writes need to
     /// be recognised when a client repeats them.
     static let none = OperationIdentity(hash: 0, fingerprint: 0)
+    /// Marks a write that no client asked for: the cluster has stored an item's unchanged value under a new version.
+    static let rewrite = OperationIdentity(hash: 0, fingerprint: 1)
 }
 
 /// The writes from which the value of an item was computed: the latest plain write, and the conditional writes on top
@@ -76,9 +78,21 @@ extension StoredItem {
     /// The version of the latest plain write that led to this item: its own, unless a conditional write stored it.
     package var plainVersion: Version { lineage?.plainVersion ?? version }
 
-    /// The item's list of recent writes (its lineage) shows all requests that have changed the item since this time:
-    /// the time of the latest unconditional write, or of the oldest conditional write in a full lineage. Whether an
-    /// earlier request has changed the item is unknown.
+    /// The version of the item, and the earlier versions since which no client has changed it, newest first. There are
+    /// earlier ones if the cluster has stored the same value again, to decide a race between conditional writes.
+    package var equivalentVersions: [Version] {
+        guard let lineage else { return [version] }
+        var versions: [Version] = []
+        for step in lineage.steps.reversed() {
+            versions.append(step.version)
+            if step.identity != .rewrite { return versions }
+        }
+        return lineage.isCut ? versions : versions + [lineage.plainVersion]
+    }
+
+    /// The time since which the item's list of recent writes is complete, so that it shows whether a request has
+    /// changed the item. This is the time of the latest unconditional write or, if the list is full, of the oldest
+    /// conditional write in it.
     var remembersRequestsSince: HybridTimestamp {
         guard let lineage, lineage.isCut, let oldest = lineage.steps.first else { return plainVersion.clock }
         return oldest.version.clock

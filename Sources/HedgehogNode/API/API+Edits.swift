@@ -97,7 +97,7 @@ extension API {
         switch answer {
         case .written(let item): return .success((item.version, edit.earlierResult(in: item)))
         case .repeated(let version, let current):
-            let item = current?.version == version ? current : nil
+            let item = current?.equivalentVersions.contains(version) == true ? current : nil
             return .success((version, item.map(edit.earlierResult)))
         case .unchanged(let current):
             guard let refusal else {

@@ -38,7 +38,10 @@ struct ItemEdit: Sendable {
     /// before conditions are tested (RFC 9110, 13.2.1), unless the request would create it.
     func result(on item: StoredItem?) throws(Refusal) -> EditedItem {
         guard item != nil || createsItem else { throw .noItem }
-        guard preconditions.allowWrite(to: item.map { EntityTag($0.version) }) else { throw .preconditionFailed }
+        let tags = item?.equivalentVersions.map { EntityTag($0) } ?? []
+        guard preconditions.allowWrite(to: tags.first, aliases: Array(tags.dropFirst())) else {
+            throw .preconditionFailed
+        }
         let edited: EditedItem
         do {
             edited = try apply(to: item)
