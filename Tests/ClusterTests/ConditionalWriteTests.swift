@@ -34,7 +34,7 @@ import Testing
         _ = group.put("a")
         group.held = { $0.isWrite && $0.from == 0 }
         let first = group.append("x")
-        group.advance(10)
+        group.advance(FenceLimits.holdOffMilliseconds)
         #expect(group.append("y", at: 1).value?.version != nil && first.value == nil)
         group.release()
         group.advance(100)
@@ -83,6 +83,33 @@ import Testing
         for _ in 0..<20 { group.advance(5) }
         #expect(put.value?.version != nil)
         #expect(group.values == ["0+", "0+", "0+"])
+    }
+
+    @Test("A write that one replica refuses, while one is down and one has not answered, is made again")
+    func overtakenWithReplicaDown() {
+        _ = group.put("a")
+        let fence = Version(clock: HybridTimestamp(milliseconds: group.nodes[0].clock.wallMilliseconds + 9), writeID: 1)
+        let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
+        group.nodes[1].store.submit(fence: fence, at: place) { _ in }
+        group.lost = { $0.to == 2 ? .refused : nil }
+        group.held = { $0.isWrite && $0.to == 0 }
+        let put = group.put("w")
+        group.release()
+        for _ in 0..<20 { group.advance(5) }
+        #expect(put.value?.version != nil)
+    }
+
+    @Test("The version of a write stays valid when the cluster rewrites the item, until a client changes it")
+    func equivalentVersions() throws {
+        let written = try #require(group.append("a").value?.version)
+        group.advance(10)
+        group.nodes[1].coordinator.settle(RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key))
+        group.settle()
+        guard case .found(let same) = group.get().value else { return _ = Issue.record("the item is gone") }
+        #expect(same.equivalentVersions == [same.version, written])
+        _ = group.put("a")
+        guard case .found(let changed) = group.get().value else { return _ = Issue.record("the item is gone") }
+        #expect(changed.equivalentVersions == [changed.version])
     }
 
     @Test("[A client repeats an increment whose answer was lost] The second request changes nothing")

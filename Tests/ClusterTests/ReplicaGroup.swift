@@ -243,6 +243,7 @@ final class ReplicaGroup {
             node.clock.wallMilliseconds += milliseconds
             node.store.uptimeMilliseconds += milliseconds
             node.scheduler.tick()
+            node.replica.fences.holdOff.tick()
             node.coordinator.services.admission.tick()
         }
         settle()

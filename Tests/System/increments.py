@@ -2,10 +2,12 @@
 
 Each of 8 clients increases a number 25 times, once by reading, changing and saving the item with If-Match, and once by
 the increment route. In every second round, a node is killed and started again meanwhile, and each client has an item of
-its own, because an item remembers the idempotency keys of its latest 32 changes only. Then 64 clients create the same
-item with If-None-Match, again and again, while nodes die: one of them must succeed, and the item must be that client's.
-Every request is repeated with the same Idempotency-Key until it is answered, each time at the next node. In a cluster
-of several nodes, the clock of one is an hour ahead.
+its own, because an item remembers the idempotency keys of its latest 32 changes only. Further rounds have one item
+again, while a node stays dead.
+
+Then 64 clients create the same item with If-None-Match, again and again, while nodes die: one of them must succeed, and
+the item must be that client's. Every request is repeated with the same Idempotency-Key until it is answered, each time
+at the next node. In a cluster of several nodes, the clock of one is an hour ahead.
 
 At last, 16 clients change one item as fast as they can, while others save it with plain strong writes. No client may
 starve, and nearly all outcomes must be known. In the end, no node may have a fence left.
@@ -28,7 +30,7 @@ TABLE = "sums"
 CLIENTS = 8
 INCREMENTS = 25
 CREATORS = 64
-# How many of its latest conditional changes an item remembers, to recognise repeated requests.
+# The database stores the ids of this many recent conditional writes with each item, to recognise retried requests.
 CHANGES_REMEMBERED = 32
 ANSWER_SECONDS = 60
 KILLED_AFTER_SECONDS = 0.1
@@ -158,11 +160,13 @@ def expect_one_creator(test, cluster):
     for number in range(test.values.creations):
         key = f"name-{number}"
         answers = in_parallel(nodes, CREATORS, lambda client, who, key=key: (who, client.ask(
-            "PUT", key, b'{"owner":%d}' % who, ["If-None-Match: *"]).status))
-        winners = [who for who, status in answers if status == 200]
+            "PUT", key, b'{"owner":%d}' % who, ["If-None-Match: *"])))
+        winners = [who for who, answer in answers if answer.status == 200]
         owner = Client(nodes).ask("GET", key).json()["item"]["owner"]
-        if winners != [owner] or {status for _, status in answers} != {200, 412}:
+        if winners != [owner] or {answer.status for _, answer in answers} != {200, 412}:
             wrong.append((key, winners, owner))
+        elif Client(nodes).ask("DELETE", key, None, [f"If-Match: {dict(answers)[owner].header('ETag')}"]).status != 200:
+            wrong.append((key, "the ETag of the winner does not match"))
     ended.set()
     killer.join()
     test.checks.expect(not wrong, f"in {test.values.creations} rounds, {CREATORS} clients created one item through "
@@ -235,8 +239,17 @@ def expect_fair_contention(test, nodes):
     test.checks.expect(plain and edits >= plain * RELATIVE_THROUGHPUT * (limit > 0), (
         f"{CONTENDERS} clients with an item each: {edits * 4 / seconds:.0f} increments/s, "
         f"{edits / max(1, plain):.2f} of {plain * 4 / seconds:.0f} plain strong writes/s"))
-    answers = answers_for(seconds, nodes, CONTENDERS + PLAIN_WRITERS, lambda connection, number: (
-        add_once if number < CONTENDERS else save)(connection, "contended"))
+    progress = []
+
+    def contend(connection, number):
+        response = (add_once if number < CONTENDERS else save)(connection, "contended")
+        if response.status == 200:
+            progress.append(time.monotonic())
+        return response
+
+    answers = answers_for(seconds, nodes, CONTENDERS + PLAIN_WRITERS, contend)
+    pause = max(later - earlier for earlier, later in itertools.pairwise(progress))
+    test.checks.expect(limit == 0 or pause < 1, f"the longest time without a change of the item is {pause:.2f} s")
     edits, plain = answers[:CONTENDERS], answers[CONTENDERS:]
     done = [client["done"] for client in edits]
     unknown = share(edits, "unknown"), share(plain, "unknown")
@@ -262,6 +275,12 @@ def run(test):
             for name, edit in (("If-Match", add_with_condition), ("the increment route", increment)):
                 expect_exact_sum(test, cluster, name, edit, dies=number % 2 == 1)
         if count > 1:
+            cluster.kill(count)
+            for _ in range(test.values.rounds // 2):
+                for name, edit in (("If-Match", add_with_condition), ("the increment route", increment)):
+                    expect_exact_sum(test, cluster, f"{name}, with one node dead,", edit, dies=False)
+            cluster.node(count).start_and_wait()
+            cluster.wait_for_conditional_writes()
             expect_late_request_refused(test, cluster.nodes)
         expect_one_creator(test, cluster)
         if count > 1:

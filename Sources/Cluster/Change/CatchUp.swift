@@ -27,6 +27,7 @@ final class CatchUp {
     private var beganAt: UInt64?
     private var lastPeer: MemberIndex = -1
     private var isAdoptingMarks = false
+    private var isSettling = false
     private var isCancelled = false
     private var nextAt: UInt64 = 0
     /// Why this node is not ready for the change of the members to end; nil if it is ready.
@@ -49,6 +50,11 @@ final class CatchUp {
             !roster.preferenceList(partition: partition).contains { $0 == roster.selfIndex }
         }
         if partitions.isEmpty { problem = nil }
+        // A joining node that has lost its disk copies nothing until all operations have ended that may still count an
+        // acknowledgement of the lost disk. Otherwise the copy could miss their writes.
+        if let own = roster.selfIndex, roster.record.members[own].storeID != roster.storeID(of: own) {
+            nextAt = clock.monotonicMilliseconds + OperationTimeouts(roster, dependencies).allEndMilliseconds
+        }
     }
 
     /// Stops copying partitions to this node, because the change of the members has ended or this node has to recover
@@ -78,7 +84,8 @@ final class CatchUp {
     func tick() {
         let now = clock.monotonicMilliseconds
         session?.tick()
-        guard problem != nil, now >= nextAt, session == nil, !isAdoptingMarks, replica.policy.votes else { return }
+        guard problem != nil, now >= nextAt, session == nil, !isAdoptingMarks, !isSettling, replica.policy.votes
+        else { return }
         nextAt = now + ChangeLimits.againMilliseconds
         guard allHaveRecord() else { return }
         let lacking = Set(partitions.flatMap(lackingSources))
@@ -89,7 +96,34 @@ final class CatchUp {
             return problem = "waiting for \(names.joined(separator: ", ")) to answer or to recover"
         }
         lastPeer = peer
-        beganAt = beganAt ?? now
+        let began = beganAt ?? now
+        beganAt = began
+        guard needsSettledFences else { return compare(with: peer) }
+        isSettling = true
+        calls.call(
+            peer, .settleFences(olderThanMilliseconds: UInt32(clamping: now - began)), over: .bulk, trace: .none,
+            timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds
+        ) { [self] answer in
+            isSettling = false
+            guard !isCancelled else { return }
+            if answer == .success(.stored) { return compare(with: peer) }
+            problem = "\(calls.roster.record.members[peer].nodeID): \(answer.failureText)"
+        }
+    }
+
+    /// Whether a replica must decide its unfinished conditional writes before this node copies from it. Such a write
+    /// relies on the promises of the old replicas to refuse older writes, and new replicas have promised nothing.
+    /// [Otherwise: the new replicas acknowledge an older write, and the conditional write overwrites it unseen.]
+    ///
+    /// If the quorums need the promises of all replicas, every old replica refuses the older write anyway. Deciding is
+    /// then skipped when a member has failed, because it would need that member.
+    private var needsSettledFences: Bool {
+        let record = calls.roster.record
+        if PlantedFault.fencesNotMoved.isPlanted { return false }
+        return record.failedMember == nil || record.quorums.size(of: .fence) < record.quorums.replicas
+    }
+
+    private func compare(with peer: MemberIndex) {
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .copy(bytesPerSecond: dependencies.settings.copiedBytesPerSecond)

@@ -1,7 +1,6 @@
 /// Executes a conditional write of a client, or rewrites a key's newest item to decide whether an unfinished write took
 /// effect. Gives up at the operation timeout. The calls to replicas are made by `FencedWrite`.
 final class ConditionalWrite: Operation {
-    private let replicas: ReplicaSet
     private var write: FencedWrite?
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
 
@@ -9,7 +8,6 @@ final class ConditionalWrite: Operation {
         _ goal: FencedWrite.Goal, _ replicas: ReplicaSet, _ context: OperationContext,
         completion: @escaping (Coordinator.ChangeAnswer) -> Void
     ) {
-        self.replicas = replicas
         self.completion = completion
         write = FencedWrite(
             goal, replicas, context, within: .init(floor: .zero, deadline: context.scheduler.nextDeadline)
@@ -24,16 +22,7 @@ final class ConditionalWrite: Operation {
 
     func membersChanged() { write?.membersChanged() }
 
-    func expire(afterMilliseconds timeout: UInt64) {
-        write?.cancel()
-        fail(.timedOut(afterMilliseconds: timeout))
-    }
-
-    private func fail(_ reason: Unavailable.Reason) {
-        let unavailable = Unavailable(
-            reason: reason, acks: 0, required: replicas.size(of: .write), outcome: write?.outcome ?? .notApplied)
-        answer(.unavailable(unavailable))
-    }
+    func expire(afterMilliseconds timeout: UInt64) { write?.expire(afterMilliseconds: timeout) }
 
     private func answer(_ answer: Coordinator.ChangeAnswer) {
         write = nil

@@ -138,7 +138,7 @@ extension Coordinator {
         case nil: break
         }
         let replicas = replicas(of: key, in: table)
-        let context = context(trace).coordinating(.put, on: replicas, .strong)
+        let context = context(trace).coordinating(.put, on: replicas, .strong, isConditional: true)
         guard record.memberIndexes.count > 1 else {
             return services.scheduler.start(LocalChange(change, replicas, context, completion: completion))
         }
@@ -155,7 +155,10 @@ extension Coordinator {
             let table = services.tables.catalog.live(place.table)
         else { return }
         let replicas = replicas(of: place.key, in: table)
-        services.scheduler.start(ConditionalWrite(.settle, replicas, context(.none)) { _ in })
+        services.scheduler.start(
+            ConditionalWrite(.settle, replicas, context(.none)) { [services] answer in
+                if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
+            })
     }
 }
 

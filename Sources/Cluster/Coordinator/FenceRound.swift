@@ -83,12 +83,14 @@ final class FenceRound {
         if PlantedFault.fenceOfOldMembers.isPlanted {
             return valid.count { replicas.serves($0.holder.member) } >= replicas.size(of: .fence)
         }
+        let intact = valid.filter { !$0.isRecovering || PlantedFault.recoveringGrantCountsAlone.isPlanted }
         return replicas.isQuorum(.fence, of: valid.map(\.holder))
-            && replicas.isQuorum(.everyWrite, of: valid.filter { !$0.isRecovering }.map(\.holder))
+            && replicas.isQuorum(.everyWrite, of: intact.map(\.holder))
     }
 
     private var newest: StoredItem? {
-        grants.compactMap(\.item).max { HeldVersion($1).replaces(HeldVersion($0)) }
+        if PlantedFault.conditionOnLookOnly.isPlanted, let known { return known }
+        return grants.compactMap(\.item).max { HeldVersion($1).replaces(HeldVersion($0)) }
     }
 
     private var isFinished: Bool { completion == nil }

@@ -78,6 +78,7 @@ final class FencedWrite: QueuedChange {
     /// The highest version that the operation has seen. Each version that it makes is above this one.
     private var highest: Version
     private var startsOver = 0
+    private var rounds = 0
     private var read: StrongRead?
     private var fenceRound: FenceRound?
     private var round: WriteRound?
@@ -170,12 +171,19 @@ final class FencedWrite: QueuedChange {
     /// the operations that rely on them must have timed out.
     private func endIfLate() -> Bool {
         guard context.scheduler.isPast(deadline) else { return false }
-        fail(.timedOut(afterMilliseconds: context.scheduler.timeoutMilliseconds))
+        expire(afterMilliseconds: context.scheduler.timeoutMilliseconds)
         return true
+    }
+
+    /// Ends a conditional write whose time is over. If other writes of the key have made it begin anew, the error names
+    /// that as the reason.
+    func expire(afterMilliseconds timeout: UInt64) {
+        fail(startsOver > 0 ? .contended : .timedOut(afterMilliseconds: timeout))
     }
 
     private func finish(_ answer: Coordinator.ChangeAnswer) {
         guard let completion = completion.take() else { return }
+        if goal.kind == .change, rounds > 0 { context.observer.noted(.fencing(.ended(rounds: rounds))) }
         end()
         completion(answer)
     }
@@ -196,6 +204,7 @@ extension FencedWrite {
         isPausing = false
         let read = StrongRead(replicas, context, settles: false, deadline: deadline) { [self] in looked($0) }
         self.read = read
+        rounds += 1
         read.start()
     }
 
@@ -230,7 +239,12 @@ extension FencedWrite {
     }
 
     private func fate(in item: StoredItem?, isFenced: Bool) -> WriteFate {
-        WriteFate(of: sent.map(\.version), in: item, isPlain: goal.kind == .plain, isFenced: isFenced)
+        let fate = WriteFate(of: sent.map(\.version), in: item, isPlain: goal.kind == .plain, isFenced: isFenced)
+        if !sent.isEmpty, let conclusion = fate.conclusion {
+            context.observer.noted(.fencing(.concluded(conclusion)))
+            context.note(.concluded(conclusion))
+        }
+        return fate
     }
 
     private func result(of version: Version) -> StoredItem {
@@ -243,6 +257,7 @@ extension FencedWrite {
     private func decide(on item: StoredItem?) -> ItemChange.Decision {
         let decision = goal.change.decide(item?.live)
         if case .put(let value) = decision { valueBytes = value.count }
+        context.note(.evaluated(writes: decision != .nothing))
         return decision
     }
 
@@ -280,11 +295,14 @@ extension FencedWrite {
     }
 
     private func sendFence(knowing item: StoredItem?) {
-        let version = context.services.stamper.stamp(above: highest.clock)
+        let version = PlantedFault.ballotUsedTwice.isPlanted
+            ? Version(clock: HybridTimestamp(rawValue: highest.clock.rawValue + 1), writeID: 1)
+            : context.services.stamper.stamp(above: highest.clock)
         highest = version
         let request = FenceRequest(version, known: item?.version, settles: goal.kind == .settle)
         let round = FenceRound(replicas, context, request, known: item) { [self] in fenced($0, under: version) }
         fenceRound = round
+        rounds += 1
         round.start()
     }
 
@@ -307,6 +325,7 @@ extension FencedWrite {
     private func startOver(after version: Version) {
         room.take()?.leaveAll()
         guard goal.kind != .settle else { return fail(.contended) }
+        context.note(.fenced(by: highest))
         startsOver += 1
         let doublings = sent.isEmpty ? min(startsOver, FenceLimits.doublings) : 0
         let longest = FenceLimits.pauseMilliseconds << UInt64(doublings)
@@ -322,6 +341,7 @@ extension FencedWrite {
 extension FencedWrite {
     /// Writes the result of the change. `base` is the item that it replaces; nil if there is none.
     private func write(_ version: Version, replacing base: StoredItem?) {
+        context.note(.base(base?.version))
         let copy = copy(of: base, as: version)
         switch fate(in: base, isFenced: true) {
         case .effective(let earlier):
@@ -368,6 +388,7 @@ extension FencedWrite {
             }
         }
         self.round = round
+        rounds += 1
         round.start()
     }
 }

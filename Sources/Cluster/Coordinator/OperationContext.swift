@@ -12,12 +12,13 @@ struct OperationContext {
     /// later spans are children of that span; `end` ends the span. If the request's trace is not recorded, returns the
     /// context itself.
     func coordinating(
-        _ kind: ReceivedOperation.Kind, on replicas: ReplicaSet, _ consistency: Consistency
+        _ kind: ReceivedOperation.Kind, on replicas: ReplicaSet, _ consistency: Consistency,
+        isConditional: Bool = false
     ) -> OperationContext {
         guard trace.isRecorded else { return self }
         let work = CoordinatedWork(
             kind: kind, table: replicas.table, key: replicas.key, consistency: consistency, replicas: replicas.members,
-            required: replicas.required(for: kind, consistency))
+            required: replicas.required(for: kind, consistency), isConditional: isConditional)
         return OperationContext(services: services, trace: tracer.begin(.coordinate(work), parent: trace))
     }
 

@@ -189,7 +189,9 @@ final class StrongRead: Operation {
             guard state == .settling else { return }
             settling = nil
             switch outcome {
-            case .unchanged(let item): if !expireIfLate() { answer(.item(item)) }
+            case .unchanged(let item):
+                context.observer.noted(.fencing(.settled(.read)))
+                if !expireIfLate() { answer(.item(item)) }
             case .noTable: answer(.noTable)
             default:
                 attempts = 0

@@ -43,3 +43,14 @@ enum WriteFate: Equatable {
         }
     }
 }
+
+extension WriteFate {
+    var conclusion: FenceEvent.Conclusion? {
+        switch self {
+        case .effective: .tookEffect
+        case .ineffective: .anew
+        case .unknowable: .unknown
+        case .open: nil
+        }
+    }
+}

@@ -250,6 +250,7 @@ extension WriteOperation {
     /// take effect.
     private func fence(_ item: StoredItem, isSent: Bool, above floor: Version) {
         state = .fencing
+        context.observer.noted(.fencing(.plainWrite))
         room.take()?.leaveAll()
         let write = FencedWrite(
             .init(plain: item), replicas, context, sent: isSent ? item : nil,
@@ -279,9 +280,9 @@ extension WriteOperation {
     private func send(_ item: StoredItem) {
         state = .writing
         sent = item
-        let round = WriteRound(
-            replicas, context, item: item, .init(quorum: quorum, awaited: awaited, room: room.take())
-        ) { [self] outcome in
+        var options = WriteRound.Options(quorum: quorum, awaited: awaited, room: room.take())
+        if PlantedFault.acksKeptAcrossRecords.isPlanted { options.knownHolders = self.round?.holders ?? [] }
+        let round = WriteRound(replicas, context, item: item, options) { [self] outcome in
             guard state == .writing else { return }
             switch outcome {
             case .acknowledged:
@@ -300,6 +301,10 @@ extension WriteOperation {
     /// Continues a write that too many replicas have refused because they hold a newer one: sends it again under a
     /// higher version, makes it in the rounds of a conditional write, or lets it fail.
     private func overtaken(_ item: StoredItem, by version: Version) {
+        if PlantedFault.concludeWithoutFence.isPlanted, consistency == .strong {
+            kind = item.isTombstone ? .delete : .put(item.value)
+            return write(above: version)
+        }
         let maySendAgain = !mayTakeEffect && round?.mayTakeEffect == false
         guard consistency == .eventual || replicas.members.count == 1 else {
             return fence(item, isSent: !maySendAgain, above: max(version, item.version))

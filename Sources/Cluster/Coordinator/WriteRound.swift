@@ -31,10 +31,10 @@ final class WriteRound {
 
     /// Replicas that hold the version that is being written or a newer one: those that held it before the round began,
     /// and those that have acknowledged it.
-    private var holders: [Holder]
-    /// The number of members that hold the version being written, or may still store it; at zero, the write never takes
-    /// effect. A member that rejected the write is included if it is another node: the network may deliver the message
-    /// twice, and the second copy may be accepted.
+    private(set) var holders: [Holder]
+    /// The number of replicas that have stored this write or still may. At zero, the write can never take effect. A
+    /// remote replica is counted even after it has rejected the write, because the network may deliver the request
+    /// twice, and the duplicate may be accepted.
     private var undecided = 0
     private let replicas: ReplicaSet
     private let context: OperationContext
@@ -132,9 +132,10 @@ final class WriteRound {
         var result = SendResult.success
         let isOwn = member == context.roster.selfIndex
         switch answer {
-        case .success(.superseded(by: let version)) where version.isPurgeMark && !item.isTombstone:
-            // The replica has purged tombstones that are newer than this write, so it counts the key as deleted. That
-            // acknowledges a delete, but not a put.
+        case .success(.superseded(by: let version))
+        where version.isPurgeMark && (!item.isTombstone || PlantedFault.supersededByMarkRefused.isPlanted):
+            // The replica has not stored this put: it has purged newer tombstones, and one of them may have been for
+            // this key. Such a response counts towards the write quorum of a delete, but not of a put.
             failures.add(answer: context.explain("the key was deleted there", of: member))
         case .success(.overtaken(by: let version)) where !isEventual && !PlantedFault.overtakenCounts.isPlanted:
             refusals = (refusals.members + [member], max(refusals.by, version))
@@ -204,7 +205,7 @@ final class WriteRound {
         // The failure of the write is reported at the end of the loop iteration, because the method that began the
         // write may not have returned yet.
         let isOvertaken = !refusals.members.isEmpty
-            && replicas.isQuorum(quorum) { holdsItem($0) || refusals.members.contains($0) }
+            && replicas.isQuorum(quorum) { holdsItem($0) || refusals.members.contains($0) || pending.contains($0) }
         context.enqueue { [self] in
             if !isFinished { finish(isOvertaken ? .overtaken(by: refusals.by) : .short(last: failures.text)) }
         }

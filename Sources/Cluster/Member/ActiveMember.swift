@@ -81,6 +81,7 @@ final class ActiveMember {
         }
         agreement.progress = { [unowned self] in self.copyProgress }
         replica.agreement = agreement
+        replica.onFenced = { dependencies.observer.noted(.fencing(.refused($0))) }
         useRecord()
     }
 
@@ -98,6 +99,7 @@ extension ActiveMember {
         handoff.tick()
         timeouts.tick()
         coordinator.services.fenceSupport.tick()
+        replica.fences.holdOff.tick()
         for place in replica.fences.takeDue() { coordinator.settle(place) }
         rowRepair.tick()
         agreement.tick()

@@ -342,6 +342,7 @@ extension ClusterNode {
     package var wantsFastTicks: Bool {
         guard let active else { return false }
         return operationsRunning > 0 || active.handoff.isPaused || active.antiEntropy.isPaused || active.isCopyingPaused
+            || active.replica.fences.holdOff.hasWaiting
     }
 
     /// The total size of the calls that wait to be sent to other nodes, in bytes, for the metrics.

@@ -81,6 +81,7 @@ package enum ClusterEvent: Equatable, Sendable {
     case wroteBack
     /// Reports that an operation asked further replicas because those asked first were slow.
     case hedged
+    case fencing(FenceEvent)
     case quorumFailed(Consistency, isWrite: Bool)
     /// Reports that two replicas hold different values under one version, which only a defect of the program or of a
     /// disk can cause.

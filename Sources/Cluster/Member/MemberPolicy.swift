@@ -15,11 +15,13 @@ final class MemberPolicy: ReplicaPolicy {
 
     var partitions: Int { roster.record.partitions }
 
-    var votes: Bool { recovery == nil && roster.ownIsConfirmed }
+    var votes: Bool { recovery == nil && (roster.ownIsConfirmed || PlantedFault.unconfirmedAcks.isPlanted) }
 
     var takesWrites: Bool { recovery?.knowsCatalog ?? true }
 
-    var grantsSettlingFences: Bool { recovery.map { $0.phase == .comparing } ?? votes }
+    var grantsSettlingFences: Bool {
+        recovery.map { $0.phase == .comparing && !PlantedFault.recoveringGrantsNone.isPlanted } ?? votes
+    }
 
     var knowsCatalog: Bool { recovery?.knowsCatalog ?? roster.ownIsConfirmed }
 

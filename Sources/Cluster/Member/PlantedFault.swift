@@ -55,6 +55,21 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case lateRequestExecuted = "late-request-executed"
     case nonvoterAcknowledges = "nonvoter-acknowledges"
     case fencesNotSettled = "fences-not-settled"
+    case fenceAgeReset = "fence-age-reset"
+    case fencesNotMoved = "fences-not-moved"
+    case acksKeptAcrossRecords = "acks-kept-across-records"
+    case fenceUnsynced = "fence-unsynced"
+    case readBeforeFence = "read-before-fence"
+    case supersededByMarkRefused = "superseded-by-mark-refused"
+    case concludeWithoutFence = "conclude-without-fence"
+    case ballotUsedTwice = "ballot-used-twice"
+    case conditionOnLookOnly = "condition-on-look-only"
+    case recoveringGrantsNone = "recovering-grants-none"
+    case recoveringGrantCountsAlone = "recovering-grant-counts-alone"
+    case unconfirmedAcks = "unconfirmed-acks"
+    case rowsBeforeFences = "rows-before-fences"
+    case settleNever = "settle-never"
+    case fenceNotHeldOff = "fence-not-held-off"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

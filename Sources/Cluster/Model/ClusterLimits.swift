@@ -95,9 +95,13 @@ enum FenceLimits {
     /// key), after an attempt that failed.
     static let againMilliseconds: UInt64 = 1_000
     static let settledAtOnce = 16
-    /// The time after which a client that got no answer has perhaps repeated its request at another node. A conditional
-    /// write whose request is older than this is refused if the item's list of recent writes (its lineage) no longer
-    /// shows whether the request was executed meanwhile.
+    /// The longest time for which a replica delays a conditional write, so that the previous one of the key can finish.
+    static let holdOffMilliseconds: UInt64 = 20
+    /// A replica refuses new conditional writes while so many keys have an unfinished one, because each takes memory.
+    static let perNode = 65_536
+    /// The age at which a request counts as possibly retried by its client at another node. An older conditional write
+    /// is refused if the item's history of recent writes is too short to rule out such a retry. This keeps the write
+    /// from being applied twice.
     static let repetitionMilliseconds: UInt64 = 1_000
     /// The longest pause of a conditional write that was disturbed by another one of the same key, before it begins
     /// anew. This limit doubles with each further attempt, up to `doublings` times.

@@ -276,6 +276,9 @@ extension Recovery {
             return block("there is no other replica to recover from")
         }
         let wanting = ownPartitions.filter { !isCaughtUp($0) }
+        if PlantedFault.rowsBeforeFences.isPlanted, wanting.isEmpty, let peer = compared[0]?.keys.min() {
+            return settleFences(of: peer, then: adoptMarks)
+        }
         guard !wanting.isEmpty else { return adoptMarks() }
         let useful = intact.filter { peer in
             let shared = Set(replica.policy.sharedPartitions(with: peer))
@@ -285,6 +288,7 @@ extension Recovery {
             return block("too few healthy replicas answer: \(comparisonsRequired) of each partition are needed")
         }
         lastPeer = peer
+        if PlantedFault.rowsBeforeFences.isPlanted { return compare(with: peer) }
         settleFences(of: peer) { [self] in compare(with: peer) }
     }
 

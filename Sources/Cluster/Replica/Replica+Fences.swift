@@ -14,10 +14,14 @@ extension Replica {
         guard request.settles ? policy.grantsSettlingFences : policy.votes else { return completion(.recovering) }
         require(table, otherwise: completion) { [self] in
             let place = RowPlace(table: table.id, key: key)
+            guard store.fences.count < FenceLimits.perNode || request.settles else { return completion(.overloaded) }
+            let tooEarly = PlantedFault.readBeforeFence.isPlanted ? store.peek(table.id, key) : nil
             store.submit(fence: request.version, at: place) { [self] result in
+                if case .fenced = result { onFenced(.fence) }
                 guard result == .committed else { return completion(PeerAnswer(result)) }
-                fences.granted(request.version, at: place)
+                if case .found(let item)? = tooEarly { return completion(grant(request, holding: item)) }
                 readRow(table.id, key, trace, otherwise: completion) { [self] item in
+                    fences.granted(request.version, at: place, holding: item?.version)
                     completion(grant(request, holding: item))
                 }
             }

@@ -14,6 +14,8 @@ final class Replica {
     /// The object through which this member agrees with the others on the next cluster record. Set once, before this
     /// replica receives its first call.
     weak var agreement: ChangeAgreement?
+    /// Called when this replica refuses a request because a newer conditional write of the key is under way.
+    var onFenced: (FenceEvent.Refused) -> Void = { _ in }
 
     init(
         store: any ReplicaStore, catalog: DurableCatalog, recentWrites: RecentWrites?, fences: StandingFences,
@@ -55,7 +57,14 @@ final class Replica {
         case .change(let change):
             guard let agreement else { return completion(.refused("the members of this node's cluster are fixed")) }
             agreement.answer(change, of: sender, completion: completion)
-        case .fence(let table, let key, let request): fence(request, of: key, in: table, call.trace, completion)
+        case .fence(let table, let key, let request):
+            let place = RowPlace(table: table.id, key: key)
+            fences.holdOff.admit(request.version, at: place, from: sender) { [self] in
+                fence(request, of: key, in: table, call.trace) { [self] answer in
+                    if case .fenced = answer { fences.holdOff.ended(request.version, at: place) }
+                    completion(answer)
+                }
+            }
         case .settleFences(let age): completion(settleFences(olderThanMilliseconds: UInt64(age), with: sender))
         }
     }
@@ -93,6 +102,7 @@ final class Replica {
                 if result == .committed { recentWrites?.note(write.place) }
                 completion(answer(result, to: write))
             }
+            fences.holdOff.ended(write.item.version, at: write.place)
         }
     }
 
@@ -129,6 +139,7 @@ final class Replica {
                 }
                 completion(zip(results, writes).map { answer($0, to: $1) })
             }
+            for write in writes { fences.holdOff.ended(write.item.version, at: write.place) }
         }
     }
 
@@ -140,7 +151,8 @@ final class Replica {
     /// write below the fence reaches A and C, and A acknowledges it as superseded. The conditional write arrives, and
     /// hides it.]
     private func answer(_ result: WriteResult, to write: ReplicaWrite) -> PeerAnswer {
-        switch result {
+        if case .fenced = result { onFenced(write.isRepair ? .copy : .put) }
+        return switch result {
         // The replica has purged tombstones that are newer than this put, so it counts the key as deleted and does not
         // store the put. Its answer does not count as an acknowledgement.
         case .superseded(let version) where version.isPurgeMark && !write.item.isTombstone: .superseded(by: version)

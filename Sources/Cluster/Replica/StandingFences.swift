@@ -7,14 +7,18 @@
 /// another write of the key reads that disk.] Bound to the loop.
 final class StandingFences {
     private struct Fence {
-        let version: Version
-        /// When the fence was granted, by the monotonic clock, to know its age. Nil for a fence of an earlier run of
-        /// the process, whose age is unknown.
-        let grantedAt: UInt64?
+        var version: Version
+        /// Since when this replica has been waiting for a conditional write of the key, in milliseconds of the
+        /// monotonic clock.
+        let since: UInt64
+        /// Whether the replica's promise to refuse older writes was read from the disk, so that its true age is
+        /// unknown.
+        let isLoaded: Bool
         /// When this node next tries to decide the outcome of the conditional write, if that is still unfinished then.
         var settledAt: UInt64
     }
 
+    let holdOff: FenceHoldOff
     private let store: any ReplicaStore
     private let clock: any TimeSource
     /// Whether this node still holds a replica of the key. If a change of the members has moved the key to other nodes,
@@ -26,14 +30,25 @@ final class StandingFences {
         self.store = store
         self.clock = clock
         self.isHeld = isHeld
+        holdOff = FenceHoldOff(clock: clock)
+        refresh()
     }
 
-    /// Records when this replica promised to refuse older writes of a key (granted a fence). Called before the
-    /// coordinator is answered, so that the recorded time precedes everything that relies on the promise.
-    func granted(_ version: Version, at place: RowPlace) {
-        guard known[place]?.version != version else { return }
+    /// Records when this replica promised to refuse writes of a key below `version` (granted a fence). `held` is the
+    /// version of its item. Called before the coordinator is answered.
+    ///
+    /// If the write that an earlier promise was made for is still undecided, the new promise inherits that one's age.
+    /// [Otherwise: each failed attempt to decide the write makes a new promise, so that none is ever old. A recovering
+    /// node, which waits for old promises to end, goes on too early, and no alert fires.]
+    func granted(_ version: Version, at place: RowPlace, holding held: Version?) {
         let now = clock.monotonicMilliseconds
-        known[place] = Fence(version: version, grantedAt: now, settledAt: now + FenceLimits.settleMilliseconds)
+        let settledAt = now + FenceLimits.settleMilliseconds
+        guard let earlier = known[place], held ?? .zero < earlier.version, !PlantedFault.fenceAgeReset.isPlanted else {
+            return known[place] = Fence(version: version, since: now, isLoaded: false, settledAt: settledAt)
+        }
+        guard version > earlier.version else { return }
+        known[place]?.version = version
+        known[place]?.settledAt = settledAt
     }
 
     /// Updates the list of fences (promises to refuse older writes of a key) from the store: removes those that the
@@ -41,10 +56,11 @@ final class StandingFences {
     private func refresh() {
         let standing = store.fences.filter { isHeld($0.key) }
         if standing.isEmpty { return known.removeAll() }
-        known = known.filter { standing[$0.key] == $0.value.version }
+        known = known.filter { standing[$0.key] != nil }
+        let now = clock.monotonicMilliseconds
         for (place, version) in standing where known[place] == nil {
-            let settledAt = clock.monotonicMilliseconds + FenceLimits.settleMilliseconds
-            known[place] = Fence(version: version, grantedAt: nil, settledAt: settledAt)
+            known[place] = Fence(
+                version: version, since: now, isLoaded: true, settledAt: now + FenceLimits.settleMilliseconds)
         }
     }
 
@@ -54,7 +70,7 @@ final class StandingFences {
     func hasten(olderThanMilliseconds age: UInt64, _ isSelected: (RowPlace) -> Bool) -> Int {
         refresh()
         let now = clock.monotonicMilliseconds
-        let old = known.filter { ($0.value.grantedAt.map { $0 + age <= now } ?? true) && isSelected($0.key) }
+        let old = known.filter { ($0.value.isLoaded || $0.value.since + age <= now) && isSelected($0.key) }
         for (place, fence) in old where fence.settledAt > now { known[place]?.settledAt = now }
         return old.count
     }
@@ -62,7 +78,7 @@ final class StandingFences {
     /// Returns the keys with an unfinished conditional write whose outcome this node should decide now, a limited
     /// number in ascending order, and postpones the next attempt for each.
     func takeDue() -> [RowPlace] {
-        if known.isEmpty, store.fences.isEmpty { return [] }
+        if known.isEmpty && store.fences.isEmpty || PlantedFault.settleNever.isPlanted { return [] }
         refresh()
         let now = clock.monotonicMilliseconds
         let due = known.filter { $0.value.settledAt <= now }.keys.sorted().prefix(FenceLimits.settledAtOnce)
@@ -75,7 +91,7 @@ final class StandingFences {
     /// fence from an earlier run is unknown.
     var summary: (count: Int, oldestMilliseconds: UInt64) {
         refresh()
-        let oldest = known.values.compactMap(\.grantedAt).min()
+        let oldest = known.values.map(\.since).min()
         return (known.count, oldest.map { clock.monotonicMilliseconds.subtractingToZero($0) } ?? 0)
     }
 }

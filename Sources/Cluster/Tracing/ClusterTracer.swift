@@ -62,6 +62,7 @@ package struct CoordinatedWork: Sendable {
     /// The preference list.
     package let replicas: [MemberIndex]
     package let required: Int
+    package var isConditional = false
 }
 
 /// An event within a span that explains the duration or the result of the span.
@@ -77,6 +78,13 @@ package enum ClusterMoment: Equatable, Sendable {
     case writesBack(missing: Int)
     /// Span event: a replica is dead, so the write is not sent to it.
     case targetDown(MemberIndex)
+    /// A conditional write begins anew, because replicas wait for another write of the key with this higher version.
+    case fenced(by: Version)
+    /// A conditional write has found the item that it replaces, which has this version; nil if there is no item.
+    case base(Version?)
+    /// A conditional write has checked its condition and computed its result. `writes` is false if the item stays.
+    case evaluated(writes: Bool)
+    case concluded(FenceEvent.Conclusion)
 }
 
 package enum ClusterWorkEnd: Equatable, Sendable {

@@ -119,6 +119,7 @@ final class ClusterEventRecorder: ClusterObserver {
     func noted(_ event: ClusterEvent) {
         switch event {
         case .wroteBack: coordinator.countWriteBack()
+        case .fencing(let event): coordinator.fences.count(event)
         case .hedged: coordinator.countHedge()
         case .quorumFailed: break
         case .versionConflict(let table):

@@ -33,6 +33,7 @@ final class CoordinatorMetrics {
         case unknown
     }
 
+    let fences: FenceMetrics
     private let registry: MetricRegistry
     private let edits: LabelTable<EditKind, LabelTable<EditOutcome, Counter>>
     private let requests: LabelTable<ReceivedOperation.Kind, LabelTable<Consistency, LabelTable<Outcome, Counter>>>
@@ -44,6 +45,7 @@ final class CoordinatorMetrics {
 
     init(registry: MetricRegistry) {
         self.registry = registry
+        fences = FenceMetrics(registry: registry)
         edits = LabelTable { kind in
             LabelTable { registry.counter(.conditionalWrites, kind.rawValue, $0.rawValue) }
         }

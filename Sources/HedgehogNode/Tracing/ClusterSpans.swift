@@ -85,6 +85,11 @@ final class ClusterSpans: ClusterTracer {
             span.addEvent(
                 "quorum.reached",
                 [SpanAttribute("hedgehog.quorum.acked", .integer(acks)), .required(required)], atNanoseconds: now)
+        case .fenced(let version): span.addEvent("fenced", [.version(version)], atNanoseconds: now)
+        case .base(let version): span.addEvent("base", version.map { [.version($0)] } ?? [], atNanoseconds: now)
+        case .evaluated(let writes):
+            span.addEvent("evaluated", [.decision(writes ? "write" : "unchanged")], atNanoseconds: now)
+        case .concluded(let result): span.addEvent("concluded", [.decision(result.rawValue)], atNanoseconds: now)
         case .hedged: span.addEvent("hedged", atNanoseconds: now)
         case .writesBack(let missing):
             span.addEvent(
@@ -180,6 +185,16 @@ extension ClusterSpans {
 }
 
 extension SpanAttribute {
+    fileprivate static func version(_ version: Version) -> SpanAttribute {
+        var digits: [UInt8] = []
+        version.appendHex(to: &digits)
+        return SpanAttribute("hedgehog.version", .bytes(digits))
+    }
+
+    fileprivate static func decision(_ word: String) -> SpanAttribute {
+        SpanAttribute("hedgehog.decision", .text(word))
+    }
+
     fileprivate static func required(_ count: Int) -> SpanAttribute {
         SpanAttribute("hedgehog.quorum.required", .integer(count))
     }

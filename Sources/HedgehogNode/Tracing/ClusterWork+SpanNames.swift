@@ -7,6 +7,7 @@ internal import Observability
 extension ClusterWork {
     var spanName: String {
         switch self {
+        case .coordinate(let work) where work.isConditional: "coordinator.route_conditional"
         case .coordinate(let work):
             switch work.kind {
             case .get: "coordinator.route_get"

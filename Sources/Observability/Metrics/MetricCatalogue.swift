@@ -33,7 +33,8 @@ extension MetricFamily {
     private static let coordinator = [
         coordinatorRequests, coordinatorRequestDuration, coordinatorRemoteReads, coordinatorRemoteReadDuration,
         coordinatorRunning, coordinatorWaitingWriteBytes, replicaWindowBytes, replicaWindowLimitBytes,
-        coordinatorHedges, coordinatorWriteBacks, conditionalWrites, fences, fenceAge, versionConflicts,
+        coordinatorHedges, coordinatorWriteBacks, conditionalWrites, conditionalRounds, fences, fenceAge, fenceRefusals,
+        settled, concluded, writesThroughFence, versionConflicts,
     ]
     private static let members = [
         changeUnderWay, changeAge, changePartitions, changeItems, changeBytes, releasedRows,
@@ -286,6 +287,29 @@ extension MetricFamily {
             + "the same request had taken effect before; contended when other writes of the item came first; failed "
             + "without effect; unknown when the write may still take effect.",
         labels: ["op", "result"])
+    package static let conditionalRounds = histogram(
+        "hedgehog_conditional_rounds",
+        "Rounds of messages of a conditional write in a cluster of several nodes: 1 if its condition is false, 3 if "
+            + "no other write disturbs it.",
+        unit: .plain, bounds: [1, 3, 6, 12, 24, 48])
+    package static let fenceRefusals = counter(
+        "hedgehog_fence_refusals_total",
+        "Requests that this replica refused because of a newer conditional write: a put, a copy that repairs the "
+            + "replica, or the fence of another conditional write.",
+        labels: ["of"])
+    package static let settled = counter(
+        "hedgehog_settled_total",
+        "Unfinished conditional writes that this node decided by writing the item again: because of their age, or "
+            + "because they held up a read.",
+        labels: ["why"])
+    package static let concluded = counter(
+        "hedgehog_concluded_total",
+        "Writes that too few replicas stored, by what their coordinator found out: took_effect, anew if the write had "
+            + "to be made again, or unknown.",
+        labels: ["result"])
+    package static let writesThroughFence = counter(
+        "hedgehog_writes_through_fence_total",
+        "Plain strong writes that took the rounds of a conditional write, because their item is changed conditionally.")
     package static let fences = gauge(
         "hedgehog_fences",
         "Items for which this replica refuses older writes, because a conditional write of them is under way.")

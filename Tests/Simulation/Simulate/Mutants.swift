@@ -25,6 +25,21 @@ struct Mutants {
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,
         .repeatedRequestExecuted: .repeatedRequest, .lateRequestExecuted: .lateRequest,
+        .fenceAgeReset: .settlingFailsDuringRecovery,
+        .fencesNotMoved: .editCopiedAfterComparison,
+        .acksKeptAcrossRecords: .acknowledgedDuringChange,
+        .fenceUnsynced: .crashBeforeFenceIsSynced,
+        .readBeforeFence: .hotKey,
+        .supersededByMarkRefused: .readDuringPurge,
+        .concludeWithoutFence: .hotKey,
+        .ballotUsedTwice: .hotKey,
+        .conditionOnLookOnly: .hotKey,
+        .recoveringGrantsNone: .oneOfTwoLosesFence,
+        .recoveringGrantCountsAlone: .settlingWithEmptyDisk,
+        .unconfirmedAcks: .rollbackAfterFence,
+        .rowsBeforeFences: .fenceEndsAfterComparison,
+        .settleNever: .coordinatorDiesAfterEachRound,
+        .fenceNotHeldOff: .editsInQuickSuccession,
         .fenceOfOldMembers: .editOfLeavingMember,
     ]
     /// The seeds with which the random runs for some planted faults begin, instead of 1, because they detect the fault
@@ -46,9 +61,7 @@ struct Mutants {
         print(Self.row("fault", "within", "caught at", "violation"))
         for fault in PlantedFault.allCases {
             let situation = Self.situations[fault]
-            // Runs in which the members change have random requests and faults. So they may need as many seeds to
-            // detect a planted fault as runs that are random in every respect.
-            let isRandom = situation == nil || situation == .changingMembers
+            let isRandom = Scenario(seed: 1, situation: situation).script == nil
             let allowed = isRandom ? Self.seedsAllowed : Self.seedsPerSituation
             let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1
             let pool = pool(from: first, seeds: allowed, fault: fault.rawValue, situation: situation)

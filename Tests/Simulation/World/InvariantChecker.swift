@@ -74,6 +74,7 @@ final class InvariantChecker {
     /// The versions of all acknowledged writes, by the name of the item. They show whether two writes of an item got
     /// the same version.
     private var versions: [String: Set<Version>] = [:]
+    private var conditionalItems: [RowPlace: [Version: StoredItem]] = [:]
 
     init(_ world: World, _ scenario: Scenario) {
         self.world = world
@@ -252,6 +253,14 @@ extension InvariantChecker {
                 "a write of \(operation.subject.name) at \(write.begun) us has a lower version than one that ended at "
                     + "\(hidden.ended) us, although both went through members that know the time")
         }
+    }
+
+    /// Fails the simulation if replicas store different results of conditional writes under the same version.
+    func checkValue(of write: ReplicaWrite) {
+        guard write.item.lineage != nil else { return }
+        let place = RowPlace(table: write.table, key: write.key)
+        let known = conditionalItems[place, default: [:]].updateValue(write.item, forKey: write.item.version)
+        if let known, known != write.item { fail("two different items were stored under one version") }
     }
 
     func diskLost() { lostDisks += 1 }

@@ -52,9 +52,9 @@ package struct Scenario: Sendable {
     var changingTables = 0
     var catalogLimits = CatalogLimits()
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.
-    var script: Situation?
-    /// The operation timeout of all simulated nodes but one, in runs in which that one has a longer timeout. Nil in
-    /// runs in which all nodes have the same timeout.
+    package internal(set) var script: Situation?
+    /// In some simulated runs, one node has a long operation timeout. This is the shorter timeout of the remaining
+    /// nodes; nil if all nodes have the same timeout.
     var shortOperationMilliseconds: UInt64?
     /// The index of the simulated node that has a longer operation timeout than the others in some runs. It holds no
     /// replica in these runs, so a replica that has lost its disk can recover while this node is frozen.

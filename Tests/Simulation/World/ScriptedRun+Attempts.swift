@@ -68,4 +68,23 @@ extension ScriptedRun {
         wait(for: change)
         wait(for: item.get(at: b))
     }
+
+    /// Tests that replicas let a conditional write finish although the next one of the same item has begun.
+    func editInQuickSuccession() {
+        guard let (first, second) = others else { return }
+        waitForConditionalWrites()
+        putEverywhere("a", item)
+        network.holds = { $0.isPut && $0.from == first.index }
+        let earlier = item.append("x", at: first)
+        wait(until: "the first write is sent") { !network.held.isEmpty }
+        let later = item.append("y", at: second)
+        run(milliseconds: 5)
+        network.holds = nil
+        network.release()
+        wait(for: earlier)
+        wait(for: later)
+        guard case .written(let result)? = earlier.answer, result.value == Array("a+x".utf8) else {
+            return checker.fail("a conditional write was displaced just before its end")
+        }
+    }
 }

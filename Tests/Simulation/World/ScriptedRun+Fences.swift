@@ -20,7 +20,7 @@ extension ScriptedRun {
 
     /// Returns the three replicas of the item, which the scripts call A, B and C. B has a lower node number than C, so
     /// A asks B first when it recovers a lost disk: recovery asks the other replicas in the order of their numbers.
-    private var roles: (SimulatedNode, SimulatedNode, SimulatedNode)? {
+    var roles: (SimulatedNode, SimulatedNode, SimulatedNode)? {
         let sorted = replicas.sorted { $0.index < $1.index }
         guard sorted.count == 3 else { return nil }
         return (sorted[2], sorted[0], sorted[1])
@@ -112,7 +112,7 @@ extension ScriptedRun {
         wait(for: item.get(at: late.b))
     }
 
-    private func putOnlyAtOneReplica(_ c: SimulatedNode) {
+    func putOnlyAtOneReplica(_ c: SimulatedNode) {
         for other in replicas where other !== c { cut(c, from: other) }
         _ = item.put("w", at: c, .eventual)
         run(milliseconds: 20)

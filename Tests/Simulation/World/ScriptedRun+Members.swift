@@ -35,13 +35,13 @@ extension ScriptedRun {
 
     /// Whether a change of the members is complete, as far as the node knows: its list of members has at least the
     /// version number `epoch`, and no change is under way.
-    private func isStable(_ node: SimulatedNode, epoch: UInt32) -> Bool {
+    func isStable(_ node: SimulatedNode, epoch: UInt32) -> Bool {
         node.member?.record.map { $0.next == nil && $0.epoch >= epoch } ?? false
     }
 
     private func others(than node: SimulatedNode) -> [SimulatedNode] { nodes.filter { $0 !== node } }
 
-    private func isolate(_ node: SimulatedNode) {
+    func isolate(_ node: SimulatedNode) {
         for other in others(than: node) { cut(node, from: other) }
     }
 

@@ -80,4 +80,18 @@ extension ScriptedRun {
         wait(until: "the lost disk is recovered") { other.member.map { !$0.isRecovering && $0.record != nil } ?? false }
         leader.thaw(process)
     }
+
+    /// Tests that a replica which has purged a tombstone counts as holding it. [Otherwise: a strong read finds the
+    /// tombstone on one replica, cannot copy it to the others, and fails.]
+    func readDuringPurge() {
+        let late = replicas[2]
+        putEverywhere("a", item)
+        deleteEverywhere(item)
+        network.holds = { $0.isPurge && $0.to == late.index }
+        wait(until: "a replica has purged the tombstone") { item.stored(on: replicas[1]) == nil }
+        let read = item.get(at: late)
+        wait(for: read)
+        if read.answer != .noItem { checker.fail("a deleted item cannot be read while its tombstone is being purged") }
+        network.release()
+    }
 }

@@ -28,7 +28,7 @@ final class ScriptedRun {
 
     func run(_ situation: Situation) {
         switch situation {
-        case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange:
+        case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange, .hotKey:
             preconditionFailure("the requests of this situation are random")
         case .newestItemOnLeavingMember: removeMemberWithNewestItem()
         case .readByOutdatedMember: readAtOutdatedMember()
@@ -60,9 +60,23 @@ final class ScriptedRun {
         case .editOfLeavingMember: editWhileMemberLeaves()
         case .repeatedRequest: repeatRequest()
         case .lateRequest: readRequestLate()
+        case .settlingFailsDuringRecovery: recoverWhileSettlingFails()
+        case .editArrivesAfterChange: removeMemberDuringEdit(.afterChange)
+        case .editOnLeavingMember: removeMemberDuringEdit(.atLeavingMember)
+        case .editCopiedAfterComparison: removeMemberDuringEdit(.copiedLate)
+        case .acknowledgedDuringChange: acknowledgeDuringChange()
+        case .fenceEndsAfterComparison: endFenceAfterComparison()
+        case .settlingWithEmptyDisk: settleWithEmptyDisk()
+        case .oneOfTwoLosesFence: loseOneOfTwoDisks()
+        case .crashBeforeFenceIsSynced: crashAfterGrant()
+        case .rollbackAfterFence: rollBackAfterGrant()
+        case .coordinatorDiesAfterEachRound: killCoordinatorAfterEachRound()
+        case .readDuringPurge: readDuringPurge()
+        case .editsInQuickSuccession: editInQuickSuccession()
         }
         item.recordAll()
         otherItem.recordAll()
+        network.holds = nil
     }
 
     func run(milliseconds: UInt64) { world.run(until: world.now + milliseconds * 1_000) }

@@ -14,6 +14,8 @@ final class SimulatedClient: ItemClient {
         case create(String)
         /// A conditional write that deletes the item only if there is one.
         case deleteExisting
+        /// Appends a text only if the item still has the value that this client has read last.
+        case compareAndSet(String, expected: String?)
     }
 
     private struct Request {
@@ -27,6 +29,7 @@ final class SimulatedClient: ItemClient {
 
     /// The request of this client that waits for its answer; nil between requests.
     private var current: Request?
+    private var lastRead: String?
 
     override func sendRequest() {
         let node = random.pick(nodes)
@@ -49,7 +52,9 @@ final class SimulatedClient: ItemClient {
     private func chooseAction() -> Action {
         if scenario.workload.changePercent > 0, random.chance(scenario.workload.changePercent) {
             let text = "c\(number).\(requests)"
-            if random.chance(70) { return .append(text) }
+            if random.chance(70) {
+                return requests % 4 == 0 ? .compareAndSet(text, expected: lastRead) : .append(text)
+            }
             return random.chance(70) ? .create(text) : .deleteExisting
         }
         let choice = Double(random.below(100))
@@ -100,7 +105,7 @@ extension SimulatedClient {
                 table: table, key: key, consistency: request.consistency, trace: trace
             ) { [self] in completeRead(request, pending, $0) }
             if let answer { completeRead(request, pending, answer) }
-        case .append, .create, .deleteExisting: change(request, pending, member)
+        case .append, .create, .deleteExisting, .compareAndSet: change(request, pending, member)
         }
     }
 
@@ -213,7 +218,9 @@ extension SimulatedClient {
     private func finish(_ number: Int, _ observed: Observation?) {
         guard let request = current, request.number == number else { return }
         current = nil
-        // If the node did not know the table, the request did not affect any item and is not recorded.
+        if case .read(let value)? = observed?.action { lastRead = value }
+        // If the node did not know the table, the request affected no item. It is then left out of the history that is
+        // checked for consistency.
         if let subject = request.subject { record(request, subject, observed) }
         scheduleNext()
     }
@@ -235,14 +242,14 @@ extension SimulatedClient.Action {
         case .put(let value): .put(value)
         case .delete, .deleteExisting: .delete
         case .get: .read(nil)
-        case .append(let text), .create(let text): .append(text)
+        case .append(let text), .create(let text), .compareAndSet(let text, _): .append(text)
         }
     }
 
     fileprivate var isConditional: Bool {
         switch self {
         case .put, .delete, .get: false
-        case .append, .create, .deleteExisting: true
+        case .append, .create, .deleteExisting, .compareAndSet: true
         }
     }
 
@@ -253,6 +260,8 @@ extension SimulatedClient.Action {
         case .append(let text): AppendedText.appending(text, to: base)
         case .create(let text): base == nil ? .some(text) : nil
         case .deleteExisting: base == nil ? nil : .some(nil)
+        case .compareAndSet(let text, let expected):
+            base == expected ? .some(AppendedText.appending(text, to: base)) : nil
         case .put, .delete, .get: nil
         }
     }
@@ -264,6 +273,7 @@ extension SimulatedClient.Action: CustomStringConvertible {
         case .put(let value): "put \(value)"
         case .delete: "delete"
         case .get: "get"
+        case .compareAndSet(let text, let expected): "append \(text) if the value is \(expected ?? "absent")"
         case .append(let text): "append \(text)"
         case .create(let text): "create \(text)"
         case .deleteExisting: "delete if there is an item"

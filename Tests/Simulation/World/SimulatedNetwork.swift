@@ -29,6 +29,18 @@ final class SimulatedNetwork {
     private var underWay: [[UInt64: Flight]]
     private var flights: UInt64 = 0
 
+    /// A message between simulated nodes, described for a test script that chooses which messages to hold back.
+    struct Message {
+        let from: Int
+        let to: Int
+        /// The requests to a replica that the message contains; empty for a heartbeat.
+        let calls: [PeerCall.Operation]
+    }
+
+    /// Chooses the messages that the simulated network holds back until a test script releases them.
+    var holds: ((Message) -> Bool)?
+    private(set) var held: [(message: Message, deliver: () -> Void)] = []
+
     init(_ world: World, addresses: [String]) {
         self.world = world
         self.addresses = addresses
@@ -62,6 +74,12 @@ final class SimulatedNetwork {
 
     func reconnect(from: Int, to: Int) { isCut[from][to] = false }
 
+    func release(where isChosen: (Message) -> Bool = { _ in true }) {
+        let chosen = held.filter { isChosen($0.message) }
+        held.removeAll { isChosen($0.message) }
+        for (_, deliver) in chosen { deliver() }
+    }
+
     func reconnectAll() {
         for from in isCut.indices { for to in isCut.indices { isCut[from][to] = false } }
     }
@@ -80,6 +98,11 @@ extension SimulatedNetwork {
             return flight.settle(.failure(.unreachable("no route to \(address)")), after: delay())
         }
         world.transcript.mix(message)
+        if let holds {
+            let calls = (try? CallBatch(decoding: message))?.calls.map(\.operation) ?? []
+            let described = Message(from: sender.node, to: target, calls: calls)
+            if holds(described) { return held.append((described, { self.deliver(message, lane, flight, to: target) })) }
+        }
         if world.random.chance(conditions.breakPercent) {
             flight.settle(.failure(.broken("the connection was reset")), after: delay())
             // When a simulated connection breaks, half of the messages on it are lost. The others arrive, and only
@@ -160,5 +183,16 @@ final class SimulatedTransport: PeerTransport {
         network.send(
             message, over: lane, from: process, to: address, timeoutMilliseconds: timeoutMilliseconds,
             completion: completion)
+    }
+}
+
+extension SimulatedNetwork.Message {
+    var isHeartbeat: Bool { calls.isEmpty }
+    var isPut: Bool { calls.contains { if case .put = $0 { true } else { false } } }
+    var isFence: Bool { calls.contains { if case .fence = $0 { true } else { false } } }
+    var isPurge: Bool { calls.contains { if case .purge = $0 { true } else { false } } }
+    var asksToSettle: Bool { calls.contains { if case .settleFences = $0 { true } else { false } } }
+    var asksToEndChange: Bool {
+        calls.contains { if case .change(.prepare(let record)) = $0 { record.next == nil } else { false } }
     }
 }

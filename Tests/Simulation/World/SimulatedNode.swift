@@ -75,6 +75,7 @@ final class SimulatedNode {
             return checker.fail("\(id) does not start: \(error)")
         }
         store.onReopen = { tables in member.adopt(tables) }
+        store.onWrite = checker.checkValue
         store.onHintDelivered = { [checker, id] hint in checker.delivered(hint, by: id) }
         process.endIteration = { member.endIteration() }
         network.listen(process) { message, lane, completion in

@@ -47,6 +47,7 @@ final class SimulatedStore: ReplicaStore {
     /// A closure that is called when a stored hint is removed because its target has received it. The simulation then
     /// checks that the target really holds the write.
     var onHintDelivered: (Hint) -> Void = { _ in }
+    var onWrite: (ReplicaWrite) -> Void = { _ in }
     /// How many changes may wait for the simulated commit thread. The store refuses further ones.
     var queueLimit = 200
     /// The share of reads of single items, in percent, for which the store has to read the disk.
@@ -287,12 +288,14 @@ extension SimulatedStore {
         var batch = SimulatedBatch()
         let results = commands.map { decide($0.change, &batch) }
         committing = batch
-        if PlantedFault.skipSync.isPlanted { answer(commands, results) }
+        let answersEarly = PlantedFault.skipSync.isPlanted
+            || PlantedFault.fenceUnsynced.isPlanted && batch.items.isEmpty && !batch.fences.isEmpty
+        if answersEarly { answer(commands, results) }
         world.after(world.random.skewed(disk.syncMicroseconds)) { [self] in
             guard !process.isDead else { return }
             let isDurable = sync(batch)
             process.after(world.random.skewed(1...500)) { [self] in
-                if !PlantedFault.skipSync.isPlanted {
+                if !answersEarly {
                     answer(commands, isDurable ? results : results.map(\.afterFailedSync))
                 }
                 commit()
@@ -370,6 +373,7 @@ extension SimulatedStore {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
             batch.fences[address] = .some(nil)
         }
+        onWrite(write)
         batch.stage(write.item, at: address)
         return .committed
     }

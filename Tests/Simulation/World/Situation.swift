@@ -97,6 +97,44 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a client sends a conditional write to a frozen node and repeats it at another one. The
     /// frozen node reads the request after many further changes of the item.
     case lateRequest = "late-request"
+    /// Simulated situation: while a replica recovers a lost disk, another one tries in vain to decide whether an
+    /// unfinished conditional write has taken effect.
+    case settlingFailsDuringRecovery = "settling-fails-during-recovery"
+    /// Simulated situation: a conditional write begins before a member leaves, and reaches the replicas afterwards.
+    case editArrivesAfterChange = "edit-arrives-after-change"
+    /// Simulated situation: a conditional write has reached one replica when its coordinator dies, and that replica
+    /// leaves the cluster.
+    case editOnLeavingMember = "edit-on-leaving-member"
+    /// Simulated situation: only a member that is being removed as dead holds a conditional write. It answers once
+    /// more, and one replica copies the write when the others have finished copying from that replica.
+    case editCopiedAfterComparison = "edit-copied-after-comparison"
+    /// Simulated situation: while a member leaves, the future replicas store a put that a conditional write on the
+    /// present replicas has overtaken.
+    case acknowledgedDuringChange = "acknowledged-during-change"
+    /// Simulated situation: a recovering replica has compared its items with a peer, and only then a delayed
+    /// conditional write reaches that peer.
+    case fenceEndsAfterComparison = "fence-ends-after-comparison"
+    /// Simulated situation: a replica decides an unfinished conditional write, and reaches only a replica that has lost
+    /// the newest item with its disk.
+    case settlingWithEmptyDisk = "settling-with-empty-disk"
+    /// Simulated situation: one of only two replicas loses its disk during a conditional write.
+    case oneOfTwoLosesFence = "one-of-two-loses-fence"
+    /// Simulated situation: a replica with a slow disk crashes right after it has promised to refuse writes older than
+    /// a conditional write.
+    case crashBeforeFenceIsSynced = "crash-before-fence-is-synced"
+    /// Simulated situation: a replica promises to refuse writes older than a conditional write, and restarts on an
+    /// earlier copy of its disk.
+    case rollbackAfterFence = "rollback-after-fence"
+    /// Simulated situation: coordinators of conditional writes die after the read, before the write, and when one or
+    /// two replicas have stored it.
+    case coordinatorDiesAfterEachRound = "coordinator-dies-after-each-round"
+    /// Simulated situation: a deleted item is read when some replicas have purged its tombstone and one has not.
+    case readDuringPurge = "read-during-purge"
+    /// Simulated situation: eight clients change one item with conditional, plain and eventual writes, under random
+    /// faults.
+    case hotKey = "hot-key"
+    /// Simulated situation: a conditional write begins some milliseconds before another one of the same item would end.
+    case editsInQuickSuccession = "edits-in-quick-succession"
 }
 
 extension Scenario {
@@ -125,19 +163,26 @@ extension Scenario {
             if hasExtraNode || isOverload || replicas == 1 { self.init() }
             changeMembers(&random)
             (removedNodes, removedNodesFail) = (max(removedNodes, 1), true)
+        case .hotKey?:
+            var random = SeededRandom(seed: seed)
+            self.init()
+            (members, clients, keys, tables) = (random.pick([3, 5]), 8, 1, 1)
+            (workMilliseconds, clockErrorMilliseconds, faults.losesDisks) = (4_000, 0, true)
+            strongPercent = random.pick([100, 80])
+            workload = Workload(changePercent: random.pick([5, 30, 80]), thinkMicroseconds: 200...40_000)
         case let situation?:
             self.init()
             script = situation
+            (members, partitions, keys, tables) = (3, 1, 2, 1)
+            clockErrorMilliseconds = 0
+            memoryMissPercent = 0
+            networkConditions.delayMicroseconds = 50...500
+            faults.intervalMilliseconds = nil
             configureScript(situation)
         }
     }
 
     private mutating func configureScript(_ situation: Situation) {
-        (members, partitions, keys, tables) = (3, 1, 2, 1)
-        clockErrorMilliseconds = 0
-        memoryMissPercent = 0
-        networkConditions.delayMicroseconds = 50...500
-        faults.intervalMilliseconds = nil
         switch situation {
         case .diskLostDuringRead, .hintReplacedInFlight:
             timing.operationMilliseconds = 5_000
@@ -174,18 +219,17 @@ extension Scenario {
             catalogLimits.periodMilliseconds = 4_000
             catalogLimits.periodsKept = 2
         case .diskLostAfterFence, .restartAfterFence, .copyBesideFence, .attemptTakenFromOneReplica,
-            .attemptBehindManyChanges, .editOfLeavingMember:
-            members = situation == .editOfLeavingMember ? 6 : 5
-            timing.operationMilliseconds = 5_000
-            timing.replicaMilliseconds = 4_500
-            hintBudgetBytes = 0
-            antiEntropyIntervalMilliseconds = 60_000
-            faults.losesDisks = true
-        case .recoveryBesideFence:
-            members = 5
-            hintBudgetBytes = 0
-            antiEntropyIntervalMilliseconds = 60_000
-            faults.losesDisks = true
+            .attemptBehindManyChanges:
+            configureEdits(members: 5, timeoutMilliseconds: 5_000)
+        case .editOfLeavingMember: configureEdits(members: 6, timeoutMilliseconds: 5_000)
+        case .crashBeforeFenceIsSynced, .rollbackAfterFence:
+            configureEdits(members: 5, timeoutMilliseconds: 5_000)
+            timing.failureMilliseconds = 3_000
+        case .recoveryBesideFence, .settlingFailsDuringRecovery, .fenceEndsAfterComparison, .settlingWithEmptyDisk,
+            .coordinatorDiesAfterEachRound, .editsInQuickSuccession:
+            configureEdits(members: 5)
+        case .editArrivesAfterChange, .editOnLeavingMember, .editCopiedAfterComparison, .acknowledgedDuringChange:
+            configureEdits(members: 6, timeoutMilliseconds: 12_000)
         case .newestItemOnLeavingMember:
             members = 4
             hintBudgetBytes = 0
@@ -193,12 +237,27 @@ extension Scenario {
         case .readByOutdatedMember:
             members = 4
             networkConditions.delayMicroseconds = 5_000...8_000
+        case .oneOfTwoLosesFence: (members, replicas, faults.losesDisks) = (2, 2, true)
+        case .readDuringPurge:
+            (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
+            antiEntropyIntervalMilliseconds = 60_000
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked: (members, readQuorum, writeQuorum) = (4, 1, 3)
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
-            .editsWhileMembersChange, .repeatedRequest, .lateRequest:
+            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .hotKey:
             break
         }
+    }
+
+    /// Configures a scripted test of conditional writes. Hints and anti-entropy are kept from repairing the differences
+    /// between replicas that the script makes.
+    private mutating func configureEdits(members: Int, timeoutMilliseconds: UInt64? = nil) {
+        self.members = members
+        hintBudgetBytes = 0
+        antiEntropyIntervalMilliseconds = 60_000
+        faults.losesDisks = true
+        guard let timeoutMilliseconds else { return }
+        (timing.operationMilliseconds, timing.replicaMilliseconds) = (timeoutMilliseconds, timeoutMilliseconds - 500)
     }
 }

@@ -87,12 +87,60 @@ def coordination(board):
             ),
         ),
         series(
+            "Speculative reads and read write-backs",
+            "Speculative reads: requests to one more replica because another is slow. Write-backs: strong reads that "
+            "first write their value to a quorum.",
+            "ops",
+            [
+                total(rate("hedgehog_coordinator_hedges_total"), "speculative reads"),
+                total(rate("hedgehog_coordinator_write_backs_total"), "write-backs"),
+            ],
+        ),
+    )
+
+
+def conditional_writes(board):
+    board.row("Conditional writes", leads_to="ring")
+    board.add(
+        6,
+        8,
+        series(
             "Conditional writes by result",
             "Writes with a condition, patches and increments. refused: the item did not allow the change. contended: "
             "other writes of the item came first. unknown: the write may still take effect.",
             "ops",
             per("result", rate("hedgehog_conditional_writes_total")),
             stack=True,
+        ),
+        series(
+            "Rounds of a conditional write",
+            "The average number of rounds of messages: 3 if no other write of the item disturbs it.",
+            "short",
+            per("node_id", f'{rate("hedgehog_conditional_rounds_sum")} / {rate("hedgehog_conditional_rounds_count")}'),
+        ),
+        series(
+            "Requests refused by a fence",
+            "A newer conditional write of the item was under way. The coordinator tries again.",
+            "ops",
+            per("of", rate("hedgehog_fence_refusals_total")),
+        ),
+        series(
+            "Overtaken writes",
+            "Writes that too few replicas stored, by what their coordinator found out afterwards.",
+            "ops",
+            per("result", rate("hedgehog_concluded_total")),
+        ),
+        series(
+            "Settled items",
+            "Unfinished conditional writes that were decided because of their age, or because they held up a read.",
+            "ops",
+            per("why", rate("hedgehog_settled_total")),
+        ),
+        series(
+            "Plain writes through a fence",
+            "Plain strong writes that took longer, because their item is changed conditionally, too.",
+            "ops",
+            per("node_id", rate("hedgehog_writes_through_fence_total")),
         ),
         series(
             "Age of the oldest fence",
@@ -107,16 +155,6 @@ def coordination(board):
             "when no conditional write is under way.",
             "short",
             per("node_id", "hedgehog_fences{@}"),
-        ),
-        series(
-            "Speculative reads and read write-backs",
-            "Speculative reads: requests to one more replica because another is slow. Write-backs: strong reads that "
-            "first write their value to a quorum.",
-            "ops",
-            [
-                total(rate("hedgehog_coordinator_hedges_total"), "speculative reads"),
-                total(rate("hedgehog_coordinator_write_backs_total"), "write-backs"),
-            ],
         ),
     )
 
@@ -230,6 +268,6 @@ def receiving(board):
 
 def make():
     board = Board("hedgehog-replication", "HedgehogDB replication", __doc__.strip(), variables())
-    for section in (summary, coordination, sending, receiving):
+    for section in (summary, coordination, conditional_writes, sending, receiving):
         section(board)
     return board
