@@ -35,7 +35,7 @@ from workloads.monitoring_load import TABLES, Load, put_all
 
 NODES = 3
 SETTLE_SECONDS = 6
-ALERT_SECONDS = 60
+ALERT_SECONDS = 90
 MINIMUM_ALERTS = 8
 EXPORT_SECONDS = 10
 SHORTEST_FOR_SECONDS = 2
@@ -84,7 +84,7 @@ class AlertWatch:
                 self.annotations[name] = alert["annotations"]
                 if alert["state"] == "firing":
                     self.fired.setdefault(name, time.monotonic())
-                    for about in ("node_id", "target_node", "slo"):
+                    for about in ("node_id", "target_node", "slo", "op"):
                         if about in alert["labels"]:
                             self.fired.setdefault(f"{name}@{alert['labels'][about]}", time.monotonic())
 

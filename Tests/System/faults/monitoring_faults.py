@@ -1,20 +1,24 @@
 """The faults of check-monitoring, and the alerts that each must cause."""
 
+import itertools
+import json
 import os
 import subprocess
 import time
 
-from harness.http_client import Connection, Unanswered
+from harness.http_client import Connection, Unanswered, request
 from harness.node import NodeFailure
+from harness.node_queries import metric
 
 DISK_MEBIBYTES = 320  # RocksDB reserves about 75 of them for its log
 BALLAST_BYTES = 64 << 20
-CONNECTIONS = 60
-TOO_MANY_CONNECTIONS = 120
+CONNECTIONS = 220
+TOO_MANY_CONNECTIONS = 280
 TABLES_SHOWN = 8
 HINT_BUDGET = "100KiB"
 FREEZES, FREEZE_SECONDS, THAW_SECONDS = 30, 0.2, 0.1
 RECOVERY_SECONDS = 40
+EDITORS = 150
 
 
 class Disk:
@@ -37,8 +41,8 @@ class Disk:
 
 
 class Fault:
-    """`alerts` are names, with @node or @objective where the alert names one. `end` None: the next fault starts in this
-    state."""
+    """`alerts` are names, with @node, @objective or @operation where the alert names one. `end` None: the next fault
+    starts in this state."""
 
     def __init__(self, name, alerts, begin, end, lasts_seconds=0):
         self.name, self.alerts, self.begin, self.end = name, alerts, begin, end
@@ -73,11 +77,12 @@ class MonitoringFaults:
             self.say("  NOT FILLED: mounting a small disk needs root, so HedgehogDiskLow and others are not tested")
         yield Fault(f"more than {TABLES_SHOWN} tables", ["HedgehogMetricsSeriesLimited"], self._make_tables,
                     lambda: None)
+        yield Fault("too many changes of one item", ["HedgehogContention@node-1"], self._contend, lambda: None)
         yield Fault("node-2 and node-3 killed", ["HedgehogMajorityAtRisk", "HedgehogPartitionsUnavailable",
-                                                 "HedgehogQuorumFailures",
-                                                 "HedgehogErrorBudgetFastBurn@read-availability"],
-                    lambda: [self.cluster.kill(number) for number in (2, 3)],
-                    lambda: [self._start(number) for number in (2, 3)])
+                                                 "HedgehogQuorumFailures@get",
+                                                 "HedgehogErrorBudgetFastBurn@read-availability",
+                                                 "HedgehogFencesOld@node-1"],
+                    self._kill_majority_during_edits, lambda: [self._start(number) for number in (2, 3)])
         yield Fault("the collector stopped", ["HedgehogTracesDropped"], self.collector.end, lambda: None)
 
     def wait_until_recovered(self):
@@ -102,6 +107,38 @@ class MonitoringFaults:
 
     def _start(self, number):
         self.cluster.node(number).start_and_wait()
+
+    def _edit(self, keys):
+        """Sends node-1 one batch of conditional writes, and returns its connection without waiting for the answer."""
+        operations = [{"op": "put", "key": key, "item": {}, "if_none_match": '"none"'} for key in keys]
+        connection = self.cluster.node(1).connect()
+        connection.send(request("POST", "/api/v1/tables/users/batch", json.dumps({"operations": operations}).encode()))
+        return connection
+
+    def _contend(self):
+        """Changes one item from more connections than may wait for it."""
+        for _ in range(3):
+            for connection in [self._edit(["hot"] * 3) for _ in range(EDITORS)]:
+                connection.receive()
+                connection.close()
+
+    def _kill_majority_during_edits(self):
+        others = self.cluster.nodes[1:]
+        for attempt in itertools.count():
+            connection = self._edit([f"edited-{number}" for number in range(1000)])
+            time.sleep(0.01 * (1 + attempt % 10))
+            for node in others:
+                node.pause()
+            time.sleep(0.2)
+            if metric(self.cluster.node(1), "hedgehog_fences") > 0:
+                break
+            for node in others:
+                node.resume()
+            if connection.receive().status != 200 or attempt == 50:
+                raise NodeFailure("no conditional write could be stopped half way")
+            connection.close()
+        for number in (2, 3):
+            self.cluster.kill(number)
 
     def _connect(self):
         for _ in range(TOO_MANY_CONNECTIONS):

@@ -19,12 +19,16 @@ def long_iterations(node, bound):
     """Returns how many iterations of the node's event loop took longer than `bound` so far: a text such as "0.005", in
     seconds, which must be a bucket bound of the histogram."""
     name = "hedgehog_event_loop_iteration_seconds"
-    return metric(node, name + "_count") - metric(node, name + "_bucket", le=bound)
+    response = node.ask("GET", "/metrics")
+    return sum_of_samples(response, name + "_count") - sum_of_samples(response, name + "_bucket", le=bound)
 
 
 def metric(node, name, **labels):
     """Returns the sum of the samples of this name that have these labels, or 0 if there is none."""
-    response = node.ask("GET", "/metrics")
+    return sum_of_samples(node.ask("GET", "/metrics"), name, **labels)
+
+
+def sum_of_samples(response, name, **labels):
     wanted = [f'{label}="{value}"' for label, value in labels.items()]
     total = 0.0
     for line in response.body.decode().splitlines():
