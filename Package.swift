@@ -87,6 +87,7 @@ let package = Package(
         systemLibrary("CCrypto", pkgConfig: "libcrypto", apt: "libssl-dev", brew: "openssl@3"),
         systemLibrary("CSSL", pkgConfig: "libssl", apt: "libssl-dev", brew: "openssl@3"),
         .target(name: "CRapidJSON"),
+        .target(name: "CTableFile", dependencies: ["CRocksDB"]),
         .target(name: "CBuild", cSettings: revision),
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
@@ -101,7 +102,8 @@ let package = Package(
 
         // Floor 2
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
-        .target(name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB"], swiftSettings: edgeSettings),
+        .target(
+            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile"], swiftSettings: edgeSettings),
         .target(name: "Authentication", dependencies: ["Base", "CCrypto"], swiftSettings: edgeSettings),
 
         // Floor 3

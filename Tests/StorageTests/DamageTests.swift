@@ -117,6 +117,17 @@ import Testing
         }
     }
 
+    @Test("The scrub finds a damaged block that reads take from the cache")
+    func scrubBehindCache() throws {
+        let (fixture, table) = try filled()
+        for key in keys { _ = try fixture.read(table, key) }
+        let files = TableFiles(directory: fixture.directory)
+        try files.flipBit(in: try files.largest())
+        var position: ScrubPosition? = .start
+        while let from = position { position = try fixture.store.reader.scrub(from: from, maximumBytes: 4096).next }
+        #expect(fixture.store.damagedPlaces.count == 1)
+    }
+
     @Test("The scrub finds all rows of a damaged block, and reads those behind it")
     func scrub() throws {
         let (fixture, table) = try filled()

@@ -14,6 +14,9 @@ final class Scrubber {
     private var position: ScrubPosition? = .start
     private var nextPassNanoseconds: UInt64 = 0
     private var isReading = false
+    /// The bytes that the scrub has read beyond its allowed rate, because it checks a table file in one piece. It
+    /// pauses until the rate has caught up with them.
+    private var excessBytes = 0
     private var isUrgent = false
     private(set) var bytes: UInt64 = 0
     private(set) var passes: UInt64 = 0
@@ -42,6 +45,7 @@ final class Scrubber {
     /// second.
     func tick(nowNanoseconds: UInt64) {
         guard !isReading, nowNanoseconds >= nextPassNanoseconds, bytesPerTick > 0 || isUrgent else { return }
+        if excessBytes >= bytesPerTick, !isUrgent { return excessBytes -= bytesPerTick }
         read()
     }
 
@@ -62,6 +66,7 @@ final class Scrubber {
         isReading = false
         guard let step else { return }
         bytes += UInt64(step.bytes)
+        excessBytes = isUrgent ? 0 : max(0, excessBytes + step.bytes - bytesPerTick)
         position = step.next
         if position == nil {
             passes += 1

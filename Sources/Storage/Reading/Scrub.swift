@@ -3,56 +3,50 @@ package import Cluster
 
 /// The place in the database at which a scrub continues.
 package struct ScrubPosition: Sendable {
-    package static let start = ScrubPosition(family: .items, after: [])
+    package static let start = ScrubPosition(step: .items(after: []))
 
-    let family: Family
-    /// The key of the last row that the scrub has checked in its current column family; empty before the first row.
-    let after: [UInt8]
+    enum Step {
+        case items(after: [UInt8])
+        case files(ArraySlice<TableFile>)
+    }
+
+    let step: Step
 }
 
 /// One step of the scrub: reads rows in the order of their keys, so that RocksDB checks the blocks that hold them, and
 /// checks the record of each item. Damage that it finds is recorded for repair, and does not end the scrub.
 struct Scrub {
-    /// The order in which the scrub reads the column families.
-    private static let order: [Family] = [.items, .index, .leaves, .hints, .meta]
-
     private let database: Database
     private let damage: DamageRegister
     private var last: [UInt8]
     private(set) var bytes = 0
 
-    init(_ database: Database, _ damage: DamageRegister, from position: ScrubPosition) {
+    init(_ database: Database, _ damage: DamageRegister, after last: [UInt8]) {
         self.database = database
         self.damage = damage
-        last = position.after
+        self.last = last
     }
 
-    /// Reads about `maximumBytes` of a column family to find damage. Returns the position at which the next step of the
-    /// scrub continues; nil after the last row of all families.
-    mutating func read(_ family: Family, maximumBytes: Int) -> ScrubPosition? {
-        let rows = database.rows(family, lower: last.isEmpty ? [] : last + [0], upper: RowKey.end)
+    /// Reads about `maximumBytes` of items to find damage. Returns the next step of the scrub.
+    mutating func read(maximumBytes: Int) -> ScrubPosition.Step {
+        let rows = database.rows(.items, lower: last.isEmpty ? [] : last + [0], upper: RowKey.end)
         rows.seekToFirst()
         while rows.isAtRow, bytes < maximumBytes {
             rows.withRow { key, value in
                 last = Array(copying: key)
                 bytes += key.count + value.count
-                if family == .items { check(value) }
+                check(value)
             }
             rows.step(reverse: false)
         }
+        var hasMore = rows.isAtRow
         do throws(RocksFailure) {
             try rows.check()
         } catch {
             damage.note(StoreError(error))
-            if family == .items, readAroundDamage() { return ScrubPosition(family: family, after: last) }
-            return next(after: family)
+            hasMore = readAroundDamage()
         }
-        return rows.isAtRow ? ScrubPosition(family: family, after: last) : next(after: family)
-    }
-
-    private func next(after family: Family) -> ScrubPosition? {
-        guard let index = Self.order.firstIndex(of: family), index + 1 < Self.order.count else { return nil }
-        return ScrubPosition(family: Self.order[index + 1], after: [])
+        return hasMore ? .items(after: last) : .files(database.tableFiles[...])
     }
 
     private func check(_ record: Span<UInt8>) {
@@ -91,12 +85,20 @@ extension StoreReader {
     package func scrub(
         from position: ScrubPosition, maximumBytes: Int
     ) throws(StoreError) -> (next: ScrubPosition?, bytes: Int) {
-        let step = try engine.read { database throws(StoreError) in
-            var scrub = Scrub(database, engine.damage, from: position)
-            let next = scrub.read(position.family, maximumBytes: maximumBytes)
-            return (next: next, bytes: scrub.bytes)
+        switch position.step {
+        case .items(let last):
+            return try engine.read { database throws(StoreError) in
+                var scrub = Scrub(database, engine.damage, after: last)
+                let next = scrub.read(maximumBytes: maximumBytes)
+                return (next: ScrubPosition(step: next), bytes: scrub.bytes)
+            }
+        case .files(let files):
+            guard let file = files.first else {
+                engine.damage.removeRepaired(in: engine.directory)
+                return (nil, 0)
+            }
+            if let place = file.findDamage(in: engine.directory) { engine.damage.note(place) }
+            return (ScrubPosition(step: .files(files.dropFirst())), file.bytes)
         }
-        if step.next == nil { engine.damage.removeRepaired(in: engine.directory) }
-        return step
     }
 }

@@ -269,16 +269,17 @@ final class Database {
 extension Database {
     /// The column family that a damaged table file, such as `000012.sst`, belongs to; nil if the database has no such
     /// file.
-    func family(ofFile name: String) -> Family? {
-        guard let files = rocksdb_livefiles(pointer) else { return nil }
+    func family(ofFile name: String) -> Family? { tableFiles.first { $0.name == name }?.family }
+
+    var tableFiles: [TableFile] {
+        guard let files = rocksdb_livefiles(pointer) else { return [] }
         defer { rocksdb_livefiles_destroy(files) }
-        for index in 0..<rocksdb_livefiles_count(files) {
-            guard let path = rocksdb_livefiles_name(files, index), String(cString: path).hasSuffix(name),
-                let family = rocksdb_livefiles_column_family_name(files, index)
-            else { continue }
-            return names.family(named: String(cString: family))
+        return (0..<rocksdb_livefiles_count(files)).map { index in
+            TableFile(
+                name: String(String(cString: rocksdb_livefiles_name(files, index)).drop { $0 == "/" }),
+                bytes: rocksdb_livefiles_size(files, index),
+                family: names.family(named: String(cString: rocksdb_livefiles_column_family_name(files, index))))
         }
-        return nil
     }
 
     /// Creates an empty column family into which the rows of `family` are to be copied. Returns its handle, which this
