@@ -25,6 +25,16 @@ package enum DescriptorLimit {
         return Int(clamping: limit.rlim_cur)
     }
 
+    /// Makes the kernel's table of open files large enough for `count` descriptors, or for as many as are allowed. Must
+    /// be called before any thread is started.
+    ///
+    /// Linux doubles the table whenever it is full. In a process with threads it then waits until no processor reads
+    /// the old table (an RCU grace period), which stops the caller of `accept` for about ten milliseconds.
+    package static func reserve(_ count: Int) {
+        let highest = fcntl(STDIN_FILENO, F_DUPFD, Int32(clamping: min(count, current) - 1))
+        if highest >= 0 { close(highest) }
+    }
+
     private static let unknown = 1_024
 }
 

@@ -38,6 +38,7 @@ struct ServeCommand: ParsableCommand {
             let sources = SettingFiles(flags: flags, config: config)
             let configuration = try sources.read()
             if configuration.holdsSecrets { ProcessStart.protectMemory() }
+            DescriptorLimit.reserve(DescriptorBudget.limit(for: configuration.maximumConnections))
             let node = try Node(configuration)
             node.readSettings = { try sources.read() }
             node.supervisor = ServiceSupervisor(environment: ProcessInfo.processInfo.environment)

@@ -38,7 +38,8 @@ package struct DescriptorBudget: Equatable, Sendable {
             + "at most \(maximumConnections) connections are accepted; " + advice(needed)
     }
 
-    private static func limit(for connections: Int) -> Int { other + storeFilesRange.upperBound + connections }
+    /// Returns the number of file descriptors that a node needs in total to serve `connections` client connections.
+    package static func limit(for connections: Int) -> Int { other + storeFilesRange.upperBound + connections }
 
     private static func advice(_ needed: Int) -> String {
         "raise it to \(needed) (ulimit -n \(needed), or LimitNOFILE=\(needed) for systemd) and restart the node"
