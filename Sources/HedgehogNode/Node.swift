@@ -39,6 +39,9 @@ package final class Node {
     /// is too low.
     private var descriptorCheckNanoseconds: UInt64 = 0
     private var lastingProblems = LastingProblems()
+    /// Whether the node stops by itself to replace its damaged store. When `run` returns, the data directory is then
+    /// empty, and the caller should create and run another node with the same settings.
+    package private(set) var needsRestart = false
 
     /// Stops the node from any thread. The first call lets running requests finish, like the signal SIGTERM; the second
     /// one stops the node at once. Calls after the end of `run` have no effect.
@@ -79,6 +82,9 @@ package final class Node {
             loop.close()
             throw error
         }
+        // A node that has replaced its damaged store only joins its cluster, and forms no new one. [Otherwise: the
+        // stores of all nodes are damaged, and the nodes serve an empty database as if nothing had happened.]
+        if configuration.quarantine.isOccupied { configuration.cluster.bootstrapExpect = 0 }
         self.configuration = configuration
         metrics = NodeMetrics(configuration)
         do {
@@ -122,6 +128,7 @@ package final class Node {
         loop.close()
         shutdownWatchdog?.end()
         if let failure { throw failure }
+        if needsRestart { try configuration.quarantine.moveStore() }
     }
 }
 
@@ -177,9 +184,10 @@ extension Node {
 
     private func bootstrapped(_ record: ClusterRecord) {
         log.bootstrapped(record)
-        // `onBootstrapped`, which tells the program around the node that the cluster's bootstrap is complete, is called
-        // at the end of the loop iteration and not here. It may send requests to this node, which cannot answer them
-        // until the current method has returned.
+        if record.nodeIDs.count == 1 { log.info("a single node cannot check its wall clock against others; run NTP") }
+        // The callback `onBootstrapped` tells the program that embeds this node that the cluster has formed. The call
+        // is deferred to the end of the loop iteration: the callback may send requests to this node, and the node
+        // cannot answer before the current method returns.
         loop.enqueue { self.onBootstrapped?() }
     }
 
@@ -237,6 +245,7 @@ extension Node {
     /// node still serves. The next call lets running requests finish, for at most the shutdown timeout. The last call
     /// closes the connections whose requests still run.
     private func stop() {
+        needsRestart = false
         switch state {
         case .created: finish()
         case .serving(let services, let service):
@@ -260,7 +269,7 @@ extension Node {
         state = .stopping(services, service)
         services.isDraining = true
         log.info("stopping: no new connections; finishing \(server.counters.requestsInFlight) requests")
-        supervisor?.report(.stopping)
+        if !needsRestart { supervisor?.report(.stopping) }
         startWatchdog()
         let deadline = loop.nowMilliseconds + configuration.shutdownTimeoutMilliseconds
         server.drain { [self] in
@@ -349,7 +358,12 @@ extension Node {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
         let damage = store.takeNewDamage()
         for place in damage { log.damaged(place) }
-        if case .serving(let services, _) = state {
+        if case .serving(let services, let service) = state {
+            if !services.isLeaving, services.isStoreReplacementDue {
+                log.write(.error, "the store is damaged beyond repair: restarting with an empty one to recover", [])
+                needsRestart = true
+                return drain(services, service)
+            }
             if !damage.isEmpty { services.scrubber.damageFound() }
             services.scrubber.tick(nowNanoseconds: nowNanoseconds)
         }

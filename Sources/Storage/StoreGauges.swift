@@ -18,6 +18,8 @@ package struct StoreGauges: Equatable, Sendable {
     /// The error message of the last failure of the disk or of RocksDB; nil if nothing has failed since the store was
     /// opened.
     package var lastFailure: String?
+    /// Whether the data directory has damage that can be repaired only by replacing the whole directory.
+    package var isBeyondRepair = false
     /// The size in bytes of the writes that wait in the commit queue.
     package var queuedBytes = 0
     package var maximumQueueBytes = 0

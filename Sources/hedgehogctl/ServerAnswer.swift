@@ -78,6 +78,7 @@ struct HealthAnswer: ServerAnswer {
 struct ReadinessAnswer: ServerAnswer {
     struct Check: Decodable {
         let ok: Bool
+        let warning: String?
         let reason: String?
     }
 
@@ -87,7 +88,7 @@ struct ReadinessAnswer: ServerAnswer {
     var text: String {
         var grid = Grid([.init(title: "CHECK"), .init(title: "STATE")])
         for (name, check) in checks.sorted(by: { $0.key < $1.key }) {
-            grid.add([name, check.ok ? "ok" : check.reason ?? "not ok"])
+            grid.add([name, check.ok ? check.warning.map { "warning: \($0)" } ?? "ok" : check.reason ?? "not ok"])
         }
         return printable(status) + "\n\n" + grid.text
     }
@@ -153,6 +154,10 @@ struct ClusterStatus: ServerAnswer {
         let explanation: String
     }
 
+    struct DamageReport: Decodable {
+        let reason: String
+    }
+
     struct PurgeBlocked: Decodable {
         let count: Int
         let reason: String?
@@ -195,6 +200,7 @@ struct ClusterStatus: ServerAnswer {
     let totalNodes: Int
     let ringSize: Int
     let recovery: RecoveryProgress?
+    let damage: [DamageReport]?
     let purgeBlocked: PurgeBlocked?
     let change: MemberChange?
     let nodes: [NodeList.Entry]
@@ -210,6 +216,7 @@ struct ClusterStatus: ServerAnswer {
             let progress = "\(recovery.wholePartitions) of \(recovery.partitions) partitions recovered"
             facts.append("recovery     \(progress): \(recovery.explanation)")
         }
+        facts += (damage ?? []).map { "damage       \($0.reason)" }
         if let purgeBlocked, purgeBlocked.count > 0 {
             facts.append("purge        blocked in \(purgeBlocked.count) partitions: \(purgeBlocked.reason ?? "")")
         }

@@ -39,10 +39,14 @@ struct ServeCommand: ParsableCommand {
             let configuration = try sources.read()
             if configuration.holdsSecrets { ProcessStart.protectMemory() }
             DescriptorLimit.reserve(DescriptorBudget.limit(for: configuration.maximumConnections))
-            let node = try Node(configuration)
-            node.readSettings = { try sources.read() }
-            node.supervisor = ServiceSupervisor(environment: ProcessInfo.processInfo.environment)
-            try node.run(stoppingOn: [.terminate, .interrupt], reloadingOn: .hangUp)
+            var node = try Node(configuration)
+            while true {
+                node.readSettings = { try sources.read() }
+                node.supervisor = ServiceSupervisor(environment: ProcessInfo.processInfo.environment)
+                try node.run(stoppingOn: [.terminate, .interrupt], reloadingOn: .hangUp)
+                guard node.needsRestart else { return }
+                node = try Node(sources.read())
+            }
         } catch {
             StandardError.write("hedgehogdb: \(error)")
             throw ExitCode(1)
@@ -53,7 +57,6 @@ struct ServeCommand: ParsableCommand {
         [node.settings, cluster.settings, access.settings, tls.settings, limits.settings, log.settings]
             .reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
-
 }
 
 /// The sources of a node's settings. The files among them are read at the start and again at each SIGHUP.

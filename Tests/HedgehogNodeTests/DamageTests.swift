@@ -11,8 +11,8 @@ import Testing
 
     /// Returns a cluster whose items are in table files of RocksDB, one of which is damaged on the first node. With a
     /// `scrubRate` of 0 the nodes find the damage only when a client reads a damaged row.
-    private func damagedCluster(scrubRate: String = "0") throws -> TestCluster {
-        let cluster = try TestCluster(of: 3, [
+    private func damagedCluster(of nodes: Int = 3, scrubRate: String = "0") throws -> TestCluster {
+        let cluster = try TestCluster(of: nodes, [
             .operationTimeout: "2000", .replicaTimeout: "500", .antiEntropyInterval: "200", .scrubRate: scrubRate,
         ])
         cluster.client(0).makeTable("t")
@@ -73,6 +73,27 @@ import Testing
         #expect(damage.count == 1 && (damage.first?["file"] as? String)?.hasSuffix(".sst") == true)
         let checks = cluster.client(0).get("/readyz")?.json["checks"] as? [String: [String: Any]]
         #expect((checks?["damage"]?["warning"] as? String)?.contains(".sst") == true)
+    }
+
+    @Test("A node that lost its disk recovers although one of the two others has a damaged block")
+    func recoveryAroundDamage() throws {
+        let cluster = try damagedCluster()
+        cluster.stop(2)
+        try FileManager.default.removeItem(atPath: cluster.directory(2).path)
+        try cluster.start(2)
+        cluster.poll(2, "has recovered") { $0.get("/readyz")?.status == 200 }
+        cluster.stop(0)
+        for number in Self.keys { #expect(cluster.client(2).get(item(number))?.status == 200) }
+    }
+
+    @Test("A single node shows its damage with the way out, and serves everything else")
+    func alone() throws {
+        let cluster = try damagedCluster(of: 1)
+        let statuses = Self.keys.compactMap { cluster.client(0).get(item($0))?.status }
+        #expect(Set(statuses) == [200, 503] && statuses.count { $0 == 503 } < 100)
+        #expect(cluster.client(0).put(item(1_000), "{}")?.status == 200)
+        let ready = try #require(cluster.client(0).get("/readyz"))
+        #expect(ready.status == 200 && ready.text.contains("no other replica: restore a backup"))
     }
 
     @Test("The scrub finds damage that no client reads, and the rows are restored")

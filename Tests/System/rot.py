@@ -8,16 +8,18 @@ are overwritten. The test fails if
   - replicas are not equal at the end, or a node that is asked alone lacks an item.
 
 After the rounds, every node merges the damaged table file with others, which fails until the node has replaced the
-file. Then bits flip in the log of one killed node after the other; each recovers from the other two.
+file. Then bits flip in the log of one killed node after the other; each recovers from the other two. At last, each
+other kind of file is damaged on one node, which must repair or replace its store by itself. Prints one table.
 """
 
 import glob
 import os
 import random
+import shutil
 import time
 
 from harness.bulk_requests import perform
-from harness.checks import require
+from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.http_client import request
@@ -30,8 +32,8 @@ POLL_SECONDS = 0.25
 # only.
 DATA_SHARE = 0.8
 PIPELINE = 50
-# RocksDB merges the table files that were written last once there are four of them. The test makes that many, so that
-# RocksDB reads the damaged files.
+# RocksDB starts a compaction once there are four newly flushed table files. The test creates that many, so that a
+# compaction reads the files that the test has corrupted.
 FILES_TO_MERGE = 4
 LOG_BLOCK = 32 << 10
 
@@ -59,6 +61,19 @@ def damage_table_file(node, share):
     path = max(glob.glob(os.path.join(node.store, "*.sst")), key=os.path.getsize)
     flip_bit(path, int(os.path.getsize(path) * DATA_SHARE * share))
     return os.path.basename(path)
+
+
+def file_of(node, kind):
+    """Returns the path of the newest file whose name begins with `kind`, or else of the newest table file of the column
+    family with that name, which RocksDB notes in each file."""
+    for path in sorted(glob.glob(os.path.join(node.store, "*")), reverse=True):
+        if os.path.basename(path).startswith(kind):
+            return path
+        if path.endswith(".sst"):
+            with open(path, "rb") as file:
+                if b"name" + kind.encode() in file.read():
+                    return path
+    raise FileNotFoundError(f"{node.store} has no file of {kind}")
 
 
 def damage_log(node):
@@ -89,10 +104,11 @@ class Rot:
         # find the bits that the test has flipped.
         self.cluster = Cluster(test.folder, flags=[
             "--log-format", "text", "--access-log", "errors", "--block-cache", "1MiB", "--scrub-rate", "100MiB",
-            "--operation-timeout-ms", "2000", "--replica-timeout-ms", "1000"])
+            "--operation-timeout-ms", "2000", "--replica-timeout-ms", "1000", "--heartbeat-interval-ms", "300"])
         test.at_end(self.cluster.end)
         self.versions = {}
         self.version = 0
+        self.rows = []
 
     def run(self):
         self.cluster.start_all()
@@ -109,9 +125,14 @@ class Rot:
         self.checks.expect(all(found), f"each node has found damage: {found}")
         self._merge_damaged_files()
         self._recover_from_damaged_logs()
+        self._damage_other_files()
         Convergence(self.cluster, TABLE, [key(number) for number in range(0, self.values.items, 97)]).expect(
             self.checks, REPAIR_SECONDS, "the last repair")
         self._read("eventual")
+        self._damage_all_stores()
+        print(f"  {'damaged':<28} {'repair':<32} seconds")
+        for damaged, repair, seconds in self.rows:
+            print(f"  {damaged:<28} {repair:<32} {seconds or 0:7.1f}")
 
     def _write(self, numbers, version):
         numbers = list(numbers)
@@ -130,6 +151,7 @@ class Rot:
         counts = [int(new - old) for new, old in zip(restored, before)]
         self.checks.expect(took is not None, f"all damaged rows are restored after {took or REPAIR_SECONDS:.1f} s: "
                            f"{counts} on the three nodes")
+        self.rows.append(("items on all nodes", f"{sum(counts)} rows restored", took))
         self._write_some()
 
     def _damage_table_files(self):
@@ -151,6 +173,7 @@ class Rot:
         took = seconds_until(lambda: not any(map(os.path.exists, paths)))
         self.checks.expect(took is not None, f"the damaged files {', '.join(files)} are replaced after "
                            f"{took or REPAIR_SECONDS:.1f} s")
+        self.rows.append(("items, met by compactions", "files replaced", took))
         took = self._repaired()
         self.checks.expect(took is not None, "no row stays damaged in the new files")
         self._read("strong")
@@ -167,7 +190,42 @@ class Rot:
                 notices = f"the log file {name} is damaged" in file.read()
             self.checks.expect(notices, f"{node.node_id} names its damaged log {name}, and votes again after "
                                f"{seconds:.1f} s")
+            self.rows.append((f"log of {node.node_id}", "recovery", seconds))
             self._read("strong")
+
+    def _damage_other_files(self):
+        node = self.cluster.node(1)
+        quarantine = os.path.join(node.store, "damaged")
+        for kind in ("index", "hints", "meta", "MANIFEST", "CURRENT"):
+            self.cluster.terminate(2)
+            node.ask("PUT", item_target(TABLE, key(0), "strong"), value(0, self.versions[0]))
+            node.terminate()
+            node.start_and_wait()
+            node.terminate()
+            path = file_of(node, kind)
+            flip_bit(path, 10)
+            self.cluster.node(2).start_and_wait()
+            node.start()
+            seconds = seconds_until(lambda kind=kind, path=path: node.is_ready() if (
+                not os.path.exists(path) if kind == "index" else os.path.isdir(quarantine)) else False)
+            is_replaced = os.path.isdir(quarantine)
+            require(seconds is not None and is_replaced == (kind != "index"),
+                    f"the node repairs damage in {kind} by itself {'' if seconds is not None else node.log_tail()}")
+            self.rows.append((kind, "store replaced, recovery" if is_replaced else "rebuilt", seconds))
+            shutil.rmtree(quarantine, ignore_errors=True)
+            self._read("strong")
+
+    def _damage_all_stores(self):
+        for node in self.cluster.nodes:
+            node.terminate()
+            flip_bit(file_of(node, "MANIFEST"), 10)
+            os.remove(node.log_path)
+        for node in self.cluster.nodes:
+            node.start()
+        for node in self.cluster.nodes:
+            wait_until(lambda node=node: node.has_logged("not serving yet"), f"{node.node_id} waits for its cluster")
+        self.checks.expect(not any(node.is_ready() for node in self.cluster.nodes),
+                           "nodes whose stores are all damaged form no new and empty cluster")
 
     def _write_some(self):
         self.version += 1

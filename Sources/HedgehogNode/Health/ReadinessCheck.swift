@@ -35,10 +35,16 @@ extension NodeServices {
     /// only requests for the damaged data. If a load balancer stopped using the node, one replica of all its other data
     /// would be missing.
     private var damageWarning: String? {
+        if let storeReplacementAdvice { return storeReplacementAdvice }
         let places = store.damagedPlaces
         guard let first = places.first else { return nil }
         let more = places.count > 1 ? ", and \(places.count - 1) more places" : ""
-        return "damaged data on the disk: \(first.name)\(more); other replicas answer for it; check the disk"
+        let command = "`hedgehogctl accept-data-loss \(configuration.nodeID) --yes`"
+        let advice = member.record?.quorums.replicas == 1
+            ? "there is no other replica: restore a backup, or give the damaged items up with \(command)"
+            : "other replicas answer for it; if hedgehog_storage_damaged_rows stays above 0, too few of them are "
+                + "intact, and \(command) takes what they have"
+        return "damaged data on the disk: \(first.name)\(more); check the disk; \(advice)"
     }
 
     /// A warning for `/readyz` if this node has refused the certificate of another one within the last minute.

@@ -9,7 +9,7 @@ package struct ClusterConfiguration: Sendable {
     /// them.
     package let seeds: [Endpoint]
     /// The number of members of the cluster that the node bootstraps with others; 0 if it is to join one that exists.
-    package let bootstrapExpect: Int
+    package internal(set) var bootstrapExpect: Int
     package let replicas: Int
     package let readQuorum: Int?
     package let writeQuorum: Int?

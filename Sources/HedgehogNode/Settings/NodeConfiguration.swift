@@ -20,7 +20,7 @@ package struct NodeConfiguration: Sendable {
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.
     package let advertise: Endpoint?
     package let dataDirectory: String
-    package let cluster: ClusterConfiguration
+    package internal(set) var cluster: ClusterConfiguration
     package let access: AccessSettings
     /// How connections with clients and other nodes are encrypted; nil if TLS is off.
     package let tls: TLSSettings?

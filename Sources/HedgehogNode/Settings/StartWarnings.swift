@@ -13,9 +13,14 @@ extension NodeConfiguration {
         }
         if !isBootstrapped, cluster.bootstrapExpect == 1, !cluster.fixedSettingsGiven.contains(.bootstrapExpect) {
             warnings.append(
-                "neither --seed-nodes nor --bootstrap-expect was given: this node now becomes a cluster of one, for "
-                    + "good; if it should join others, stop it, delete \(dataDirectory) and start it with both flags; "
+                "neither --seed-nodes nor --bootstrap-expect was given: this node now becomes a cluster of one; "
+                    + "if it should join others, stop it, delete \(dataDirectory) and start it with both flags; "
                     + "--bootstrap-expect 1 confirms a single node")
+        }
+        if quarantine.isOccupied {
+            warnings.append(
+                "\(quarantine.folder) holds a damaged store that this node has replaced: check the disk, and delete "
+                    + "the folder once the node is ready; until then no further damaged store is replaced")
         }
         if access.tokens == nil, let publicAddress {
             warnings.append(

@@ -27,6 +27,14 @@ extension Store {
                 return try open(owner, partitions)
             }
         }
-        return try open(configuration.nodeID, configuration.cluster.partitions)
+        let quarantine = configuration.quarantine
+        if quarantine.isUnfinished { try quarantine.moveStore() }
+        do {
+            return try open(configuration.nodeID, configuration.cluster.partitions)
+        } catch StoreOpenError.damaged(_, let why) where configuration.mayReplaceStore {
+            StandardError.write("hedgehogdb: the store is damaged, and is moved to \(quarantine.folder): \(why)")
+            try quarantine.moveStore()
+            return try open(configuration.nodeID, configuration.cluster.partitions)
+        }
     }
 }

@@ -46,6 +46,10 @@ final class Committer {
     private var uncopiedFamilies: Set<Family> = []
     /// The copy that is being made of a damaged column family and will replace it; nil while none is being made.
     private var copy: FamilyCopy?
+    /// How many of the damaged blocks that reads have found were looked at by the commit thread.
+    private var examinedDamage: UInt64 = 0
+    /// Whether the last attempt to reopen the database has failed because its files are damaged.
+    private var cannotReopen = false
 
     init(_ dependencies: Dependencies, loaded: LoadedState) {
         engine = dependencies.engine
@@ -346,6 +350,7 @@ extension Committer {
         health.checkDisk(nowNanoseconds: now) { engine.isInPlace }
         var outcome = CommitOutcome()
         if health.fault == nil, let database = engine.commitThreadDatabase {
+            examineDamage(in: database)
             checkBackgroundErrors(of: database)
             outcome.restoredLogs = restoreLogs(of: database)
         }
@@ -442,6 +447,7 @@ extension Committer {
             resume(with: loaded)
             return CommitOutcome.Reopened(tables: loaded.tables, meta: loaded.meta)
         } catch {
+            if case .damaged = error { cannotReopen = true }
             health.fail(error)
             return nil
         }
@@ -455,6 +461,7 @@ extension Committer {
         batch.versions.removeAll()
         unsyncedSinceNanoseconds = nil
         reopens += 1
+        cannotReopen = false
         harmlessErrors = 0
         logs.reset()
         health.clearFault()
@@ -469,6 +476,8 @@ extension Committer {
         now.diskReserveBytes = health.disk.reserveBytes
         now.blockCacheBytes = engine.blockCacheUsedBytes
         now.reopens = reopens
+        now.isBeyondRepair = cannotReopen || !uncopiedFamilies.isEmpty
+            || !damagedFamilies.isSubset(of: FamilyCopy.possibleFamilies)
         engine.commitThreadDatabase?.fill(&now)
         gauges.publish(now)
     }
@@ -489,7 +498,20 @@ extension Committer {
         health.reopenSoon()
     }
 
-    /// Copies the next rows of a damaged column family. After the last one, the copy takes the place of the family.
+    /// Notes the column families in which reads or the scrub have found damage, so that they are replaced before a
+    /// compaction meets it. That of the items is left out, because other replicas restore its rows one by one.
+    private func examineDamage(in database: Database) {
+        let found = engine.damage.found
+        guard found > examinedDamage else { return }
+        examinedDamage = found
+        let names = Set(engine.damage.places.compactMap(\.file))
+        for file in database.tableFiles where names.contains(file.name) {
+            if let family = file.family, family != .items { damagedFamilies.insert(family) }
+        }
+    }
+
+    /// Copies the next few rows from a column family with a damaged table file into a new column family. When all rows
+    /// are copied, the new family replaces the damaged one.
     private func copyDamagedFamily() {
         guard !damagedFamilies.isEmpty, health.fault == nil, let database = engine.commitThreadDatabase else { return }
         if health.isShortOfSpace {

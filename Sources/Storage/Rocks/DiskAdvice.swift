@@ -1,6 +1,6 @@
 /// Sentences for operators about failures of the disk: the message of RocksDB, which names the file and the offset if
 /// they are known, and the command that helps.
-enum DiskAdvice {
+package enum DiskAdvice {
     static func sentence(_ failure: RocksFailure, directory: String) -> String {
         "\(failure.message); \(remedy(failure, directory: directory))"
     }
@@ -24,7 +24,7 @@ enum DiskAdvice {
     }
 
     /// Tells the operator what to do about damage that the store cannot repair by itself: replace the data directory.
-    static func replaceDirectory(_ directory: String) -> String {
+    package static func replaceDirectory(_ directory: String) -> String {
         "stop the node and move its data away: mv '\(directory)' '\(directory).damaged'; then start it again, and it "
             + "recovers from the other replicas; without any, restore a backup first"
     }
