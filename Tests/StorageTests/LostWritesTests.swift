@@ -216,13 +216,14 @@ import Testing
     }
 
     @Test("After a crash of the machine, a store that syncs at intervals recovers; one that syncs each write does not",
-        arguments: [(StoreOptions.Sync.always, false), (.interval(milliseconds: 60_000), true)])
-    func machineCrash(sync: StoreOptions.Sync, recovers: Bool) throws {
+        arguments: [StoreOptions.Sync.always, .interval(milliseconds: 60_000)], [true, false])
+    func machineCrash(sync: StoreOptions.Sync, knowsBootID: Bool) throws {
+        let recovers = sync != .always
         let crashed = scratch.path + "/crashed"
         try fill(replicas: 3, sync: sync) { try FileManager.default.copyItem(atPath: directory, toPath: crashed) }
         let file = URL(filePath: crashed + "/SYNCED")
         var record = try #require(DurabilityRecord(decoding: Array(try Data(contentsOf: file))))
-        record.machineRun ^= 1
+        record.machineRun = knowsBootID ? record.machineRun ^ 1 : 0
         try Data(record.encoded).write(to: file)
         let store = try open(crashed, sync: sync)
         #expect((store.lostWrites != nil) == recovers)

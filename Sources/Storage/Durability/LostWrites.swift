@@ -19,11 +19,7 @@ extension LostWrites {
     ) -> LostWrites? {
         // Writes that were not synced are lost only when the machine restarts, not when the process ends.
         let isSameRun = record.machineRun != 0 && record.machineRun == DurabilityFile.machineRun
-        if record.syncsAtIntervals, !record.isClosed, !isSameRun {
-            return record.machineRun == 0 ? nil : LostWrites(
-                evidence: "the machine stopped while the node ran with --sync interval, which may have lost the last "
-                    + "acknowledged writes", isCertain: false)
-        }
+        let mayLackTail = record.syncsAtIntervals && !record.isClosed && !isSameRun
         guard let files = LogFiles(in: directory) else { return nil }
         // RocksDB removes a log file when all its rows have reached table files, and changes the manifest before that.
         // So the log file that the last run recorded as needed must still exist if the manifest has not changed since.
@@ -31,9 +27,15 @@ extension LostWrites {
             && files.manifest?.bytes == record.manifestBytes && record.oldestLog > 0
         if isSameManifest {
             let oldest = files.logs.first { $0.number == record.oldestLog }
-            guard let oldest, oldest.bytes >= record.oldestLogBytes else {
+            guard let oldest, mayLackTail || oldest.bytes >= record.oldestLogBytes else {
                 return LostWrites(evidence: state(of: oldest, number: record.oldestLog), isCertain: true)
             }
+        }
+        if mayLackTail {
+            let event = record.machineRun == 0 ? "the process or the machine" : "the machine"
+            return LostWrites(
+                evidence: "\(event) stopped while the node ran with --sync interval, which may have lost the last "
+                    + "acknowledged writes", isCertain: false)
         }
         var scan = LogScan()
         for log in files.logs where !isSameManifest || log.number >= record.oldestLog {
