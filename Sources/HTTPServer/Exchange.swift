@@ -51,6 +51,8 @@ package final class Exchange {
     package let receivedAtNanoseconds: UInt64
     /// The client's address and port.
     package let peer: String
+    /// Whether the request arrived over TLS.
+    package let isEncrypted: Bool
     /// An object that the request handler attaches to keep its own data about the request. The server does not use it.
     package var attachment: AnyObject?
     package private(set) var outcome: Outcome
@@ -85,6 +87,7 @@ package final class Exchange {
         self.isLast = isLast
         hasWholeBody = !streamsBody
         peer = connection.peer
+        isEncrypted = connection.stream.isEncrypted
         outcome = Outcome(requestBytes: request.byteCount)
     }
 

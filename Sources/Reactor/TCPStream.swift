@@ -232,6 +232,8 @@ extension TCPStream {
     /// Whether the connection can send: it has no cipher, or the handshake of the cipher is complete.
     package var isReady: Bool { cipher?.isReady ?? true }
 
+    package var isEncrypted: Bool { cipher != nil }
+
     /// Whether the client has a certificate for `name`, such as a node id, that this process trusts. A node checks in
     /// this way who sent it a message. False without encryption.
     package func isPeer(_ name: String) -> Bool { cipher?.isPeer(name) ?? false }

@@ -8,11 +8,14 @@ The test fails if
   - a node accepts an old version of TLS, a renegotiation, a certificate of another authority, plain HTTP, or a message
     that claims to come from another node;
   - the log and /readyz do not name an expired certificate that was refused;
-  - SIGHUP does not put a new certificate to use, or ends connections, or a broken file stops what worked.
+  - SIGHUP does not put a new certificate to use, or ends connections, or a broken file stops what worked;
+  - a client may take for ever for its handshake, or a node with a private key may write a core dump;
+  - spans do not reach a collector that requires TLS and a client certificate.
 """
 
 import concurrent.futures
 import http.client
+import http.server
 import random
 import re
 import signal
@@ -27,7 +30,7 @@ from harness.certificates import Certificates
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import Connection, Unanswered, ask_once, request
-from harness.node import NodeFailure
+from harness.node import Node, NodeFailure
 from harness.node_queries import ask_json, item_target, long_iterations, metric, unequal_keys
 
 TABLE = "secrets"
@@ -127,10 +130,31 @@ class PiecewiseClient:
         return answer
 
 
+class EncryptedCollector(http.server.ThreadingHTTPServer):
+    """Keeps the bodies of all requests. Requires TLS and a client certificate."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            self.server.received += self.rfile.read(int(self.headers["Content-Length"]))
+            self.send_response_only(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+    def __init__(self, certificates):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.received = b""
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=certificates.path("authority.pem"))
+        context.load_cert_chain(certificates.path("node-2.pem"), certificates.path("node-2.key"))
+        context.verify_mode = ssl.CERT_REQUIRED
+        self.socket = context.wrap_socket(self.socket, server_side=True)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
 class TLSTest:
     def __init__(self, test):
         self.values = test.values
         self.checks = test.checks
+        self.test = test
         self.certificates = Certificates(f"{test.folder}/tls", ["node-1", "node-2", "node-3"])
         self.foreign = Certificates(f"{test.folder}/foreign", ["node-1"])
         self.tls = self.certificates.context()
@@ -145,12 +169,17 @@ class TLSTest:
         node = self.cluster.node(1)
         self._refusals(node)
         self._expired_peer(node)
+        slow = socket.create_connection(node.address, timeout=WAIT_SECONDS)
+        slow.sendall(b"\x16\x03")
         self._sessions(node)
         self._pieces(node)
         self._early_ends(node)
         self._handshakes(node)
         self._refused_reload(node)
         self._reload(node)
+        self._core_dumps(node)
+        self._export()
+        self.checks.expect(is_ended(slow), "a handshake that does not go on is ended")
         self._renegotiation(node)
 
     def _change_modes(self):
@@ -257,6 +286,26 @@ class TLSTest:
         client.socket.close()
         self.checks.expect(answer.startswith(b"HTTP/1.1 200"), "a client that closes its sending side gets its answer")
 
+    def _core_dumps(self, node):
+        with open(f"/proc/{node.process.pid}/limits", encoding="ascii") as file:
+            self.checks.expect(re.search(r"Max core file size +0 +0 ", file.read()), "core dumps are forbidden")
+
+    def _export(self):
+        collector = EncryptedCollector(self.certificates)
+        self.test.at_end(collector.shutdown)
+        path = self.certificates.path
+        settings = {"ENDPOINT": f"https://127.0.0.1:{collector.server_port}", "PROTOCOL": "http/json",
+                    "COMPRESSION": "none", "CERTIFICATE": path("authority.pem"),
+                    "CLIENT_CERTIFICATE": path("node-1.pem"), "CLIENT_KEY": path("node-1.key")}
+        node = Node(f"{self.test.folder}/exporting", flags=self.certificates.flags("node-1"), command_prefix=[
+            "env", *(f"OTEL_EXPORTER_OTLP_{name}={value}" for name, value in settings.items())])
+        self.test.at_end(node.end)
+        node.tls = self.tls
+        node.start_and_wait()
+        node.ask("GET", "/api/v1/tables")
+        scheme = wait_until(lambda: re.search(rb'"url.scheme"[^}]*"(\w+)"}', collector.received), "a span arrives")[1]
+        self.checks.expect(scheme == b"https", f"a span is exported over TLS, with the URL scheme {scheme.decode()}")
+
     def _renegotiation(self, node):
         node.terminate()
         node.flags += ["--tls-minimum", "1.2"]
@@ -274,6 +323,7 @@ class TLSTest:
     def _handshakes(self, node):
         writer = Writer(self.cluster.nodes, self.tls)
         writer.start()
+        table = descriptor_table_size(node)
         held = long_iterations(node, ITERATION_BOUND)
         before = metric(node, "hedgehog_tls_handshakes_total", result="complete")
         started = time.monotonic()
@@ -285,6 +335,8 @@ class TLSTest:
         self.checks.expect(not writer.problems and (held == 0 or not self.values.timed),
                            f"{held:.0f} loop iterations took longer than {ITERATION_BOUND} s meanwhile, under load "
                            f"{writer.problems[:2] or ''}")
+        self.checks.expect(descriptor_table_size(node) == table,
+                           f"the kernel did not stop the node to enlarge its table of {table} descriptors")
         for client in clients:
             client.send(request("GET", "/livez"))
         statuses = {client.receive().status for client in clients}
@@ -315,6 +367,21 @@ class TLSTest:
             new = node.connect().socket.getpeercert()["serialNumber"]
         self.checks.expect(new != old, "new connections get the new certificate after SIGHUP")
         self.checks.expect(connection.ask("GET", "/livez").status == 200, "a connection with the old one goes on")
+
+
+def is_ended(connection):
+    """Waits until the other side ends the connection. False if the socket's timeout comes first."""
+    try:
+        return connection.recv(1) == b""
+    except ConnectionResetError:
+        return True
+    except TimeoutError:
+        return False
+
+
+def descriptor_table_size(node):
+    with open(f"/proc/{node.process.pid}/status", encoding="ascii") as file:
+        return int(re.search(r"FDSize:\s+(\d+)", file.read())[1])
 
 
 def capture_heartbeat(sender, target, certificates):

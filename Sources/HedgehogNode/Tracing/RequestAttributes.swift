@@ -24,6 +24,7 @@ struct RequestAttributes: SpanAttributeSource {
     private let request: AccessRecord
     private let method: RequestMethod
     private let minorVersion: UInt8
+    private let isEncrypted: Bool
     private let node: ServingNode
     private let headBytes: Int
 
@@ -34,13 +35,15 @@ struct RequestAttributes: SpanAttributeSource {
     /// Creates the span attributes of a finished request. `headBytes` is the size in bytes of the received request
     /// head. A small head is kept in memory until the attributes are written.
     init(
-        _ request: AccessRecord, method: RequestMethod, minorVersion: UInt8, headBytes: Int, at node: ServingNode
+        _ request: AccessRecord, method: RequestMethod, minorVersion: UInt8, isEncrypted: Bool = false,
+        headBytes: Int, at node: ServingNode
     ) {
         let keepsHead = headBytes <= Self.keptHeadBytes
         self.request = keepsHead ? request : request.withoutHead
         self.headBytes = min(headBytes, Self.keptHeadBytes)
         self.method = method
         self.minorVersion = minorVersion
+        self.isEncrypted = isEncrypted
         self.node = node
     }
 
@@ -87,7 +90,7 @@ struct RequestAttributes: SpanAttributeSource {
         } else {
             body("http.request.method", .text(method.rawValue))
         }
-        body("url.scheme", .text("http"))
+        body("url.scheme", .text(isEncrypted ? "https" : "http"))
         if node.showsKeys { visitPathAndQuery(body) }
         if let route = request.route { body("http.route", .text(route)) }
     }

@@ -50,7 +50,7 @@ final class RequestSpans {
         span.attach(
             RequestAttributes(
                 request, method: exchange.context.method, minorVersion: exchange.head.minorVersion,
-                headBytes: exchange.head.bytes.count, at: place))
+                isEncrypted: exchange.isEncrypted, headBytes: exchange.head.bytes.count, at: place))
         if exchange.outcome.wasCut {
             span.fail("cut", "the connection broke before the answer was complete")
         } else if request.status >= 500 {
