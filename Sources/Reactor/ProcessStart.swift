@@ -47,7 +47,7 @@ package enum ProcessStart {
     /// process has left blocked are unblocked.
     private static func ignoreSignals() {
         var ignored: [Int32] = [SIGHUP, SIGPIPE, SIGALRM, SIGUSR1, SIGUSR2, SIGXFSZ, SIGVTALRM, SIGPROF, SIGIO]
-        ignored += [SIGTTOU, SIGTTIN]
+        ignored += [SIGTTOU, SIGTTIN, SIGXCPU]
         #if os(Linux)
         ignored += [SIGPWR, SIGSTKFLT] + Array(__libc_current_sigrtmin()...__libc_current_sigrtmax())
         #endif

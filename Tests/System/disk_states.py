@@ -218,6 +218,22 @@ class DiskStates:
         self.expect(b"remount" in ready.body, f"readyz names the way out: {ready.body}")
         return "runs on", 1, seconds
 
+    def failing_syncs(self, disk):
+        """Every sync fails with EIO. Reads go on, and the node takes writes again when the disk does."""
+        library, switch = (os.path.join(disk.folder, name) for name in ("failing_sync.so", "broken"))
+        source = os.path.join(os.path.dirname(__file__), "faults/failing_sync.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        disk.node.terminate()
+        disk.node.command_prefix = ["env", f"LD_PRELOAD={library}", f"FAIL_SYNCS_WHILE={switch}"]
+        disk.node.start_and_wait()
+        disk.put(0)
+        os.mkdir(switch)
+        refusal = disk.put(1)
+        self.expect(refusal.status == 503 and b"Input/output" in refusal.body, f"a write is refused: {refusal.body}")
+        self.check_reads(disk, 3)
+        os.rmdir(switch)
+        return "disk works", 1, wait_for(lambda: disk.put(2).status == 200, WAY_OUT_SECONDS, "writes after EIO")
+
     def removed(self, disk):
         """Somebody removes the data directory. The node notices it within a second."""
         disk.put(0)
@@ -294,6 +310,7 @@ def run(test):
                     states.run(f"full by {filled_by}", kind, mebibytes, states.full(filled_by, then))
     smallest = min(sizes)
     states.run("directory removed", "tmpfs", smallest, states.removed)
+    states.run("syncs fail", "tmpfs", smallest, states.failing_syncs)
     for damage in ("removed", "emptied"):
         states.run(f"log {damage}", "tmpfs", smallest, states.lost_log(damage))
     if "ext4" in kinds:

@@ -23,7 +23,7 @@ TRACES_PER_SECOND = 7
 # Signals that a node must survive, such as SIGHUP when its terminal is closed. docs/development.md names the few
 # signals that end a node.
 HARMLESS = ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGALRM", "SIGPIPE", "SIGVTALRM", "SIGPROF", "SIGIO", "SIGXFSZ", "SIGPWR",
-            "SIGTTOU", "SIGTTIN", "SIGRTMIN", "SIGRTMAX"]
+            "SIGTTOU", "SIGTTIN", "SIGXCPU", "SIGRTMIN", "SIGRTMAX"]
 
 Row = namedtuple("Row", "environment outcome status seconds")
 

@@ -42,6 +42,19 @@ class Put {
     }
 }
 """
+GO_PROGRAM = """
+package main
+
+import ("bytes"; "fmt"; "net/http"; "os")
+
+func main() {
+    body, _ := os.ReadFile(os.Args[2])
+    request, _ := http.NewRequest("PUT", os.Args[1], bytes.NewReader(body))
+    if answer, err := http.DefaultClient.Do(request); err != nil { fmt.Println(err) } else {
+        fmt.Println(answer.StatusCode)
+    }
+}
+"""
 
 
 def by_http_client(node, path):
@@ -91,6 +104,13 @@ def clients(folder):
         with open(source, "w", encoding="ascii") as file:
             file.write(JAVA_PROGRAM)
         found["java HttpClient"] = by_command("java", source, "URL", "FILE")
+    if shutil.which("go"):
+        with open(os.path.join(folder, "put.go"), "w", encoding="ascii") as file:
+            file.write(GO_PROGRAM)
+        program = os.path.join(folder, "put")
+        subprocess.run(["go", "build", "-o", program, file.name], check=True,
+                       env={**os.environ, "GOCACHE": os.path.join(folder, "go")})
+        found["go net/http"] = by_command(program, "URL", "FILE")
     return found
 
 

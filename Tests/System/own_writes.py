@@ -19,6 +19,7 @@ from harness.node_queries import ask_json, item_target
 
 TABLE = "own"
 KEYS = 400
+COLUMNS = "{:>5}  {:<10} {:>7}  {:<10} {:>6} {:>6}"
 CONNECTIONS = [1, 8, 48]
 
 
@@ -90,15 +91,14 @@ def measure(test, cluster, keys, holds, connections, is_split):
     tries = sum(client.tries for client in clients)
     misses = [miss for client in clients for miss in client.misses]
     statuses = sum((client.statuses for client in clients), Counter())
-    where = "a replica" if holds else "no replica"
-    how = "separate connections" if is_split else "one connection"
+    row = COLUMNS.format(len(cluster.nodes), "a replica" if holds else "no replica", connections,
+                         "separate" if is_split else "the same", tries, len(misses))
     test.checks.expect(not misses and statuses == {"PUT 200": tries, "DELETE 200": tries}, (
-        f"{len(cluster.nodes)} nodes, through {where} of the key, {connections:2} clients, {how}: "
-        f"{len(misses)} misses in {tries} tries{''.join(f'; {miss}' for miss in misses[:2])}"
-        + ("" if len(statuses) == 2 else f"; {dict(statuses)}")))
+        row + "".join(f"; {miss}" for miss in misses[:2]) + ("" if len(statuses) == 2 else f"; {dict(statuses)}")))
 
 
 def run(test):
+    test.say("      " + COLUMNS.format("nodes", "through", "clients", "connection", "tries", "misses"))
     for count in (3, 5):
         cluster = Cluster(os.path.join(test.folder, str(count)), count=count, flags=["--access-log", "off"])
         test.at_end(cluster.end)
