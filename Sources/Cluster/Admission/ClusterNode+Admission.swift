@@ -1,4 +1,5 @@
-// How full the replica windows of this node are, and how many bytes of writes wait for room in them, for metrics.
+// Metrics of write admission: the bytes of writes that each replica has yet to answer, and the bytes of writes that are
+// held back because a replica has too many to answer.
 extension ClusterNode {
     package struct ReplicaWindowStatus: Equatable, Sendable {
         package let nodeID: NodeID
@@ -8,7 +9,8 @@ extension ClusterNode {
         package let limitBytes: Int
     }
 
-    /// How full the replica window of each member is, this node included; empty until the cluster is bootstrapped.
+    /// For each member, this node included, the bytes of client writes that it has yet to answer, and the limit for
+    /// these bytes. Empty until the cluster is bootstrapped.
     package var replicaWindows: [ReplicaWindowStatus] {
         guard let active else { return [] }
         let admission = active.coordinator.services.admission
@@ -20,6 +22,6 @@ extension ClusterNode {
         }
     }
 
-    /// The bytes of client writes that have not begun, because they wait for room in replica windows.
+    /// The bytes of client writes that have not begun, because their replicas have too many unanswered writes.
     package var waitingWriteBytes: Int { active?.coordinator.services.admission.waitingBytes ?? 0 }
 }

@@ -1,5 +1,5 @@
-/// The replica window of one replica: the bytes of client writes that this node has sent to it and that it has not
-/// answered yet. The faster the replica has answered so far, the more bytes the window admits.
+/// Flow control for client writes from this node to one replica. It counts and limits the bytes that were sent but not
+/// answered yet. The faster the replica has answered so far, the higher the limit is.
 struct ReplicaWindow {
     private(set) var occupiedBytes = 0
     private var rate = DrainRate()
@@ -18,8 +18,8 @@ struct ReplicaWindow {
         occupiedBytes += bytes
     }
 
-    /// Takes a write out of the replica window, because the replica has answered it or this node no longer waits for
-    /// the answer.
+    /// Subtracts the size of one write from the total size of the writes in flight to the replica. Called when the
+    /// replica has answered the write, or when this node stops waiting for the answer.
     mutating func leave(_ bytes: Int, isAnswered: Bool, nowNanoseconds now: UInt64) {
         precondition(bytes <= occupiedBytes, "a write has left the window of a replica that it had not entered")
         occupiedBytes -= bytes
@@ -36,13 +36,14 @@ struct ReplicaWindow {
         return max(Int(bytes), limits.minimumWindowBytes)
     }
 
-    /// Whether a write of this size fits into the replica window. An empty window admits any size.
+    /// Whether a write of this size keeps the replica within its limit for the bytes of unanswered writes. True for any
+    /// size if the replica has no unanswered write.
     func hasRoom(for bytes: Int, nowNanoseconds now: UInt64) -> Bool {
         occupiedBytes == 0 || occupiedBytes + bytes <= limitBytes(nowNanoseconds: now)
     }
 
-    /// Whether the replica has stopped answering writes, or answers them much more slowly than `usualRate`, the rate of
-    /// the other replicas.
+    /// Whether the replica has stopped answering writes, or is much slower than the other replicas. `usualRate` is the
+    /// write throughput of the other replicas, in bytes per second.
     func isBehind(usualRate: Double?, nowNanoseconds now: UInt64) -> Bool {
         guard occupiedBytes > 0 else { return false }
         if now.subtractingToZero(answeredNanoseconds) >= WriteLimits.stallNanoseconds { return true }

@@ -1,21 +1,21 @@
 internal import DequeModule
 
-/// Decides when the client writes that this node coordinates may begin, so that a write that has begun finds room in
-/// the store's queue and in the send queues to its replicas.
+/// Admission control for the client writes that this node coordinates. It delays each write until there is room in the
+/// store's queue and in the send queues to the replicas. Only the event loop may use it.
 ///
-/// Each replica has a window: a limit for the bytes of writes that it has not answered yet. A write begins when the
-/// windows of all its live replicas and this node's commit queue have room, and waits in a queue otherwise. It does not
-/// wait for a replica that is behind, if enough others have room: so a slow or frozen replica does not hold up all
-/// writes. Bound to the loop.
+/// Each replica has a window: a limit on the bytes of writes that it has not answered yet. A write waits until the
+/// windows of all its live replicas and this node's commit queue have room. A replica that has stopped answering, or is
+/// much slower than the others, is not waited for if enough others have room. So one slow replica does not hold up all
+/// writes.
 final class WriteAdmission {
     private let roster: any Roster
     private let scheduler: OperationScheduler
     private let store: any ReplicaStore
     private let clock: any TimeSource
     private let limits: WriteLimits
-    /// How long a write may wait for room in the replica windows: the operation timeout minus the replica timeout,
-    /// because the replicas need that time to answer. [Otherwise: a write begins just before its timeout, and its
-    /// client does not learn whether it was applied.]
+    /// The longest time that a write may wait for busy replicas before it is sent. This is the client operation's
+    /// timeout minus the timeout of a request to a replica, so the replicas still have time to answer. A write sent
+    /// later could time out without its client learning whether it was applied.
     private let waitNanoseconds: UInt64
     private var windows: [ReplicaWindow]
     private var waiting: Deque<WriteRoom> = []
@@ -34,7 +34,8 @@ final class WriteAdmission {
         windows = roster.record.members.map { _ in ReplicaWindow(dependencies.settings.writeLimits) }
     }
 
-    /// Adds a replica window for each member that has joined the cluster.
+    /// Sets up backpressure for each new member of the cluster: a limit on the writes that this node has sent to the
+    /// member and that are not answered yet.
     func membersChanged() {
         while windows.count < roster.record.members.count { windows.append(ReplicaWindow(limits)) }
     }
@@ -46,18 +47,17 @@ final class WriteAdmission {
             grant(room, nowNanoseconds: now)
             return completion(true)
         }
-        // A write waits until its replicas have room, even if that will hardly be in time: if it were refused, its
-        // client would send it again at once. [Otherwise: receiving refused writes takes the time that the node needs
-        // for those it has accepted.] A write is refused only if too many bytes would wait; an empty queue takes a
-        // write of any size.
+        // A write whose replicas are busy is queued even if it will probably time out. [Otherwise: clients resend
+        // refused writes at once, and receiving them takes the time that the node needs for accepted writes.] A write
+        // is refused only if the queue would hold too many bytes; an empty queue takes a write of any size.
         guard waiting.isEmpty || waitingBytes + room.bytes <= limits.waitingBytes else { return completion(false) }
         room.wait(since: now, completion)
         waiting.append(room)
         waitingBytes += room.bytes
     }
 
-    /// Begins the waiting writes that now find room, and refuses those that have waited for too long. Must be called
-    /// every few milliseconds while operations run.
+    /// Starts the queued client writes that now fit within their replicas' limits on bytes in flight, and refuses those
+    /// that have waited too long. Must be called every few milliseconds while the node is serving requests.
     func tick() {
         if !waiting.isEmpty { grantWaiting() }
     }
@@ -86,9 +86,9 @@ extension WriteAdmission {
         for room in granted { room.decide(isGranted: true) }
     }
 
-    /// Takes the writes that may begin now out of the queue, in the order of their requests. While a write waits for
-    /// room at a replica, later writes to the same replica wait behind it, so that a large write is not overtaken for
-    /// ever. Later writes to other replicas may begin.
+    /// Removes the client writes that may begin now from the queue, and returns them in order of arrival. A write waits
+    /// while its replicas have too many bytes of unanswered writes. Later writes to those replicas wait behind it, so
+    /// that a large write does not starve. Later writes to other replicas may begin.
     private func takeGranted(nowNanoseconds now: UInt64) -> [WriteRoom] {
         var reserved: Set<MemberIndex> = []
         var granted: [WriteRoom] = []
@@ -126,8 +126,8 @@ extension WriteAdmission {
         return room.replicas.isQuorum(room.quorum) { live.contains($0) && !full.contains($0) } ? [] : full
     }
 
-    /// The usual speed of a key's replicas, in bytes per second: W of them answer writes at least as fast. A replica
-    /// that is much slower counts as behind. Nil while the speeds of fewer than W replicas are known.
+    /// Returns the write throughput of the W-th fastest of `replicas`, in bytes per second, where W is `quorum`. It is
+    /// the baseline for detecting a lagging replica. Returns nil while fewer than W replicas have been measured.
     private func usualRate(of replicas: [MemberIndex], _ quorum: Int, nowNanoseconds now: UInt64) -> Double? {
         let rates = replicas.compactMap { windows[$0].bytesPerSecond(nowNanoseconds: now) }.sorted(by: >)
         return rates.count < quorum ? nil : rates[quorum - 1]
@@ -150,22 +150,24 @@ extension WriteAdmission {
     }
 }
 
-/// The bytes that one client write occupies in the windows of its replicas. This room is requested before anything of
-/// the write is sent, and given back replica by replica as they answer.
+/// The capacity reserved for one client write. A coordinator limits the bytes of writes in flight to each replica. This
+/// write's bytes count against a replica's limit from just before the write is sent until that replica answers.
 final class WriteRoom {
     fileprivate let bytes: Int
     fileprivate let replicas: ReplicaSet
     fileprivate let quorum: Quorum
-    /// The replicas at which this write counts against the limit for the bytes of unanswered writes.
+    /// The coordinator limits the bytes of unanswered writes per replica. This lists the replicas whose totals
+    /// currently include this write.
     fileprivate var occupied: [MemberIndex] = []
     fileprivate private(set) var waitingSince: UInt64 = 0
-    /// Called when the write's wait for room in the replica windows ends: with true if the write may begin, with false
-    /// if it has waited for too long. Nil while the write does not wait.
+    /// Called when a write that was held back because its replicas are busy stops waiting: with true if it may begin,
+    /// with false if it has waited for too long. Nil while the write does not wait.
     private var completion: ((Bool) -> Void)?
     private let admission: WriteAdmission
 
-    /// Describes how many bytes a write occupies in the replica windows of its replicas. The write does not wait for
-    /// replicas whose windows are full, if the others are enough to acknowledge it.
+    /// Creates a request to admit a write of size `bytes`. This node limits the bytes in flight to each replica, so the
+    /// write may have to wait. It does not wait for a slow replica that is at its limit, if the other replicas are
+    /// enough for `quorum`.
     init(_ bytes: Int, _ replicas: ReplicaSet, quorum: Quorum, _ admission: WriteAdmission) {
         self.bytes = bytes
         self.replicas = replicas
@@ -173,8 +175,9 @@ final class WriteRoom {
         self.admission = admission
     }
 
-    /// Asks for room for the write in the windows of its replicas. Calls `completion` with true when the write may
-    /// begin, which may be at once, and with false if it has waited for too long, or if too many bytes wait already.
+    /// Asks for permission to send this write. The coordinator limits the bytes of unanswered writes per replica, so
+    /// the write may have to wait. Calls `completion` with true when the write may begin, perhaps at once, or with
+    /// false if it has waited too long or too many writes are waiting.
     func request(completion: @escaping (Bool) -> Void) {
         admission.request(self, completion: completion)
     }
@@ -184,22 +187,23 @@ final class WriteRoom {
         self.completion = completion
     }
 
-    /// Ends a write's wait for room and tells it whether it may begin. No effect if the write was withdrawn meanwhile.
+    /// Ends the wait of a write that was held back because its replicas had too many unanswered writes. The write
+    /// begins if `isGranted` is true, and is refused otherwise. No effect if the write was cancelled meanwhile.
     fileprivate func decide(isGranted: Bool) {
         let completion = completion.take()
         completion?(isGranted)
     }
 
-    /// Gives back the room of the write in the window of one replica, which has answered the write or failed to. No
-    /// effect if the write occupies no room there.
+    /// Stops counting the write against one replica's limit for unanswered writes, because the replica has answered or
+    /// its answer is no longer expected. No effect if the write is not counted for that replica.
     func leave(_ member: MemberIndex, isAnswered: Bool) {
         guard let index = occupied.firstIndex(of: member) else { return }
         occupied.remove(at: index)
         admission.leave(member, bytes, isAnswered: isAnswered)
     }
 
-    /// Gives back the room of the write in the windows of all replicas except `members`, to which the write is sent. If
-    /// the write still waits for room, it is withdrawn from the queue.
+    /// Releases the capacity that admission control has reserved for this write at each replica, except at `members`.
+    /// If the write has not been admitted yet, removes it from the admission queue.
     func leaveAll(except members: [MemberIndex] = []) {
         if completion.take() != nil { admission.withdraw(self) }
         for member in occupied where !members.contains(member) { leave(member, isAnswered: false) }

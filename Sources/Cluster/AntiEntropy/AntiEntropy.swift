@@ -18,8 +18,8 @@ final class AntiEntropy {
     private var running: AntiEntropySession?
     private var nextAt: UInt64
     private var nextPeer: MemberIndex = 0
-    /// Peers whose next anti-entropy session is due before their regular turn, each with the monotonic time in
-    /// milliseconds at which the session starts.
+    /// The peers with which an extra anti-entropy session is scheduled, in addition to the periodic sessions. Each
+    /// value is the time at which the session is due, in monotonic milliseconds.
     private var due: [MemberIndex: UInt64] = [:]
 
     init(

@@ -7,8 +7,8 @@
 /// Afterwards both replicas hold the newest version of every row that either held. Sessions are idempotent.
 final class AntiEntropySession {
     struct Outcome: Equatable {
-        /// The number of rows that differed between the two replicas, not counting recent writes, and the age of the
-        /// oldest of them in milliseconds by cluster time.
+        /// The number of rows that differed between the two replicas, and the age of the oldest such row in
+        /// milliseconds. Writes so recent that replication may still deliver them are not counted.
         var differing = 0
         var oldestMilliseconds: UInt64 = 0
         /// The numbers of rows copied to this node (`pulled`), copied to the peer (`pushed`), and removed on this node
@@ -19,9 +19,9 @@ final class AntiEntropySession {
         /// The size of the rows that this node copied from the peer, in bytes, to report progress and to keep to the
         /// allowed rate.
         var pulledBytes = 0
-        /// The partitions in which this node now holds everything that the peer held, each with the time up to which
-        /// the peer has purged its tombstones. A node that recovers or joins the cluster learns from them which
-        /// partitions it still has to copy.
+        /// The partitions in which this node now holds every row that the peer held, each with the time up to which the
+        /// peer has purged its tombstones. A node that recovers or joins the cluster uses this list to track which
+        /// partitions it has finished copying.
         var inSync: [PartitionID: HybridTimestamp] = [:]
         /// Why the anti-entropy session failed; nil if it did not.
         var failure: String?
@@ -41,7 +41,7 @@ final class AntiEntropySession {
         case compare(isBusy: () -> Bool)
         /// An anti-entropy session of a recovering node: restores its lost disk as fast as possible.
         case restore
-        /// An anti-entropy session of a node that gets partitions by a change of the members. It copies at most
+        /// The anti-entropy session copies partitions that a membership change assigns to this node. It reads at most
         /// `bytesPerSecond` from the peer, so that the peer still answers its clients fast; 0 means no limit.
         case copy(bytesPerSecond: Int)
     }
@@ -62,13 +62,13 @@ final class AntiEntropySession {
     /// The most bytes per second that this anti-entropy session copies from the peer; 0 if there is no limit.
     private let copiedBytesPerSecond: Int
     /// The time at which all bytes copied so far would have arrived if the peer had sent them at the allowed rate. The
-    /// anti-entropy session pauses until then.
+    /// anti-entropy session pauses until then. In microseconds of the monotonic clock.
     private var copiedUntil: UInt64 = 0
     private let shared: [PartitionID]
     private(set) var outcome = Outcome()
     private var completion: ((Outcome) -> Void)?
-    /// Called for each leaf in which rows have been repaired, to report progress: the whole anti-entropy session may
-    /// take minutes.
+    /// Called for each Merkle leaf in which rows have been repaired, to report progress: the whole anti-entropy session
+    /// may take minutes.
     var onRepaired: (LeafComparison.Outcome) -> Void = { _ in }
     /// The partitions whose Merkle trees have different roots on the two nodes, and whose leaves are still to be
     /// compared.
@@ -78,11 +78,11 @@ final class AntiEntropySession {
     private var firstSample: [PartitionID: (leaves: [Int], purged: HybridTimestamp)] = [:]
     private var leaves: [LeafComparison] = []
     private var comparing: [ObjectIdentifier: LeafComparison] = [:]
-    /// For each partition whose leaves are being compared, the peer's leaf digests and the number of leaves still to be
-    /// compared.
+    /// The progress of each partition that is being compared with the peer: the digests of the peer's Merkle tree
+    /// leaves, the number of leaves still to be compared, and whether a comparison has failed.
     private var open: [PartitionID: (theirs: PartitionLeaves, left: Int, failed: Bool)] = [:]
-    /// The number of partitions in which this node is purging the tombstones that the peer has purged already. The
-    /// anti-entropy session does not end before that is done.
+    /// The number of partitions in which this node is still removing tombstones because the peer has already purged
+    /// them. The anti-entropy session does not end until this number is 0.
     private var adoptingMarks = 0
 
     init(
@@ -135,8 +135,9 @@ final class AntiEntropySession {
             return finish("the peer returned \(theirs.count) roots, and the replicas share \(shared.count) partitions")
         }
         for (index, partition) in shared.enumerated().reversed() {
-            // A recovering node requests the leaves of a partition even if its own root equals the peer's. The answer
-            // tells whether the peer is recovering too: then equal roots do not show that no row is missing.
+            // A node that recovers from a disk loss requests a partition's Merkle leaves even if its Merkle root equals
+            // the peer's. The answer tells whether the peer is recovering too. In that case, the roots may be equal
+            // only because both nodes lack the same rows.
             if ours[index] == theirs[index], !takesAll {
                 outcome.inSync[partition] = store.mark(of: partition).purged
             } else {
@@ -149,7 +150,7 @@ final class AntiEntropySession {
     /// Whether this anti-entropy session is pausing to leave time for clients.
     var isPaused: Bool { pausedUntil > 0 }
 
-    /// Resumes this anti-entropy session when its pause is over.
+    /// Resumes this anti-entropy session if it has paused to leave time for client requests and the pause is over.
     func tick() {
         if pausedUntil > 0, clock.monotonicMilliseconds >= pausedUntil { advance() }
     }
@@ -160,8 +161,8 @@ final class AntiEntropySession {
         return isBusy() ? AntiEntropyLimits.leavesInFlightBusy : AntiEntropyLimits.leavesInFlight
     }
 
-    /// Compares further leaves with the peer, a limited number at a time. When none is left, requests the leaf digests
-    /// of the next partitions.
+    /// Continues anti-entropy: compares the rows of the Merkle tree leaves that differ from the peer's, a limited
+    /// number of leaves at a time. When all are done, requests the leaf hashes of the next partitions that differ.
     private func advance() {
         if clock.monotonicMilliseconds < pausedUntil { return }
         pausedUntil = 0
@@ -266,17 +267,17 @@ final class AntiEntropySession {
         advance()
     }
 
-    /// Records that this replica holds every row that the peer held in a partition. If the peer's purge mark, the time
-    /// up to which it has purged tombstones, is higher, adopts it. [Otherwise: all replicas agree on a mark; one of
-    /// them loses its disk and recovers before the others purge up to the mark. It no longer knows the mark, so it
-    /// keeps the tombstones, and differs, for ever.] The mark is adopted only after the rows were copied, because a key
-    /// without a row counts as deleted at the mark.
+    /// Records that anti-entropy has copied all the peer's rows of a partition to this replica. If the peer has purged
+    /// tombstones up to a later time T than this replica, this replica now purges up to T, too. [Otherwise: all
+    /// replicas agree to purge up to T. One loses its disk, and T with it, and copies the tombstones back before the
+    /// others purge. It then differs from them for ever.] The purge must follow the copying, because afterwards a key
+    /// without a row counts as deleted at T.
     private func completePartition(_ theirs: PartitionLeaves) {
         let partition = theirs.partition
         outcome.inSync[partition] = theirs.purged
         guard !takesAll, !theirs.isRecovering, theirs.purged > store.mark(of: partition).purged else { return }
-        // A recovering replica does not yet purge tombstones as far as the peer has: old rows that it still lacks would
-        // then count as deleted.
+        // A replica that is recovering a lost disk does not purge tombstones yet. After a purge, a key without a row
+        // counts as deleted, and this replica may still lack old rows.
         guard replica.policy.votes else { return outcome.isPartial = true }
         if PlantedFault.markNotAdopted.isPlanted { return }
         adoptingMarks += 1
@@ -291,8 +292,9 @@ final class AntiEntropySession {
         }
     }
 
-    /// Pauses the anti-entropy session after enough repaired rows, if clients are served. Rows are counted rather than
-    /// leaves, because one leaf may hold a single row or thousands.
+    /// While this node serves clients, pauses anti-entropy after a fixed number of repaired rows, so that repair does
+    /// not slow the clients down. Rows are counted rather than Merkle tree leaves, because one leaf may hold a single
+    /// row or thousands.
     private func pauseIfBusy(afterRows rows: Int) {
         guard !takesAll, isBusy() else { return rowsSincePause = 0 }
         rowsSincePause += rows

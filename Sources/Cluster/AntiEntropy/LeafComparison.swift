@@ -8,7 +8,7 @@ final class LeafComparison {
         var pulledBytes = 0
         var pushed = 0
         var dropped = 0
-        /// Whether every row that differed in the leaf has been repaired.
+        /// Whether every row of this Merkle leaf that differed between the two replicas has been repaired.
         var isComplete = true
         /// Why the peer did not list the rows of the Merkle leaf; nil if it did.
         var problem: String?
@@ -32,8 +32,8 @@ final class LeafComparison {
     private var hasMore = false
     private var repairs: [Repair] = []
     private var inFlight = 0
-    /// The first rows that this comparison has repaired. Its span names them, so that a trace shows which items
-    /// differed.
+    /// The rows that anti-entropy has repaired in this Merkle tree leaf, at most `tracedRowsPerLeaf` of them. They are
+    /// listed in a trace span, so that operators see which items differed.
     private var repairedRows: [RepairedRow] = []
     private var startNanoseconds: UInt64 = 0
 
@@ -66,8 +66,8 @@ final class LeafComparison {
         }
     }
 
-    /// Compares two replicas' pages of the same leaf up to the last key that both pages cover. The next pages continue
-    /// after that key.
+    /// Compares one page of rows from each of two replicas, both from the same Merkle leaf, up to the last key that
+    /// both pages cover. The next pages continue after that key.
     private func compare(_ ours: LeafList, _ list: LeafList) {
         let ends = [ours, list].compactMap { $0.hasMore ? $0.rows.last?.place : nil }
         let fence = ends.min()
@@ -92,20 +92,22 @@ final class LeafComparison {
             return our.held.replaces(their.held) ? .push(our) : nil
         case (let our?, nil):
             guard our.held.version.clock <= theirs.purged, !theirs.isRecovering else { return .push(our) }
-            // A tombstone that the peer has purged is not removed singly if this replica is going to purge all
-            // tombstones of that age after the comparison.
+            // The peer lacks this row and has purged tombstones up to the row's timestamp or later. So the item was
+            // deleted, and this replica removes the row, too. If the row is a tombstone and a local purge follows this
+            // comparison, the row is left for that purge to remove.
             return our.held.isTombstone && purgesLater ? nil : .drop(our)
         case (nil, let their?):
             let mark = session.store.mark(of: place.partition)
-            // The peer still has a row that this node has purged. This node does not copy the row; the peer removes it
-            // when it starts an anti-entropy session with this node.
+            // Only the peer has this row. If this node has purged tombstones up to the row's timestamp or later, the
+            // row is missing here because it was deleted. The row is then not copied; the peer removes it in its own
+            // anti-entropy session with this node.
             return their.held.version.clock <= mark.purged && !session.takesAll ? nil : .pull(their)
         case (nil, nil): return nil
         }
     }
 
-    /// Whether this replica purges tombstones after the comparison, because the peer has purged the partition up to a
-    /// later time.
+    /// Whether this replica will purge tombstones of the partition after anti-entropy has compared its rows with the
+    /// peer's. It does so to catch up with a peer that has already purged newer tombstones.
     private var purgesLater: Bool {
         !session.takesAll && session.store.mark(of: place.partition).purged < theirs.purged
     }
@@ -122,7 +124,7 @@ final class LeafComparison {
 
     private func advance() {
         while inFlight < AntiEntropyLimits.repairsInFlightPerLeaf, let next = repairs.popLast() {
-            // If a table was deleted during the comparison, its rows were deleted too and need no repair.
+            // Skips the row if its table has been deleted since anti-entropy found that the row needs repair.
             guard let table = session.replica.catalog.catalog.live(next.row.place.table) else { continue }
             inFlight += 1
             perform(next, of: table)
@@ -139,8 +141,8 @@ final class LeafComparison {
         completion(self, result)
     }
 
-    /// Keeps a repaired row, so that the span of this comparison names it. A node that copies whole partitions keeps
-    /// none, because nearly all rows would be listed.
+    /// Adds a repaired row to the list that anti-entropy shows in its trace span. Does nothing while this node copies
+    /// whole partitions, because nearly all rows would be listed.
     private func record(_ repair: RepairedRow.Repair, _ row: LeafList.Row) {
         guard !session.takesAll, repairedRows.count < AntiEntropyLimits.tracedRowsPerLeaf else { return }
         let table = session.replica.catalog.catalog.live(row.place.table)
@@ -157,15 +159,16 @@ extension LeafComparison.Repair {
 }
 
 extension [LeafList.Row] {
-    /// The rows of a page up to the last key that both compared pages cover. That key is nil if both pages reach the
-    /// end of the leaf; then all rows are returned.
+    /// Returns the rows up to and including the key `fence`, or all rows if `fence` is nil. Anti-entropy compares one
+    /// page of rows from each of two replicas, and uses this to cut both pages to the same key range.
     fileprivate func before(_ fence: RowPlace?) -> ArraySlice<LeafList.Row> {
         guard let fence else { return self[...] }
         return self[..<(firstIndex { $0.place > fence } ?? endIndex)]
     }
 }
 
-// Copies one row to the replica that lacks its newest version, or removes a row that the peer has purged.
+// Repairs one row that differs between this replica and a peer: copies the newest version to the side that lacks it, or
+// removes the local row if the peer has deleted the item and purged its tombstone.
 extension LeafComparison {
     private func perform(_ repair: Repair, of table: TableState) {
         switch repair {
@@ -202,10 +205,10 @@ extension LeafComparison {
                 record(.pulled, row)
                 settled(true)
             case .superseded, .overtaken, .tableDeleted: settled(true)
-            // This replica refuses the row, because it waits for a conditional write of the same item. If it needs all
-            // rows of the partition, it asks the peer for the row again at once. [Otherwise: clients change several
-            // items all the time. In each anti-entropy session, this replica refuses one of them, and never has all
-            // rows.]
+            // The local store has refused the peer's row, because a newer conditional write of the item is in progress.
+            // A node that copies whole partitions, for example after losing its disk, fetches the row again at once.
+            // [Otherwise: clients change several items all the time. Each anti-entropy session misses one of these
+            // items, and the copy never completes.]
             case .fenced where session.takesAll && attempt < AntiEntropyLimits.attemptsPerFencedRow:
                 fetch(row, table, attempt: attempt + 1)
             // The row could not be stored now. A later anti-entropy session copies it.
@@ -224,8 +227,8 @@ extension LeafComparison {
                     record(.pushed, row)
                     settled(true)
                 case .success(.superseded), .success(.overtaken), .success(.tableDeleted): settled(true)
-                // The peer refuses the row, because it waits for a conditional write of the same item. That does not
-                // matter to a node that only wants to copy the peer's rows.
+                // The peer refused the row that this node sent, because a conditional write of the same item is under
+                // way. This is not a failure if anti-entropy is running only to copy the peer's rows to this node.
                 case .success(.fenced) where session.takesAll: settled(true)
                 default: settled(false)
                 }
@@ -233,9 +236,9 @@ extension LeafComparison {
         }
     }
 
-    /// Removes a row that the peer has purged: the item was deleted, and this replica missed the delete. The purge
-    /// mark, the time at which a missing key counts as deleted, is not raised to the peer's, because older rows may
-    /// still have to be copied.
+    /// Removes the local row of a deleted item whose tombstone the peer has already purged. The timestamp up to which
+    /// this replica has purged the partition stays unchanged. Raising it to the peer's now would make older rows that
+    /// are still to be copied from the peer look deleted.
     private func drop(_ row: LeafList.Row) {
         let gone = Purge.Row(table: row.place.table, key: row.place.key, version: row.held.version)
         let mark = session.store.mark(of: place.partition).purged

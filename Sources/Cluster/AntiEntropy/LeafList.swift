@@ -1,9 +1,9 @@
-/// The request for one page of a leaf's rows, over all live tables: keys and versions without values, ordered by table
-/// id and key.
+/// A request for one page of the keys and versions in a Merkle tree leaf, without values. The page covers all tables
+/// that are not deleted, and is ordered by table id and key.
 package struct LeafRequest: Equatable, Sendable {
     package let place: KeyPlace
-    /// The last row of the previous page, after which the requested page of a leaf's rows starts; nil for the first
-    /// page.
+    /// The row after which the requested page of a Merkle leaf's rows starts: the last row of the previous page. Nil
+    /// for the first page.
     package var after: RowPlace?
     package var limit: Int
 
@@ -14,7 +14,8 @@ package struct LeafRequest: Equatable, Sendable {
     }
 }
 
-/// One page of a leaf's rows, ordered by table id and key.
+/// One page of the keys and versions in a Merkle tree leaf, ordered by table id and key. Anti-entropy uses it to find
+/// the rows that differ between replicas.
 package struct LeafList: Equatable, Sendable {
     package struct Row: Equatable, Sendable {
         package let place: RowPlace
@@ -27,7 +28,7 @@ package struct LeafList: Equatable, Sendable {
     }
 
     package let rows: [Row]
-    /// Whether the leaf has more rows after the last one of this page.
+    /// Whether the Merkle leaf has more rows after the last one of this page.
     package let hasMore: Bool
 
     package init(rows: [Row], hasMore: Bool) {

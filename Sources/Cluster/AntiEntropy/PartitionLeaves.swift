@@ -1,7 +1,7 @@
 internal import Base
 
-/// Digests of everything that two nodes share: one over the roots of the partitions that both hold, one over the table
-/// catalog. Equal digests mean that the replicas are in sync.
+/// Two hashes that two nodes compare in anti-entropy. One covers the Merkle tree roots of the partitions that both
+/// nodes hold, and the other covers the table catalog. If both match, the nodes are in sync.
 package struct TreeDigest: Equatable, Sendable {
     package let roots: UInt64
     package let catalog: UInt64
@@ -11,7 +11,8 @@ package struct TreeDigest: Equatable, Sendable {
         self.catalog = catalog
     }
 
-    /// The digest of all partitions that two nodes both hold: a hash of the partitions' roots in partition order.
+    /// Creates one digest for all partitions that two nodes both hold, by hashing `roots`: the root hashes of the
+    /// partitions' Merkle trees, in partition order.
     init(ofRoots roots: [UInt64], catalog: UInt64) {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(8 * roots.count)
@@ -20,13 +21,15 @@ package struct TreeDigest: Equatable, Sendable {
     }
 }
 
-/// The leaf digests of one partition on one replica, over all live tables.
+/// The digests of the Merkle tree leaves of one partition on one replica, which anti-entropy compares. Each digest
+/// covers rows of all existing tables.
 package struct PartitionLeaves: Equatable, Sendable {
     package let partition: PartitionID
     package let purged: HybridTimestamp
-    /// Whether the replica is recovering a lost disk. If so, a row that it lacks was not necessarily purged.
+    /// Whether the replica is still restoring its data after losing its disk. If so, anti-entropy must not take the
+    /// absence of an old item there to mean that the item was deleted and its tombstone purged.
     package let isRecovering: Bool
-    /// The digests of the partition's 64 leaves.
+    /// The digests of the 64 leaves of the partition's Merkle tree.
     package let digests: [UInt64]
 
     package init(partition: PartitionID, purged: HybridTimestamp, isRecovering: Bool, digests: [UInt64]) {

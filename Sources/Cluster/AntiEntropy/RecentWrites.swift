@@ -5,12 +5,13 @@ internal import Base
 /// positives, never false negatives; a row skipped by mistake is compared again in the next session.
 final class RecentWrites {
     private let clock: any TimeSource
-    /// The hash slots of the filter of recent writes. Each has the time of the last write of a row in that slot, in
-    /// monotonic milliseconds plus one; zero for none.
+    /// The times of the latest writes, indexed by a hash of the row, so that anti-entropy can skip rows that were just
+    /// written. Each time is in monotonic milliseconds plus one, so that zero can mean no write.
     private var times: [UInt64]
 
-    /// Creates a filter of recent writes with `slots` hash slots, which must be a power of two. If as many rows are
-    /// written in two seconds as there are slots, two thirds of all rows count as recently written.
+    /// Creates a hash filter that tells whether a row was written in the last two seconds. `slots` is its size and must
+    /// be a power of two. Collisions cause false positives: about two thirds of lookups if `slots` rows are written in
+    /// those two seconds.
     init(clock: any TimeSource, slots: Int) {
         precondition(slots > 0 && slots & (slots - 1) == 0, "the number of slots must be a power of two")
         self.clock = clock

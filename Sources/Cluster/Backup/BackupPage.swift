@@ -3,8 +3,8 @@ internal import Base
 /// Rows of one table as one node holds them, tombstones included: a piece of a backup. It is encoded like a message
 /// between nodes, so that a restore recognises the format and detects damage.
 package struct BackupPage: Equatable, Sendable {
-    /// The limits of one piece of a backup: the number of its rows, and their bytes together, which a single large row
-    /// may exceed.
+    /// A backup is transferred in pages. These are the maximum number of rows in a page and their maximum total size in
+    /// bytes. A single large row may exceed the size limit.
     package static let maximumRows = 4_096
     package static let maximumBytes = 1 << 20
 
@@ -17,7 +17,8 @@ package struct BackupPage: Equatable, Sendable {
     }
 }
 
-// Wire layout of a piece of a backup: the state of the table, then its rows, encoded like those in a page of a scan.
+// Wire layout of one page of a table's backup: the table's metadata, such as its name and creation time, then the
+// page's rows, encoded as for a scan.
 extension BackupPage {
     package var encoded: [UInt8] {
         WireFormat.message(.backup, reserving: table.wireBytes + rows.wireBytes) {

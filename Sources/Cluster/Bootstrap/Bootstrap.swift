@@ -1,33 +1,35 @@
-/// Bootstraps a cluster once from nodes that have no cluster record yet. When exactly `--bootstrap-expect` nodes know
-/// each other, the node with the lowest id proposes a record. Every listed node durably accepts at most one record. A
-/// node that learns that all members have accepted the record treats it as final. The proposer is not needed for that.
+/// Lets new nodes agree on the first configuration of their cluster, which lists its members. When exactly
+/// `--bootstrap-expect` nodes know each other, the node with the lowest id proposes a configuration. Every listed node
+/// accepts at most one proposal. A node treats the configuration as final once it learns that all members have accepted
+/// it, even if the proposer has failed meanwhile.
 ///
-/// A node reports an acceptance only after it is durable, and serves clients only after the record is final.
+/// A node reports its acceptance only after storing it durably, and serves clients only with a final configuration.
 final class Bootstrap {
     private let settings: MemberSettings
     private let membership: Membership
     private let store: any ReplicaStore
     private var random: AnyRandom
-    /// Compares a proposed cluster record with this node's configuration. Returns a description of the conflict, or nil
-    /// if they agree.
+    /// Checks a cluster configuration proposed during bootstrap against this node's own settings. Returns a description
+    /// of the conflict, or nil if they agree.
     private let contradiction: (ClusterRecord) -> String?
     private(set) var stored: StoredRecord
-    /// The members that are known to have accepted the same cluster record as this node during the bootstrap. The
-    /// record is final when all have accepted it.
+    /// The members that are known to have accepted the same initial cluster configuration as this node. The
+    /// configuration is final when all its members have accepted it.
     private var acceptedBy: Set<NodeID> = []
-    /// The latest heartbeat or heartbeat response of each other node, by node id. The bootstrap learns from them which
-    /// nodes exist and what they have accepted.
+    /// The latest heartbeat or heartbeat response from each other node, by node id. During bootstrap, these messages
+    /// show which nodes exist and which proposed cluster configuration each node has accepted.
     private var received: [NodeID: GossipMessage] = [:]
     private var isStoring = false
-    /// Hashes of the cluster records whose bootstrap an operator has aborted on this node since its start. The node
-    /// does not accept them again.
+    /// Hashes of the proposed cluster configurations whose bootstrap an operator has aborted on this node since the
+    /// process started. The node rejects these configurations if they are proposed again.
     private var aborted: Set<UInt64> = []
     /// Why the bootstrap has not completed, as text for operators.
     private(set) var problem: String?
-    /// Called when the cluster has been bootstrapped. `hadAccepted` tells whether this node has durably accepted the
-    /// cluster record. A node that the record lists and that has not accepted it has lost its disk.
+    /// Called when the cluster has been bootstrapped. `hadAccepted` tells whether this node's disk shows that it
+    /// accepted the cluster's configuration, `record`. Bootstrap needs every member's acceptance, so a member whose
+    /// disk shows none has lost its disk.
     var onBootstrapped: ((_ record: ClusterRecord, _ hadAccepted: Bool) -> Void)?
-    /// Called when a change of the cluster's members has replaced the cluster record.
+    /// Called with the new cluster configuration when a membership change has replaced the previous one.
     var onChanged: ((_ record: ClusterRecord) -> Void)?
 
     init(
@@ -60,9 +62,10 @@ final class Bootstrap {
         }
     }
 
-    /// Aborts the bootstrap at an operator's request: durably deletes the accepted record and starts over. This breaks
-    /// the rule of a single acceptance, so it must be done on every node that holds the record. Until it restarts, the
-    /// node does not accept the same record again, unless another member reports it as final.
+    /// Aborts the bootstrap at an operator's request: durably deletes the cluster configuration that this node has
+    /// accepted, and starts over. Bootstrap relies on each node accepting only one configuration, so the operator must
+    /// abort on every node that has accepted this one. Until it restarts, the node does not accept the same
+    /// configuration again, unless another member reports that all members have accepted it.
     func abort(completion: @escaping (AbortBootstrapRefusal?) -> Void) {
         switch stored {
         case .bootstrapped: completion(.bootstrapped)
@@ -77,7 +80,8 @@ final class Bootstrap {
     }
 }
 
-// Evaluates heartbeats during bootstrap: accepts a proposed record, counts acceptances, and adopts a final record.
+// Handles the heartbeats by which new nodes agree on the first cluster configuration: accepts a proposal, counts the
+// nodes that have accepted it, and adopts it once all have.
 extension Bootstrap {
     func learn(_ message: GossipMessage) {
         guard !isStoring else { return }
@@ -103,8 +107,8 @@ extension Bootstrap {
         }
     }
 
-    /// Stores a newer cluster record, which all members have accepted. Does nothing if `record` is not newer than the
-    /// stored one.
+    /// Stores a new cluster configuration, which all members have accepted. Does nothing if `record` is not newer than
+    /// the stored configuration.
     func replaceRecord(by record: ClusterRecord) {
         guard let own = bootstrapped, record.epoch > own.epoch, !isStoring else { return }
         store(.bootstrapped(record))
@@ -166,8 +170,9 @@ extension Bootstrap {
 
 // Proposal and acceptance.
 extension Bootstrap {
-    /// Called once per heartbeat interval: retries a bootstrap step whose disk write failed, and takes a step that had
-    /// to wait for other nodes.
+    /// Continues forming a new cluster: proposes its first configuration, or puts that configuration into effect once
+    /// all members have accepted it. Called once per heartbeat interval, so that it is retried after a failed disk
+    /// write or while other nodes are not ready.
     func advance() {
         guard !isStoring else { return }
         switch stored {
@@ -194,7 +199,8 @@ extension Bootstrap {
         propose(nodes)
     }
 
-    /// Why this node cannot propose a cluster record yet, as text for operators; nil when it can.
+    /// Returns the reason why this node cannot yet propose the first configuration of a new cluster, as text for
+    /// operators; nil if it can.
     private func waiting(for nodes: [NodeDescription]) -> String? {
         let expected = settings.bootstrapExpect
         let names = nodes.map(\.nodeID.description).joined(separator: ", ")
@@ -232,7 +238,8 @@ extension Bootstrap {
             partitions: settings.partitions, gcGraceMilliseconds: settings.gcGraceMilliseconds,
             hintWindowMilliseconds: settings.hintWindowMilliseconds)
         acceptedBy = []
-        // A cluster of one node has no other members whose acceptance is needed, so its record is final at once.
+        // The first configuration of a cluster takes effect when all members have accepted it. In a cluster of one
+        // node, it takes effect at once.
         store(nodes.count == 1 ? .bootstrapped(record) : .accepted(record))
     }
 
@@ -273,8 +280,8 @@ extension Bootstrap {
 }
 
 extension ClusterRecord {
-    /// Removes from a peer's list of node ids those that are not in the cluster record, so that the peer cannot make
-    /// the result longer than the list of members.
+    /// Returns those of `ids` that belong to members of this cluster. The ids come from a peer, which must not be able
+    /// to make this node store any number of unknown ids.
     fileprivate func listed(_ ids: [NodeID]) -> [NodeID] {
         ids.filter { id in members.contains { $0.nodeID == id } }
     }
@@ -284,7 +291,7 @@ extension ClusterRecord {
 package enum AbortBootstrapRefusal: Error, Equatable, Sendable {
     case bootstrapped
     case nothingAccepted
-    /// The bootstrap cannot be aborted while this node's cluster record is being written to its disk.
+    /// The bootstrap cannot be aborted now, because this node is writing the cluster's configuration to its disk.
     case busy
     case notStored
 }

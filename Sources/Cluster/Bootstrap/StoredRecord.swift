@@ -1,19 +1,22 @@
-/// A node's durable cluster record: none, accepted during the bootstrap, or final (`bootstrapped`).
+/// The cluster configuration on a node's disk: none yet, a bootstrap proposal that this node has accepted, or a
+/// configuration that the members have agreed on (`bootstrapped`).
 enum StoredRecord: Equatable, Sendable {
     case none
     case accepted(ClusterRecord)
     case bootstrapped(ClusterRecord)
 
     private static let acceptedFormat: UInt8 = 2
-    /// The byte that is stored before a cluster record which has replaced an earlier one. Without it, the first byte of
-    /// the record itself might be taken for the mark of a record that not all members have accepted yet.
+    /// The byte that precedes a stored cluster configuration once the cluster's initial configuration has been
+    /// replaced. The encoding of these later configurations begins with the byte 2. Without a prefix, that byte would
+    /// be mistaken for `acceptedFormat`, the prefix of a configuration that is not in effect yet.
     private static let changedFormat: UInt8 = 3
 
     var isAccepted: Bool {
         if case .accepted = self { true } else { false }
     }
 
-    /// Decodes the row that holds the cluster record. Nil for bytes that this program version cannot read.
+    /// Decodes the cluster configuration (members and shared settings) that this node has stored on its disk. Returns
+    /// nil for bytes that this program version cannot read.
     init?(decoding bytes: [UInt8]?) {
         guard let bytes, let format = bytes.first else {
             self = .none
@@ -25,9 +28,10 @@ enum StoredRecord: Equatable, Sendable {
         self = isAccepted ? .accepted(record) : .bootstrapped(record)
     }
 
-    /// The bytes in which this node stores its cluster record. The first record of a cluster follows a byte with the
-    /// value 2 until all members have accepted it, and stands alone afterwards. A later record follows a byte with the
-    /// value 3. There are no bytes while the node has no record.
+    /// The cluster configuration as this node stores it on disk; empty if there is none. A prefix byte gives its stage:
+    /// - 2: the initial configuration, not yet accepted by all members.
+    /// - No prefix: the initial configuration, accepted by all members.
+    /// - 3: any later configuration.
     var encoded: [UInt8] {
         switch self {
         case .none: []
@@ -39,8 +43,8 @@ enum StoredRecord: Equatable, Sendable {
 }
 
 extension ClusterRecord {
-    /// Decodes the cluster record that a node has stored; nil if there is none, or if the node does not know yet that
-    /// all members have accepted it.
+    /// Decodes the cluster configuration from the bytes that a node stored on its disk. Returns nil if they contain
+    /// none, or only a proposal that is not yet known to be accepted by all members.
     package init?(stored bytes: [UInt8]) {
         guard case .bootstrapped(let record) = StoredRecord(decoding: bytes) else { return nil }
         self = record

@@ -1,25 +1,26 @@
 internal import Base
 
-/// The number of one attempt to decide the next cluster record. Members accept no record under a lower ballot than they
-/// have promised, so two attempts never decide two different records. (Lamport, "Paxos Made Simple", 2001.)
+/// A Paxos ballot: the number of one attempt to agree on the next cluster configuration. A member that has answered a
+/// prepare request rejects all lower ballots, so two attempts never decide on different configurations. (Lamport,
+/// "Paxos Made Simple", 2001.)
 package struct Ballot: Comparable, Hashable, Sendable {
-    /// The ballot as one number: a counter in the upper 48 bits, which grows with each attempt, and the index of the
-    /// member that makes the attempt in the lower 16.
+    /// The Paxos ballot as one number. The upper 48 bits are a counter that grows with each new proposal. The lower 16
+    /// bits are the index of the proposing member.
     package let rawValue: UInt64
 
     package init(rawValue: UInt64) {
         self.rawValue = rawValue
     }
 
-    /// The lowest ballot. Only the member that regularly proposes the next cluster record uses it, so that member needs
-    /// no promises from the others before it proposes.
+    /// The lowest Paxos ballot, reserved for the member that normally proposes the next cluster configuration. No
+    /// proposal can have a lower ballot, so that member skips the prepare phase.
     static let first = Ballot(rawValue: 0)
 
-    /// The member that proposes a cluster record under this ballot. Has no meaning for the lowest ballot, which names
-    /// no member.
+    /// The member that proposes a new cluster configuration under this Paxos ballot. The value has no meaning for
+    /// `Ballot.first`, which names no member.
     var member: MemberIndex { MemberIndex(Int(rawValue & 0xFFFF)) }
 
-    /// Returns a ballot for a new attempt by `member`. It is higher than this ballot.
+    /// Returns a Paxos ballot higher than this one, with which `member` can propose the next cluster configuration.
     func following(by member: MemberIndex) -> Ballot {
         Ballot(rawValue: ((rawValue >> 16) + 1) << 16 | UInt64(member.rawValue))
     }
@@ -27,7 +28,7 @@ package struct Ballot: Comparable, Hashable, Sendable {
     package static func < (left: Ballot, right: Ballot) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// A cluster record that a member has accepted as the next one, and the ballot under which it was proposed.
+/// A Paxos proposal that a member has accepted: the next cluster configuration and the proposal's ballot number.
 package struct Acceptance: Equatable, Sendable {
     package let ballot: Ballot
     package let record: ClusterRecord
@@ -38,22 +39,25 @@ package struct Acceptance: Equatable, Sendable {
     }
 }
 
-/// The durable promises of one member in the decision on the cluster record that follows the present one.
+/// One member's durable state as a Paxos acceptor in the agreement on the next cluster configuration.
 struct Acceptor: Equatable {
-    /// The hash of the present cluster record. The promises apply to the record that follows it, and to no later one.
+    /// The hash of the current cluster configuration (members and shared settings). This Paxos state is valid only for
+    /// choosing the configuration that directly follows the current one.
     let predecessor: UInt64
-    /// The promised ballot: the member accepts no cluster record that is proposed under a lower one.
+    /// The highest Paxos ballot that this member has promised. The member rejects any cluster configuration that is
+    /// proposed with a lower ballot.
     private(set) var promised = Ballot.first
-    /// The record that the member has accepted last as the next cluster record; nil if it has accepted none.
+    /// The latest Paxos proposal for the next cluster configuration that this member has accepted; nil if it has
+    /// accepted none.
     private(set) var accepted: Acceptance?
 
     init(predecessor: UInt64) {
         self.predecessor = predecessor
     }
 
-    /// Returns the member's promises together with a new one: to accept no cluster record under a lower ballot than
-    /// `ballot`. Nil if the member has promised that ballot or a higher one before: even an equal ballot is refused.
-    /// [Otherwise: a proposer loses its disk, and uses the same ballot for another record.]
+    /// Handles a Paxos prepare request for the next cluster configuration. Returns the acceptor's new state, in which
+    /// it refuses ballots below `ballot`. Returns nil if it has already promised a higher ballot or the same one. The
+    /// same ballot is refused because a proposer that has lost its disk could reuse it for another configuration.
     func promising(_ ballot: Ballot) -> Acceptor? {
         guard ballot > promised else { return nil }
         var next = self
@@ -61,8 +65,9 @@ struct Acceptor: Equatable {
         return next
     }
 
-    /// Returns the member's promises after it has accepted a record as the next cluster record. Nil if it must not
-    /// accept the record, because it has promised a higher ballot or accepted another record under the same one.
+    /// Returns this Paxos acceptor's state after it accepts a proposal for the next cluster configuration. Returns nil
+    /// if it must refuse, because it has promised a higher ballot or accepted a different proposal with the same
+    /// ballot.
     func accepting(_ acceptance: Acceptance) -> Acceptor? {
         guard acceptance.ballot >= promised else { return nil }
         if let accepted, accepted.ballot == acceptance.ballot, accepted != acceptance { return nil }
@@ -73,10 +78,10 @@ struct Acceptor: Equatable {
     }
 }
 
-// The row in which a member stores its promises about the next cluster record: format number (1 byte, now 3), hash of
-// the present cluster record (8 bytes), promised ballot (8 bytes), ballot of the accepted record (8 bytes), and the
-// accepted record, if there is one. As long as only the lowest ballot was used, the row holds the accepted record
-// alone, because earlier program versions write and read it so.
+// The members agree on the next cluster configuration by Paxos. A member stores its acceptor state in this layout:
+// format number (1 byte, now 3), hash of the current configuration (8 bytes), promised ballot (8 bytes), accepted
+// ballot (8 bytes), and the accepted configuration, if any. If both ballots are the lowest possible one, an accepted
+// configuration is stored without the other fields, for compatibility with earlier program versions.
 extension Acceptor {
     private static let format: UInt8 = 3
 
@@ -87,8 +92,8 @@ extension Acceptor {
         return bytes + (accepted?.record.encoded ?? [])
     }
 
-    /// Decodes the row in which a member stores its promises about the next cluster record; nil if this program version
-    /// cannot read it.
+    /// Decodes a member's stored Paxos state for the agreement on the next cluster configuration; nil if this program
+    /// version cannot read it.
     init?(decoding bytes: [UInt8]) {
         guard bytes.first == Self.format else {
             guard let record = ClusterRecord(decoding: bytes) else { return nil }

@@ -1,27 +1,28 @@
-/// Prepares this node for the end of a change of the members. For each partition that the node will hold afterwards, it
-/// copies everything that the current replicas hold, even if the node is one of them.
+/// Copies data to this node during a membership change. For each partition that the node will hold afterwards, it
+/// fetches the rows that it lacks from the current replicas, even if it is one of them.
 ///
-/// The copying begins when all members work with the cluster record of the change. [Otherwise: a member that still
-/// works with the previous record acknowledges a write after this node has copied the partition.] From then on a write
-/// is acknowledged only when a quorum of the next members holds it, too, so only older writes have to be copied. Each
-/// partition is compared with all its current replicas, because an eventual write may be on a single one. Only a failed
-/// member that is being removed is left out while it does not answer: every acknowledged strong write is on another
-/// replica, too.
+/// Copying begins when all members use the transitional configuration, which lists both the old and the new members.
+/// [Otherwise: a member with the old configuration acknowledges a write after this node has copied the partition.] From
+/// then on, writes also need a quorum of the new members, so only older writes have to be copied. Each partition is
+/// compared with all its current replicas, because an eventually consistent write may be on only one. A failed member
+/// that is being removed is skipped while it does not answer: every acknowledged strong write is on another replica,
+/// too.
 final class CatchUp {
     private let replica: Replica
     private unowned let calls: any PeerCalls
     private let dependencies: MemberDependencies
     private let clock: any TimeSource
-    /// Whether all members are known to work with the present cluster record. Until they do, this node copies no
-    /// partitions.
+    /// Whether all members are known to use the cluster configuration that began this membership change. Until they do,
+    /// this node does not copy partitions from other replicas.
     private let allHaveRecord: () -> Bool
     private let partitions: [PartitionID]
-    /// For each partition, the current replicas from which this node has copied what it lacked, and the time up to
-    /// which each had purged tombstones. The partition is complete when all its current replicas are listed.
+    /// For each partition, the replicas from which this node has finished copying during the membership change, each
+    /// with the timestamp up to which that replica had purged tombstones. This node must copy from every replica that
+    /// held the partition before the change.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
     private var session: AntiEntropySession?
-    /// The partitions that this node holds only after the change of the members, and how much the ended anti-entropy
-    /// sessions have copied, so that operators see the progress.
+    /// The partitions that this node gains by the membership change (`newPartitions`), and how much its finished
+    /// anti-entropy sessions have copied (`copied`). Both serve to show operators the progress.
     private let newPartitions: [PartitionID]
     private var copied = CopyProgress()
     private var beganAt: UInt64?
@@ -30,7 +31,8 @@ final class CatchUp {
     private var isSettling = false
     private var isCancelled = false
     private var nextAt: UInt64 = 0
-    /// Why this node is not ready for the change of the members to end; nil if it is ready.
+    /// The reason why this node has not finished copying the partitions that it needs for the membership change; nil
+    /// once it has finished.
     private(set) var problem: String? = "waiting until all members have the new cluster record"
 
     init(
@@ -57,8 +59,8 @@ final class CatchUp {
         }
     }
 
-    /// Stops copying partitions to this node, because the change of the members has ended or this node has to recover
-    /// its disk first.
+    /// Stops copying newly assigned partitions to this node. Called when the membership change has ended, or when this
+    /// node must first restore data that its own disk has lost.
     func cancel() {
         isCancelled = true
         session?.cancel()
@@ -68,8 +70,9 @@ final class CatchUp {
     /// second.
     var isPaused: Bool { session?.isPaused ?? false }
 
-    /// How far this node has copied its new partitions, for operators. A partition counts as copied as soon as it was
-    /// compared with one of its current replicas; few rows are missing then.
+    /// The progress of copying the partitions that this node gains in a membership change, for operators. A partition
+    /// counts as copied after one anti-entropy sync with one of its current replicas, although a few rows may still be
+    /// missing.
     var progress: CopyProgress {
         var progress = copied
         let running = session?.outcome
@@ -132,7 +135,8 @@ final class CatchUp {
         session.start()
     }
 
-    /// The current replicas of a partition, other than this node, with which this node has not compared its rows yet.
+    /// Returns the replicas from which this node still has to copy rows of a partition that it gains in a membership
+    /// change.
     private func lackingSources(of partition: PartitionID) -> [MemberIndex] {
         let roster = calls.roster
         if PlantedFault.copiedFromOneReplica.isPlanted, compared[partition] != nil { return [] }
@@ -156,8 +160,8 @@ final class CatchUp {
         }
     }
 
-    /// Purges each partition's tombstones up to the latest time that one of its current replicas has purged (the purge
-    /// mark), so that this node refuses late writes of purged items as they do.
+    /// Purges old tombstones from each partition that this node takes over, using the latest cutoff time of any current
+    /// replica. This node then also refuses writes older than the cutoff, which could bring deleted items back.
     private func adoptMarks() {
         let store = replica.store
         let next = partitions.lazy.compactMap { [self] partition -> (PartitionID, HybridTimestamp)? in

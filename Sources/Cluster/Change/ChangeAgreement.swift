@@ -1,35 +1,35 @@
-/// Lets this member agree with the others on the next cluster record, when the members of the cluster change.
+/// Lets this member agree with the others on the next cluster record (configuration) in a membership change.
 ///
-/// One member proposes the next record; the present record determines which one. The next record comes into force when
-/// all current members have accepted it durably. So at any time the members work with at most two records, one of which
-/// directly follows the other. While a member is down, the cluster serves its clients, but its members cannot change.
+/// One member proposes the next record; the present record determines which member. The next record comes into force
+/// when all current members have accepted it durably. So at most two successive records are in use at any time. While a
+/// member is down, the cluster serves its clients, but its membership cannot change.
 ///
-/// The exception is the removal of a member that has failed for good: all others agree without it. If it runs after
-/// all, it is the only member with an older record, and no operation reaches its quorum with one replica. Two members
-/// are too few for that. [If two were enough: the network between them is cut, and each removes the other: two
-/// clusters.]
+/// The exception is the removal of a member that has failed for good: all others agree without it. If that member is in
+/// fact running, it alone has the older record, and cannot reach a quorum by itself. Such a removal needs a cluster of
+/// at least three members. [Otherwise: the network between two members is cut, each removes the other, and two clusters
+/// result.]
 ///
-/// If the failed member is the one that proposes records, another takes its place. The failed one may have proposed a
-/// record before, which is perhaps in force on a member already. So the new proposer first asks the others to promise
-/// that they accept nothing more from the failed one, and completes a record that any of them has accepted.
+/// If the failed member was the proposer, another member takes over. A record that the failed member proposed may
+/// already be in force somewhere. So the new proposer first has the others promise to accept nothing more from the
+/// failed member. If any of them has accepted a record, the new proposer asks all to accept that record.
 final class ChangeAgreement {
     private let roster: MemberRoster
     private unowned let calls: any PeerCalls
     private let membership: Membership
     private let dependencies: MemberDependencies
     private let clock: any TimeSource
-    /// The promises about the next cluster record that this member has stored on its disk. They are perhaps from an
-    /// earlier change of the members; `acceptor` returns those that apply now.
+    /// This member's Paxos state for the agreement on the next cluster configuration, as stored on its disk. It may be
+    /// left over from an earlier membership change; `acceptor` returns the state that applies now.
     private var stored: Acceptor
     private var isStoring = false
-    /// The members that have accepted the cluster record which this member proposes, each with its store id at that
-    /// time: a member whose disk was replaced since has to accept the record again.
+    /// The members that have accepted the cluster configuration proposed by this node, each with the id of its data
+    /// directory at that time. A member whose disk has been replaced since must accept the proposal again.
     private var acceptedBy: [MemberIndex: StoreID] = [:]
-    /// The highest ballot that another member has named when it refused a lower one of this member. The next attempt of
-    /// this member uses a still higher one.
+    /// The highest Paxos ballot that other members have reported when rejecting this member's proposal for the next
+    /// cluster configuration. The next proposal uses a higher ballot.
     private var outbidBy = Ballot.first
-    /// The failed member that an operator has asked this member to remove; nil if there is none. The others agree on
-    /// the next cluster record without it.
+    /// The failed member that an operator has asked this node to remove; nil if there is none. The next cluster
+    /// configuration does not need the failed member's acceptance.
     private var absent: MemberIndex?
     /// An operator's request to change the members, which waits until this member's calls to the others have ended.
     private var postponed: (change: MemberChange, completion: (PeerAnswer) -> Void)?
@@ -37,14 +37,16 @@ final class ChangeAgreement {
     private var nextAt: UInt64 = 0
     /// Why the change of the members does not go on, as text for operators; nil if nothing is known to hold it up.
     private(set) var problem: String?
-    /// Returns why this member is not ready for the change of the members to end; nil if it is ready.
+    /// Returns the reason, as text, why the membership change still has to wait for this node; nil if this node has
+    /// done its part.
     var unreadiness: () -> String? = { nil }
-    /// Returns how far this member has copied the partitions that it gets by the change of the members.
+    /// Returns this member's progress (partitions, items and bytes) in copying the partitions that the running
+    /// membership change assigns to it.
     var progress: () -> CopyProgress = { CopyProgress() }
-    /// Returns the description of a node that was started to join this cluster; nil if the node has not been in touch
-    /// recently.
+    /// Returns the address and identity of a node that waits to join this cluster; nil if that node has not contacted
+    /// this one recently.
     var candidate: (NodeID) -> NodeDescription? = { _ in nil }
-    /// Called when all members have accepted the next cluster record, so that this member begins to work with it.
+    /// Called when all members have accepted a new cluster configuration. The callback switches this member to it.
     var onAgreed: (ClusterRecord) -> Void = { _ in }
 
     init(
@@ -61,23 +63,25 @@ final class ChangeAgreement {
 
     private var record: ClusterRecord { roster.record }
 
-    /// The promises of this member about the cluster record that follows the present one.
+    /// This member's Paxos state (promised ballot, accepted proposal) for the next cluster configuration.
     private var acceptor: Acceptor {
         stored.predecessor == roster.recordHash ? stored : Acceptor(predecessor: roster.recordHash)
     }
 
-    /// The cluster record that is to replace the present one; nil if this member has not accepted any.
+    /// The proposal for the next cluster configuration that this member has accepted in Paxos; nil if there is none.
     private var pending: ClusterRecord? { acceptor.accepted?.record }
 
     private var isProposer: Bool { roster.selfIndex == record.proposer }
 
-    /// Whether this member has proposed the next cluster record, and now asks the others to accept it until all have.
+    /// Whether this member has proposed the next cluster configuration and is waiting for all other members to accept
+    /// it.
     private var isCollecting: Bool {
         guard let ballot = acceptor.accepted?.ballot else { return false }
         return ballot == .first ? isProposer : ballot.member == roster.selfIndex
     }
 
-    /// Forgets how far the members had agreed on the next cluster record, because that record has come into force.
+    /// Called when a new cluster configuration has taken effect. Clears this node's state from the Paxos round that
+    /// chose the configuration, so that the next round starts afresh.
     func membersChanged() {
         acceptedBy = [:]
         outbidBy = .first
@@ -86,8 +90,8 @@ final class ChangeAgreement {
         nextAt = 0
     }
 
-    /// Continues a change of the members that is under way, if this member is the one that proposes the next cluster
-    /// record.
+    /// Called periodically. Takes the next step of an unfinished membership change, if this member is the one that
+    /// proposes the new cluster configuration.
     func tick() {
         let now = clock.monotonicMilliseconds
         guard !isAsking, !isStoring else { return }
@@ -134,8 +138,8 @@ extension ChangeAgreement {
             let name = record.members[failed].nodeID
             return .refused("\(name) has answered it recently: stop \(name), or try again in some seconds")
         }
-        // While a member recovers from the loss of its disk, no new cluster record may name its new store. [Otherwise:
-        // the member counts as recovered, and answers quorum reads from an empty disk.]
+        // A member that is recovering a lost disk refuses a new cluster configuration, which would list its new disk as
+        // the valid one. [Otherwise: the member counts as recovered, and answers quorum reads from an empty disk.]
         if membership.own.isRecovering {
             let advice = "; " + Recovery.adviceForSimultaneousLoss(membership.own.nodeID)
             return .refused("recovering from the loss of its disk" + (next.failedMember == nil ? "" : advice))
@@ -150,8 +154,8 @@ extension ChangeAgreement {
     }
 
     private func promise(_ ballot: Ballot, completion: @escaping (PeerAnswer) -> Void) {
-        // A member that recovers a lost disk promises nothing: it has perhaps accepted a cluster record before, which
-        // it would have to name, and does not know it any more.
+        // A member that is recovering a lost disk makes no Paxos promise. A promise must report the proposal that the
+        // member accepted last, and that information was lost with the disk.
         if membership.own.isRecovering { return completion(.recovering) }
         guard let next = acceptor.promising(ballot) else { return completion(.outbid(by: acceptor.promised)) }
         store(next) { completion($0 == .stored ? .promised(next.accepted) : $0) }
@@ -182,8 +186,8 @@ extension ChangeAgreement {
 
 // Requests of operators.
 extension ChangeAgreement {
-    /// Begins a change of the members, or cancels the one under way. `completion` receives `stored` when the change, or
-    /// its cancellation, is certain to take place, even if this member restarts.
+    /// Begins to add or remove a member, or cancels such a change. `completion` receives success (`.stored`) once the
+    /// change or the cancellation is certain to take place, even if this node restarts.
     private func begin(_ change: MemberChange, completion: @escaping (PeerAnswer) -> Void) {
         let failed = roster.failedMember(removedBy: change)
         guard roster.selfIndex == record.proposer(without: failed) else {
@@ -217,20 +221,21 @@ extension ChangeAgreement {
         init(_ reason: String) { self.reason = reason }
     }
 
-    /// Returns the cluster record with which a change begins. `failed` is the member that the change removes although
-    /// it is dead; nil if there is none.
+    /// Returns the cluster record (configuration) that begins or cancels a membership change. `failed` is the member to
+    /// be removed if that member is dead; otherwise nil.
     private func next(after change: MemberChange, failed: MemberIndex?) throws(Refusal) -> ClusterRecord {
         let stores = membership.storeID
         guard change != .cancel else {
             guard record.next != nil else { throw Refusal("no change of the members is under way") }
             return record.ending(cancelled: true, stores: stores)
         }
-        // A failed member is removed even if another change is under way, because that could not end without it.
+        // Only one membership change runs at a time, but a failed member may be removed during another change: that
+        // change would otherwise wait for the failed member for ever.
         guard record.next == nil || failed != nil && failed != record.failedMember else {
             throw Refusal("another change of the members is under way")
         }
-        // A cluster that began with fewer members than the replicas it was configured for has a first record with the
-        // smaller number of replicas. The wanted number is then taken from this node's own setting.
+        // If the cluster was bootstrapped with fewer members than the configured N, its first configuration holds an N
+        // that was lowered to the number of members. The intended N is then taken from this node's own setting.
         let isCapped = record.previousHash == 0 && record.quorums.replicas == record.current.members.count
         let replicas = isCapped
             ? max(dependencies.settings.replicas, record.quorums.replicas) : record.wantedReplicas
@@ -283,14 +288,16 @@ extension ChangeAgreement {
 
 // Proposing.
 extension ChangeAgreement {
-    /// The current members that have to accept the next cluster record: all but a failed one that is being removed.
+    /// The current members that must accept the proposed cluster configuration `next`: all except a failed member that
+    /// is being removed.
     private func acceptors(of next: ClusterRecord) -> [MemberIndex] {
         let failed = absent ?? next.failedMember ?? record.failedMember
         return record.current.members.filter { $0 != failed }
     }
 
-    /// Asks all members that serve before or after the next cluster record comes into force whether they are ready for
-    /// it. If they are, this member accepts the record first, and then asks the others until all have accepted it.
+    /// Proposes the cluster configuration `next`. First asks the current members, and any node whose join `next`
+    /// completes, whether they are ready for the change. If all are, this member accepts `next`, and then asks the
+    /// other current members until all have accepted it.
     private func propose(_ next: ClusterRecord, completion: @escaping (PeerAnswer) -> Void) {
         let joining = record.memberIndexes.filter { member in
             !record.current.members.contains(member) && next.current.members.contains(member)
@@ -305,8 +312,8 @@ extension ChangeAgreement {
             if let refusal = answers.first(where: { $0.answer != .stored }), !hasAccepted {
                 return completion(.refused(explain(refusal.answer, of: refusal.member, to: next)))
             }
-            // The lowest ballot needs no promises, and so must never be used for two cluster records. If this member
-            // has lost its disk, it does not know whether it has used that ballot, and takes a higher one.
+            // The lowest Paxos ballot skips the prepare phase, so it must never be used for two different proposals. A
+            // member that has lost its disk cannot know whether it has used that ballot, and takes a higher one.
             guard isProposer, !hasAccepted, acceptor.promised == .first, !membership.ownIsReplacement else {
                 return takeOver(next, completion: completion)
             }
@@ -314,8 +321,8 @@ extension ChangeAgreement {
         }
     }
 
-    /// Accepts the next cluster record before any other member does. From then on, this member asks the others to
-    /// accept it, too.
+    /// Begins the Paxos accept phase for the next cluster configuration. This member first accepts its own proposal,
+    /// and afterwards asks the other members to accept it.
     private func start(_ acceptance: Acceptance, completion: @escaping (PeerAnswer) -> Void) {
         acceptedBy = [:]
         accept(acceptance) { [self] answer in
@@ -324,13 +331,13 @@ extension ChangeAgreement {
         }
     }
 
-    /// Proposes the next cluster record although another member may have proposed one before. If a member has accepted
-    /// such a record, it is completed instead of `next`, because it may be in force on some member already.
+    /// Proposes the cluster configuration `next` with a Paxos prepare phase, because an earlier proposal may exist. If
+    /// a member has accepted one, that proposal is used instead of `next`: it may already be in force on some member.
     private func takeOver(_ next: ClusterRecord, completion: @escaping (PeerAnswer) -> Void) {
         guard let own = roster.selfIndex else { return completion(.refused("it has left the cluster")) }
         let ballot = max(acceptor.promised, outbidBy).following(by: own)
-        // This member stores its own promise before it asks the others, so that it never uses the ballot again after a
-        // restart.
+        // This member stores its own Paxos promise for the ballot before it asks other members for theirs, so that it
+        // never uses the same ballot again after a restart.
         promise(ballot) { [self] answer in
             guard case .promised(let ownAcceptance) = answer else { return completion(answer) }
             ask(acceptors(of: next).filter { $0 != own }, .promise(ballot)) { [self] answers in
@@ -373,8 +380,8 @@ extension ChangeAgreement {
         }
     }
 
-    /// Describes why a member does not agree to the next cluster record. If the member does not answer, the text says
-    /// how the change can go on.
+    /// Returns a message for operators that explains why `member` has not accepted the proposed cluster configuration
+    /// `next`. If the member is down, the message advises restarting or removing it.
     private func explain(_ answer: PeerAnswer, of member: MemberIndex, to next: ClusterRecord) -> String {
         let name = record.members[member].nodeID
         let text = "\(name): \(answer.explanation)"
@@ -389,7 +396,8 @@ extension ChangeAgreement {
         }
     }
 
-    /// Sends the same call to several members. When all have answered or failed, `completion` receives the answers.
+    /// Sends the same request about a membership change to each of `members`. When all have answered or failed,
+    /// `completion` receives the answers.
     private func ask(
         _ members: [MemberIndex], _ call: ChangeCall,
         completion: @escaping ([(member: MemberIndex, answer: PeerAnswer)]) -> Void

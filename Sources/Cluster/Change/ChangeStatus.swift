@@ -1,13 +1,13 @@
-/// The change of the members that is under way, for operators.
+/// The progress of adding, removing or replacing a cluster member, as shown to operators.
 package struct ChangeStatus: Sendable {
     package let change: ClusterRecord.Change
-    /// The age of the change: how long this node has worked with the cluster record that began it, in milliseconds.
+    /// How long the membership change has been in progress on this node, in milliseconds.
     package let ageMilliseconds: UInt64
-    /// Why the change is not finished, as far as this node knows; nil if nothing is known to hold it up.
+    /// Why the membership change is not finished; nil if this node knows of nothing that holds it up.
     package let problem: String?
-    /// How far this node has copied the partitions that it gets, and whether it is ready for the change to end.
+    /// How far this node has copied its new partitions, and whether it is ready for the membership change to end.
     package let ownProgress: CopyProgress
     package let isReady: Bool
-    /// The members that get partitions, each with how far it has copied them.
+    /// The members that gain partitions in this membership change, each with its progress in copying their data.
     package let copies: [(nodeID: NodeID, progress: CopyProgress)]
 }

@@ -1,17 +1,18 @@
 /// How far a member has copied the partitions that it gets by the change of the members that is under way.
 package struct CopyProgress: Equatable, Sendable {
-    /// The number of partitions that the member gets, and how many of them it has copied.
+    /// The number of partitions that a membership change newly assigns to the member, and how many of them it has
+    /// copied from other members.
     package var partitions = 0
     package var copiedPartitions = 0
     package var items: UInt64 = 0
     package var bytes: UInt64 = 0
-    /// How long the member has been copying, in milliseconds.
+    /// How long the member has been copying the partitions that a membership change gives it, in milliseconds.
     package var milliseconds: UInt64 = 0
 
     package init() {}
 
-    /// The items that are still to be copied, estimated from those of the copied partitions. Nil before the first
-    /// partition is copied.
+    /// The number of items that the member still has to copy for a membership change, extrapolated from the partitions
+    /// copied so far. Nil until the first partition is copied.
     package var remainingItems: UInt64? { remaining(items) }
     package var remainingBytes: UInt64? { remaining(bytes) }
     package var remainingMilliseconds: UInt64? { remaining(milliseconds) }
@@ -23,8 +24,8 @@ package struct CopyProgress: Equatable, Sendable {
     }
 }
 
-/// Asks the other members once per second how far they have copied their new partitions, so that every member can tell
-/// operators the progress of a change. Exists only while the members change.
+/// During a membership change, asks the other members once per second how far they have copied the partitions that are
+/// newly assigned to them. This lets every member show operators the overall progress.
 final class CopyProgressPoll {
     private static let intervalMilliseconds: UInt64 = 1_000
 
@@ -32,8 +33,8 @@ final class CopyProgressPoll {
     private let clock: any TimeSource
     private let settings: MemberSettings
     private(set) var known: [MemberIndex: CopyProgress] = [:]
-    /// The members that are not asked for their progress any more, because they run an earlier program version that
-    /// does not know the question.
+    /// The members that are no longer asked how far they have copied their new partitions, because they run an earlier
+    /// program version that does not support this request.
     private var silent: Set<MemberIndex> = []
     private var nextAt: UInt64 = 0
     private let startedAt: UInt64
@@ -45,8 +46,7 @@ final class CopyProgressPoll {
         startedAt = clock.monotonicMilliseconds
     }
 
-    /// The age of the change of the members: how long this member has worked with the cluster record that began it, in
-    /// milliseconds.
+    /// The milliseconds since this node began to take part in the current membership change.
     var ageMilliseconds: UInt64 { clock.monotonicMilliseconds.subtractingToZero(startedAt) }
 
     func tick() {

@@ -2,15 +2,15 @@
 package enum MemberChange: Equatable, Sendable {
     /// Adds a node that was started to join this cluster.
     case add(NodeID)
-    /// Removes a member. If it is dead, the others copy its items from each other.
+    /// Removes a member from the cluster. If the member is dead, the nodes that take over its partitions copy the items
+    /// from the surviving replicas.
     case remove(NodeID)
     /// Adds a node that was started to join this cluster, in place of a member that is removed.
     case replace(NodeID, with: NodeID)
-    /// Ends the change that is under way without its effect: members that were joining are removed again, and members
-    /// that were leaving stay.
+    /// Cancels the membership change that is under way: joining members are removed again, and leaving members stay.
     case cancel
 
-    /// The node that the change adds; nil if it adds none.
+    /// The node that this membership change adds to the cluster; nil if it adds none.
     var added: NodeID? {
         switch self {
         case .add(let node), .replace(_, with: let node): node
@@ -18,7 +18,7 @@ package enum MemberChange: Equatable, Sendable {
         }
     }
 
-    /// The member that the change removes; nil if it removes none.
+    /// The node that this membership change removes from the cluster; nil if it removes none.
     var removed: NodeID? {
         switch self {
         case .remove(let node), .replace(let node, with: _): node
@@ -28,8 +28,8 @@ package enum MemberChange: Equatable, Sendable {
 }
 
 extension MemberRoster {
-    /// The member that a change removes although it is dead, so that the others have to agree on the change without it.
-    /// Nil if the change removes no member, or one that is not dead.
+    /// Returns the dead member that a membership change removes. The other members must agree on the change without
+    /// that member. Returns nil if the change removes no dead member.
     func failedMember(removedBy change: MemberChange) -> MemberIndex? {
         guard let removed = change.removed, let member = index(of: removed), record.current.members.contains(member)
         else { return nil }
@@ -37,16 +37,18 @@ extension MemberRoster {
     }
 }
 
-// The chain of cluster records. A change of the members takes two of them. While the first one is in force, the cluster
-// has two member sets, the current and the next one, and operations need quorums in both. When the next members hold
-// everything that the current ones hold, the second record leaves only the next set. (Ongaro and Ousterhout, "In Search
-// of an Understandable Consensus Algorithm", 2014, section 6: joint consensus.)
+// Derives the next cluster configuration (`ClusterRecord`) from the current one. A membership change has two steps. The
+// first configuration lists both the old and the new member set, and operations need quorums in both. When the new set
+// has copied all data, a second configuration drops the old set. (Ongaro and Ousterhout, "In Search of an
+// Understandable Consensus Algorithm", 2014, section 6: joint consensus.)
 extension ClusterRecord {
-    /// The member that proposes the next cluster record. All members derive it from the present record, so no two
-    /// propose at the same time. It is one that stays in the cluster, so it can also finish the change.
+    /// The member that proposes the next cluster configuration when a member is added or removed. All members compute
+    /// the same proposer from the current configuration, so no two propose at the same time. The proposer is never a
+    /// leaving member, so it can also finish the membership change.
     var proposer: MemberIndex { proposer(without: nil) }
 
-    /// The member that proposes the next cluster record if the member `failed` cannot, because it has failed for good.
+    /// Returns the member that proposes the next cluster configuration. This is the first one in the list of members
+    /// that is neither leaving nor the permanently failed member `failed`.
     func proposer(without failed: MemberIndex?) -> MemberIndex {
         let staying = current.members.first { $0 != failed && next?.members.contains($0) ?? true }
         // If no working member stays, a leaving or the failed member is named. The operator's request then ends with an
@@ -54,8 +56,8 @@ extension ClusterRecord {
         return staying ?? current.members.first { $0 != failed } ?? current.members[0]
     }
 
-    /// The first of the two cluster records of a change that adds a member. `replicas` is the number of replicas that
-    /// the cluster shall have when it has enough members.
+    /// Returns the transitional cluster configuration that begins to add a member: it lists both the old and the new
+    /// set of members. `replicas` is the N that the cluster shall have once it has enough members.
     func adding(_ member: Member, replicas: Int, stores: (Member) -> StoreID) -> ClusterRecord {
         var all = members
         all.append(member)
@@ -63,9 +65,9 @@ extension ClusterRecord {
         return following(members: all, current: current, next: next, replicas: replicas, stores: stores)
     }
 
-    /// The first of the two cluster records of a change that removes a member, and perhaps adds another in its place.
-    /// If the member has failed, this change replaces the one that is under way, if any. Requires: the member is a
-    /// current one, and not the only one.
+    /// Returns the transitional cluster configuration that begins to remove `member`, and perhaps to add `new` in its
+    /// place. If `member` has failed, its removal replaces any membership change that is under way. Requires: `member`
+    /// is a current member, and not the only one.
     func removing(
         _ member: MemberIndex, replacedBy new: Member? = nil, hasFailed: Bool = false, replicas: Int,
         stores: (Member) -> StoreID
@@ -84,8 +86,8 @@ extension ClusterRecord {
         return following(members: all, current: current, next: next, replicas: replicas, stores: stores)
     }
 
-    /// The cluster record that ends a change of the members. It keeps only the next member set, or only the current one
-    /// if the change is cancelled.
+    /// Returns the cluster configuration that ends a membership change. During the change, the configuration lists both
+    /// the old and the new set of members. The result has only the new set, or only the old set if `cancelled`.
     func ending(cancelled: Bool, stores: (Member) -> StoreID) -> ClusterRecord {
         guard let next else { preconditionFailure("no change of the members is under way") }
         let left = cancelled ? current : next
@@ -97,8 +99,8 @@ extension ClusterRecord {
         return following(members: all, current: left, next: nil, replicas: wantedReplicas, stores: stores)
     }
 
-    /// A member set with the wanted number of replicas, or with fewer if there are not enough members. R and W stay the
-    /// same if the number of replicas does; otherwise they become majorities.
+    /// Returns `members` together with the N, R and W that apply to them. N is `wanted`, capped at the number of
+    /// members. If that equals the cluster's current N, then R and W are kept; otherwise both become a majority of N.
     private func set(of members: [MemberIndex], replicas wanted: Int) -> MemberSet {
         if min(wanted, members.count) == quorums.replicas { return MemberSet(members: members, quorums: quorums) }
         guard let quorums = try? Quorums(replicas: wanted, members: members.count) else {
@@ -107,8 +109,8 @@ extension ClusterRecord {
         return MemberSet(members: members, quorums: quorums)
     }
 
-    /// The cluster record with the next epoch. `stores` returns the present store id of a member, which differs from
-    /// the one in the old record if the member's disk was replaced.
+    /// Returns the next cluster configuration, with the given members and an epoch that is one higher. `stores` returns
+    /// the current id of a member's data directory; the id changes when the member's disk is replaced.
     private func following(
         members: [Member], current: MemberSet, next: MemberSet?, replicas: Int, stores: (Member) -> StoreID
     ) -> ClusterRecord {

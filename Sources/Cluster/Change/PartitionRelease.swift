@@ -1,23 +1,26 @@
-/// Removes the rows of partitions that this node no longer holds, so that their disk space becomes free.
+/// Frees disk space by removing the rows of partitions that a membership change has moved away from this node.
 ///
-/// It begins when all operations have ended that were sent to this replica before the members changed. [Otherwise: a
-/// write is sent again under the next cluster record, and this node holds the partition again. It acknowledges the
-/// write, because it still has the row, and then removes the row.] It goes on looking for such rows afterwards, because
-/// a write from before the change may have been stored late. While the members change, it does nothing: this node may
-/// get a partition back.
+/// The removal begins only when all reads and writes from before the change have ended. [Otherwise: a second change
+/// gives the partition back, and an old write is retried. The node acknowledges the write because it still has the row,
+/// and the pending removal then deletes that row.] The removal is repeated periodically, because a delayed write may
+/// store another such row. Nothing is removed during a membership change, which may give a partition back.
 final class PartitionRelease {
     private let replica: Replica
     private unowned let calls: any PeerCalls
     private let clock: any TimeSource
     private let observer: any ClusterObserver
     private let timeouts: OperationTimeouts
-    /// Whether this node is serving clients. The removal of rows slows down meanwhile.
+    /// Whether this node is serving clients. If so, it slows down the removal of rows from partitions that have moved
+    /// to other members.
     private let isBusy: () -> Bool
-    /// The partition whose rows are being removed; nil while there is none.
+    /// The partition whose rows this node is deleting because it is no longer one of its replicas; nil if there is
+    /// none.
     private var partition: PartitionID?
     private var removedRows = 0
     private var nextAt: UInt64
-    /// Whether the store is reading or removing rows. Until that has ended, this node must not copy any partition.
+    /// Whether the store is listing or deleting rows to clean up a partition that has moved to other nodes. Meanwhile
+    /// this node must not copy partitions from other members: if the partition has moved back, copied rows could be
+    /// deleted.
     private(set) var isWorking = false
 
     init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, isBusy: @escaping () -> Bool) {
@@ -30,7 +33,8 @@ final class PartitionRelease {
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
     }
 
-    /// Stops the removal for now, because this node has another cluster record and may hold other partitions.
+    /// Suspends the removal of rows from partitions that this node has given up, because the membership has changed and
+    /// the node may hold those partitions again.
     func membersChanged() {
         partition = nil
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
@@ -45,9 +49,9 @@ final class PartitionRelease {
         guard calls.roster.record.next == nil, replica.policy.votes else { return }
         guard let partition else {
             partition = formerPartition
-            // The partition's purge mark (the time up to which tombstones were purged) and its fences (promises to
-            // refuse older writes) are removed before its rows. [Otherwise: the rows are removed first, and then this
-            // node gets the partition back: keys without a row count as deleted at the time of the mark.]
+            // Removes the partition's metadata before its rows. The metadata includes the time up to which tombstones
+            // were purged, and while that time is stored, a key without a row is treated as deleted. If the rows went
+            // first and this node got the partition back in between, it would report live items as deleted.
             if let partition { remove([], of: partition) } else { pause(ChangeLimits.releaseIntervalMilliseconds) }
             return
         }
@@ -61,8 +65,8 @@ final class PartitionRelease {
 
     private func pause(_ milliseconds: UInt64) { nextAt = clock.monotonicMilliseconds + milliseconds }
 
-    /// A partition that this node no longer holds, but of which it still stores rows, or records of tombstone purges or
-    /// unfinished conditional writes, which are to be removed. Nil if there is none.
+    /// The next partition to delete from the local disk, or nil if there is none. This node is no longer a replica of
+    /// that partition, but still stores rows or metadata for it.
     private var formerPartition: PartitionID? {
         let (roster, store) = (calls.roster, replica.store)
         guard let own = roster.selfIndex else { return nil }
@@ -79,8 +83,8 @@ final class PartitionRelease {
         isWorking = true
         replica.store.list(LeafRequest(place, limit: ChangeLimits.rowsReleasedAtOnce)) { [self] result in
             isWorking = false
-            // If the members have changed while the rows were read, this node perhaps holds the partition again, and
-            // must keep its rows.
+            // The rows were listed for removal because this node no longer held their partition. A membership change
+            // may have given the partition back meanwhile, and then the rows must stay.
             guard partition == place.partition else { return }
             guard case .success(let list) = result else { return pause(ChangeLimits.releaseIntervalMilliseconds) }
             remove(

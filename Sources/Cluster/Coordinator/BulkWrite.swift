@@ -1,37 +1,38 @@
-/// Eventual writes of many items that begin together: one call to each replica, one commit there, and one answer. Each
-/// item succeeds or fails on its own, and its acknowledgement means the same as that of an eventual `WriteOperation`:
-/// the replica that an eventual read through this node would ask first has it on its disk, or another one if that
-/// replica is slow or failed.
+/// Writes many items with eventual consistency, using one request and one disk commit per replica. Each item succeeds
+/// or fails on its own. As with a single write, an item is acknowledged once it is on the disk of the replica that
+/// eventual reads through this node ask first. If that replica is slow or fails, any other replica is enough.
 ///
-/// Requires: all items have the same replicas, of which this node is one. So every new version can be chosen without
-/// asking a replica for the version that it holds.
+/// Requires: all items have the same replicas, and this node is one of them. It can then choose the new versions
+/// without asking other nodes for the stored ones.
 final class BulkWrite: Operation {
     private struct MemberAnswer {
         let member: MemberIndex
         let storeID: StoreID
-        /// The replica's answers, one for each item, or the failure of the call; nil if the replica was not asked,
-        /// because it is dead.
+        /// The replica's answer for each item of the bulk write, or the error if the whole request failed. Nil if the
+        /// replica is dead and was not asked.
         let result: Result<[PeerAnswer], PeerFailure>?
-        /// The items that this replica has not stored, by their positions in the list of all items of the write. They
-        /// do not count as acknowledged by it, and hints are stored for those that another replica holds.
+        /// The positions, within the bulk write, of the items that this replica has not stored. The replica gets a hint
+        /// for each of these items that another replica has stored.
         let missing: Set<Int>
     }
 
     private let replicas: ReplicaSet
     private let context: OperationContext
-    /// The items to be written; empty once they have versions, because `writes` contains them from then on.
+    /// The keys and values to be written. When this node assigns their versions, they move to `writes` and this array
+    /// becomes empty.
     private var items: [(key: ItemKey, value: [UInt8])]
     private var writes: [ReplicaWrite] = []
     private var answers: [MemberAnswer] = []
     private var pending = 0
-    /// The replica that eventual reads through this node ask first, while the writes wait for its acknowledgement; nil
-    /// once it has answered, or if it is too slow to wait for.
+    /// The replica that must acknowledge this bulk write so that clients can read their own writes: this node sends
+    /// eventually consistent reads to that replica first. Nil once the replica has answered, or if it is too slow to
+    /// wait for.
     private var awaited: MemberIndex?
     private var room: WriteRoom?
     private var sentAt: UInt64 = 0
     private var completion: (([Coordinator.WriteAnswer]) -> Void)?
-    /// Called if this node cannot choose the new versions without asking other replicas: the items are then written by
-    /// separate operations.
+    /// The fallback that writes each item as a separate put instead of in bulk. Called if this node cannot choose the
+    /// items' new versions without first asking other replicas which versions they hold.
     private var writeSeparately: (() -> Void)?
 
     /// Prepares the write of `items`, which all have the same `replicas`. `completion` receives an answer for each
@@ -69,8 +70,9 @@ final class BulkWrite: Operation {
         if !isFinished { finish(.timedOut(afterMilliseconds: timeout)) }
     }
 
-    /// When the members of the cluster change, the items may belong to other replicas than before. If nothing was sent
-    /// yet, each item is then written on its own. Otherwise the write continues with the replicas that were asked.
+    /// Handles a membership change, after which the items of this bulk write may no longer share the same replicas. If
+    /// nothing was sent yet, the bulk write is replaced by one write for each item. Otherwise it continues with the
+    /// original replicas.
     func membersChanged() {
         if !isFinished, writes.isEmpty { endBeforeWriting() }
     }
@@ -117,8 +119,8 @@ final class BulkWrite: Operation {
                 finishIfAcknowledged()
             }
         }
-        // This node is itself a replica of the items and always takes its own writes, so at least one replica was
-        // asked.
+        // The items were sent to at least one replica, because this node is one of their replicas and never skips
+        // itself.
         precondition(pending > 0, "a bulk write has no live replica")
     }
 }
@@ -149,14 +151,16 @@ extension BulkWrite {
                 table: replicas.table, trace: context.trace.unrecorded, count: count))
     }
 
-    /// Whether enough replicas have one item on their disks to acknowledge its eventual write.
+    /// Whether the item at `index` of this bulk write is on enough replicas' disks to be acknowledged under eventual
+    /// consistency.
     private func isAcknowledged(_ index: Int) -> Bool { isAcknowledged { !$0.missing.contains(index) } }
 
-    /// Whether enough replicas have all items on their disks to acknowledge the eventual writes.
+    /// Whether enough replicas have stored all items of this bulk write on disk to acknowledge it with eventual
+    /// consistency.
     private var areAllAcknowledged: Bool { isAcknowledged(where: \.missing.isEmpty) }
 
-    /// Whether the replicas for whose answers `isCounted` is true are enough to acknowledge an eventual write. An
-    /// answer no longer counts once the disk of its replica is known to have been replaced.
+    /// Whether enough replicas (normally one) have answered to acknowledge an eventually consistent write. An answer
+    /// counts only if it passes `isCounted` and the replica's disk is not known to have been replaced since.
     private func isAcknowledged(where isCounted: (MemberAnswer) -> Bool) -> Bool {
         replicas.isQuorum(.eventual) { member in
             let storeID = context.roster.storeID(of: member)
@@ -170,13 +174,13 @@ extension BulkWrite {
         finish(nil)
     }
 
-    /// Answers the client for each item: with success if enough replicas have acknowledged it, and otherwise with
-    /// `reason`, or with the failures of the replicas if `reason` is nil.
+    /// Ends the bulk write and reports one result for each of its items. An item succeeds if enough replicas have
+    /// acknowledged it. Any other item fails with `reason`, or with the replicas' errors if `reason` is nil.
     private func finish(_ reason: Unavailable.Reason?) {
         guard let completion = completion.take() else { preconditionFailure("a bulk write was answered twice") }
-        // Items that were sent count against a replica's limit for unanswered writes until that replica answers.
-        // [Otherwise: an import runs as fast as the first replica, the others fall behind until their calls time out,
-        // and hints are stored for them.]
+        // This node limits the bytes of writes in flight to each replica. The bytes reserved for this bulk write are
+        // released here only if nothing was sent; sent bytes stay reserved until their replica answers. [Otherwise: an
+        // import runs at the pace of the fastest replica, writes to the others time out, and hints pile up.]
         if writes.isEmpty { room?.leaveAll() }
         let areAllAcknowledged = areAllAcknowledged && !writes.isEmpty
         let answers = (0..<max(items.count, writes.count)).map { index in
@@ -212,8 +216,8 @@ extension BulkWrite {
             case .success(let answers):
                 if answers[index] == .tableDeleted { return .noTable }
                 failures.add(answer: context.explain(answers[index].explanation, of: member))
-                // The network may deliver a message to another node twice. That node may refuse the item the first time
-                // and store it the second time, so the write may still take effect.
+                // A write that a remote replica has rejected may still take effect: the network may deliver the request
+                // twice, and the replica may accept the second copy.
                 mayTakeEffect = mayTakeEffect || answers[index].mayHaveHappened || member != context.roster.selfIndex
             }
         }
@@ -225,7 +229,8 @@ extension BulkWrite {
                 outcome: mayTakeEffect ? .unknown : .notApplied))
     }
 
-    /// Stores hints for the replicas that miss an item which another one holds. Called when all replicas have answered.
+    /// Stores a hint for each item that a replica has missed, provided that some other replica has stored the item.
+    /// Called when all replicas have answered.
     private func keepHints() {
         for answer in answers where answer.member != context.roster.selfIndex && !answer.missing.isEmpty {
             let result: SendResult = answer.result == nil ? .nodeDown : .failure
@@ -247,8 +252,9 @@ extension BulkWrite {
 }
 
 extension PeerAnswer {
-    /// Whether this answer to a put proves that the replica durably holds the item, or a newer one. It does not if the
-    /// replica has purged newer tombstones: the key then counts as deleted.
+    /// Whether this answer to a put proves that the replica durably holds the item, or a newer one. False if the
+    /// replica skipped the put only because it has purged tombstones up to a later time, and so takes the key for
+    /// deleted.
     fileprivate var holdsPut: Bool {
         switch self {
         case .stored, .storedByNonvoter, .overtaken: true
@@ -259,7 +265,8 @@ extension PeerAnswer {
 }
 
 extension Coordinator.WriteAnswer {
-    /// Whether a newer conditional write has kept all replicas from storing the item.
+    /// Whether this write failed because all replicas refused it in favour of a newer conditional write of the same
+    /// key.
     fileprivate var isContended: Bool {
         if case .unavailable(let unavailable) = self { unavailable.reason == .contended } else { false }
     }
@@ -268,9 +275,9 @@ extension Coordinator.WriteAnswer {
 extension Coordinator {
     typealias NewItem = (key: ItemKey, value: [UInt8])
 
-    /// Writes several items as separate puts, and passes the answer to each, by its position, to `completion`. Eventual
-    /// puts of items that this node holds itself are sent together. Requires: all keys differ, since the order of the
-    /// writes is not fixed.
+    /// Writes several items as independent puts. Calls `completion` once per item, with its index in `items` and its
+    /// result. With eventual consistency, items that have the same replicas are sent to them in bulk, if this node is
+    /// one of those replicas. Requires: all keys differ, since the order of the writes is not fixed.
     func put(
         _ items: [NewItem], in table: TableState, _ consistency: Consistency, trace: RequestTrace,
         completion: @escaping (Int, WriteAnswer) -> Void
@@ -305,10 +312,11 @@ extension Coordinator {
         }
     }
 
-    /// Groups the positions of the items by the replicas that hold them.
+    /// Groups the items that have the same set of replicas. Returns each group as a list of indexes into `items`.
     private func groups(of items: [NewItem], in table: TableState) -> [[Int]] {
         let record = services.roster.record
-        // If every member holds every key, all items have the same replicas and form one group.
+        // If every member holds every key, all items go to the same replicas, so the replicas of each key need not be
+        // looked up.
         if record.next == nil, record.quorums.replicas == record.current.members.count {
             return items.isEmpty ? [] : [Array(items.indices)]
         }

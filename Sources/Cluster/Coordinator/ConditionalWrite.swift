@@ -1,5 +1,6 @@
-/// Executes a conditional write of a client, or rewrites a key's newest item to decide whether an unfinished write took
-/// effect. Gives up at the operation timeout. The calls to replicas are made by `FencedWrite`.
+/// Runs a conditional write (`FencedWrite`), and gives up at the operation timeout. It is also used to clean up after
+/// an interrupted write: the key's newest item is written again under a higher version, so that the interrupted write
+/// cannot take effect later.
 final class ConditionalWrite: Operation {
     private var write: FencedWrite?
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?

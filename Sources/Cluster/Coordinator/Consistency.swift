@@ -20,8 +20,8 @@ package struct Unavailable: Error, Equatable, Sendable {
         case diskFull
         case storage(String)
         case timedOut(afterMilliseconds: UInt64)
-        /// Too few replicas answered or acknowledged. `last` gives the reasons for the error text: the failure that
-        /// each replica has answered, and why the last silent replica did not answer.
+        /// Too few replicas answered or acknowledged. `last` is text for the error message: the errors that replicas
+        /// returned, and the most recent failure to reach a replica.
         case tooFewReplicas(last: String?)
         /// No replica of this partition answered. `last` gives the reasons of the replicas that failed, for the error
         /// text.
@@ -29,9 +29,11 @@ package struct Unavailable: Error, Equatable, Sendable {
         case shuttingDown
         /// The operation failed because other conditional writes of the same key came first, again and again.
         case contended
-        /// This node does not know cluster time yet, and cannot create versions for writes without it.
+        /// The write failed because this node cannot assign timestamps yet. It must first compare its clock with the
+        /// clocks of the other members.
         case clock(String)
-        /// The operation failed because a member of the cluster cannot take part in it yet.
+        /// The operation failed because not all members are known to support conditional writes yet. The text gives the
+        /// details.
         case notReady(String)
     }
 

@@ -1,7 +1,8 @@
-/// Coordinates the requests of clients: the node that receives a request stamps writes, calls the replicas of the key,
-/// which may include itself, and answers when a quorum of them has answered.
+/// Coordinates the client requests that this node receives. It assigns versions to writes, sends each request to the
+/// key's replicas, which may include this node, and answers the client when a quorum of them has answered.
 ///
-/// Bound to the loop. Each completion is called there, once, and never before the method that received it has returned.
+/// Event loop thread only. Each completion handler is called once, on that thread, and never before the method that
+/// received the handler has returned.
 package final class Coordinator {
     package enum WriteAnswer: Equatable, Sendable {
         case done(Version)
@@ -149,7 +150,8 @@ extension Coordinator {
             })
     }
 
-    /// Decides whether the latest writes of a key take effect, because one of them has stopped half way.
+    /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
+    /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
     func settle(_ place: RowPlace) {
         guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
             let table = services.tables.catalog.live(place.table)
@@ -173,10 +175,10 @@ extension Coordinator {
         services.scheduler.start(TableOperation(.delete, name, context(trace), completion: completion))
     }
 
-    /// Deletes a table if all its replicas confirm twice that it has no items. The second time, they also stop
-    /// accepting writes to the table. [Otherwise: the table is counted, a write is acknowledged, and the deletion
-    /// arrives: the item is lost.] The first time they still accept writes, so that a table with items never refuses
-    /// any.
+    /// Deletes a table if it is empty. All replicas are asked twice whether they hold items of the table. The second
+    /// request also makes them refuse writes to it. [Otherwise: a write is acknowledged between the check and the
+    /// deletion, and its item is lost.] The first request does not block writes, so an attempt to delete a table that
+    /// has items does not disturb its clients.
     func deleteTableIfEmpty(
         _ table: TableState, trace: RequestTrace, completion: @escaping (EmptyTableAnswer) -> Void
     ) {

@@ -3,19 +3,19 @@
 /// that these replicas hold is then the one to compute the new value from.
 final class FenceRound {
     enum Outcome {
-        /// Enough replicas refuse older writes now. Contains the item that the conditional write replaces; nil if the
-        /// replicas certainly hold nothing.
+        /// A quorum of replicas has promised to refuse writes of the key that are older than this conditional write.
+        /// The value is the item that the write will replace, or nil if these replicas are known to hold none.
         case granted(StoredItem?)
-        /// Replicas did not promise to refuse older writes, because a newer write of the key is stored or under way.
-        /// The version of that write is at least the given one.
+        /// Replicas rejected the prepare phase of the conditional write, because a newer write of the key is stored or
+        /// under way. The version of that newer write is at least `by`.
         case fenced(by: Version)
         case tableDeleted
         case short(last: String?)
     }
 
     private struct Grant {
-        /// The replica that has promised to refuse older writes. If its disk is replaced afterwards, the promise no
-        /// longer counts.
+        /// A replica that has promised to reject writes of the key that are older than this conditional write. If the
+        /// replica's disk is replaced afterwards, its promise no longer counts toward the quorum.
         let holder: Holder
         let item: StoredItem?
         let isRecovering: Bool
@@ -24,8 +24,8 @@ final class FenceRound {
     private let replicas: ReplicaSet
     private let context: OperationContext
     private let request: FenceRequest
-    /// The item that the coordinator has read before it asked the replicas to refuse older writes; nil if it has read
-    /// none.
+    /// The item that the coordinator read at the start of the conditional write; nil if it read none. It is used in
+    /// place of a replica's copy when that replica answers without sending an item.
     private let known: StoredItem?
     private var grants: [Grant] = []
     private var refusedBy: Version?
@@ -57,8 +57,8 @@ final class FenceRound {
         failIfQuorumImpossible()
     }
 
-    /// Stops waiting for the replicas' promises to refuse older writes, because the conditional write that needs them
-    /// has ended or begins again with other replicas.
+    /// Cancels the first phase of a conditional write, which asks the replicas to reject older writes of the key.
+    /// `completion` is then never called. Used when the write has ended or begins again with other replicas.
     func cancel() { completion = nil }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
@@ -75,8 +75,9 @@ final class FenceRound {
         if isGranted { finish(.granted(newest)) } else { failIfQuorumImpossible() }
     }
 
-    /// Whether enough replicas have promised to refuse older writes. Those that recover a lost disk may have stored a
-    /// write and lost it again, so the others alone must share a replica with every write quorum.
+    /// Whether a quorum of replicas has promised to refuse versions of the key below that of this conditional write. A
+    /// replica that is recovering a lost disk may lack an acknowledged write. So every possible write quorum must also
+    /// contain a replica that has promised and is not recovering.
     private var isGranted: Bool {
         let valid = grants.filter { context.isCurrent($0.holder) }
         if PlantedFault.fenceAtOne.isPlanted { return !valid.isEmpty }

@@ -1,30 +1,28 @@
-/// One write that depends on the item it replaces: no other write takes effect between the item that it was computed
-/// from and its result. It takes three rounds.
+/// A conditional write: an atomic read-modify-write of one item. It takes three rounds.
 ///
 /// 1. A strong read. If the change has nothing to write, the operation ends here.
-/// 2. A fence at the replicas, above all versions seen: from now on they refuse older writes. The newest item that they
-///    hold is the one that the change is computed from.
-/// 3. The write of the result, under the version that the fence was made for. It takes effect when W replicas have
-///    stored it. Replicas refuse it if another coordinator has made a newer fence meanwhile. Then the operation starts
-///    over, and first finds out from the item's lineage, the list of its recent changes, whether its last write took
-///    effect after all.
+/// 2. A fence: the coordinator picks a version above all that it has seen, and the replicas promise to refuse older
+///    writes. The result is computed from the newest item that these replicas hold.
+/// 3. The write of the result under that version. It takes effect when W replicas have stored it. Replicas refuse it if
+///    another coordinator has made a newer fence meanwhile. The operation then starts over, and first checks in the
+///    item's list of recent changes whether the refused write took effect after all.
 ///
-/// This is the consensus protocol CASPaxos (Rystsov, 2018), of which the items themselves are the state: a plain write
-/// is an accept without a prepare, which it may skip because it does not depend on an earlier value. The same rounds
-/// decide a plain write that a newer one has overtaken, and settle a key whose last write only some replicas hold.
+/// This is CASPaxos (Rystsov, 2018), with each item as a register. An unconditional write is an accept that may skip
+/// the prepare, because it depends on no earlier value. The same three rounds also decide the outcome of an
+/// unconditional write that replicas refused for a newer one, and of a write that reached only some replicas.
 ///
-/// A version that replicas have refused can still take effect: if a single replica has stored it, another coordinator
-/// may compute the next item from it. So the operation remembers each version that it has sent.
-/// [A put of 0 reaches one replica, is refused by the others, and is sent again under a new version. An increment finds
-/// the first 0 and stores 1. The second 0 is refused; if the first were forgotten, a third would undo the increment.]
+/// A refused write can still take effect: if a single replica has stored it, another coordinator may compute the next
+/// item from it. So the operation keeps every version that it has sent. [Otherwise: a put of 0 reaches one replica, is
+/// refused by the others, and is retried under a new version. An increment reads the first 0 and stores 1. The retry is
+/// refused, too. The put overlooks that its first attempt took effect, writes 0 again, and undoes the increment.]
 final class FencedWrite: QueuedChange {
-    /// A version that this operation has sent to replicas before. It may still take effect, although too few replicas
-    /// have acknowledged it.
+    /// An earlier attempt of this write, which sent the item to the replicas under `version`. The attempt did not reach
+    /// a quorum, but may still take effect.
     private struct Attempt {
         let version: Version
-        /// The item to report to the client as the result of its change, if this version takes effect. If the change
-        /// took effect before, under an earlier version, and was replaced since, replicas are sent the newer item under
-        /// this version, but the client still gets the result of its change.
+        /// The item to return to the client if this write attempt succeeds. Usually it is the item sent to the
+        /// replicas. But an earlier attempt may have stored X, which another write then replaced with Y. In that case
+        /// this attempt sends Y again, and the client gets X.
         let result: StoredItem
     }
 
@@ -33,8 +31,8 @@ final class FencedWrite: QueuedChange {
             case change
             /// A plain put or delete, which does not depend on the item that it replaces.
             case plain
-            /// To settle the key, which decides whether an unfinished write took effect: the newest item is written to
-            /// W replicas again, with the same value and a new version.
+            /// A rewrite of the newest item to W replicas, with the same value and a new version. It decides for good
+            /// whether an earlier, unfinished write of the key took effect.
             case settle
         }
 
@@ -43,8 +41,7 @@ final class FencedWrite: QueuedChange {
 
         init(_ change: ItemChange) { (kind, self.change) = (.change, change) }
 
-        /// A plain write as the goal of the operation: a put of the value of `item`, or a delete if `item` is a
-        /// tombstone.
+        /// Describes an unconditional write: a put of the value of `item`, or a delete if `item` is a tombstone.
         init(plain item: StoredItem) {
             kind = .plain
             change = ItemChange(identity: .none) { _ in item.isTombstone ? .delete : .put(item.value) }
@@ -58,12 +55,12 @@ final class FencedWrite: QueuedChange {
         static var settle: Goal { Goal(.settle) }
     }
 
-    /// The caller's limits for the operation: a deadline, and a version that all new versions must exceed.
+    /// The caller's constraints on this write: its deadline, and a version that the written item's version must exceed.
     struct Limits {
         /// The highest version of the key that the caller has seen. All versions that the operation creates are above
         /// it, so that replicas do not refuse them as old.
         let floor: Version
-        /// When the caller ends the operation, in milliseconds of the monotonic clock.
+        /// The time at which the operation times out, in milliseconds of the monotonic clock. The caller enforces it.
         let deadline: UInt64
     }
 
@@ -73,9 +70,10 @@ final class FencedWrite: QueuedChange {
     private var replicas: ReplicaSet
     private let context: OperationContext
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
-    /// The versions that this operation has sent to replicas, except those that certainly never take effect.
+    /// This operation's attempts so far to write the item, each with its own version. An attempt that missed its quorum
+    /// may still become visible to readers, so it stays in the list until that is ruled out.
     private var sent: [Attempt]
-    /// The highest version that the operation has seen. Each version that it makes is above this one.
+    /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version
     private var startsOver = 0
     private var rounds = 0
@@ -88,16 +86,16 @@ final class FencedWrite: QueuedChange {
     /// The approximate size of the value to be written, in bytes, which counts against each replica's limit for
     /// unanswered writes.
     private var valueBytes = 0
-    /// The write's share of each replica's limit for the bytes of unanswered writes; nil while the operation reads, and
-    /// once the write is sent.
+    /// The bytes reserved for this write with admission control, which limits the bytes in flight to each replica. Nil
+    /// before the reservation is requested, and after it is handed to the `WriteRound` that sends the write.
     private var room: WriteRoom?
-    /// Whether it is this operation's turn to change the item, while others wait. If so, it lets the next one begin
-    /// when it ends.
+    /// Whether this operation is at the head of the queue of operations that change the same item. If so, it must start
+    /// the next operation in the queue when it ends.
     private var holdsKey = false
 
-    /// Prepares a conditional write, or a rewrite of a key's newest item that decides an unfinished write. `sent` is an
-    /// unconditional write that was sent to replicas before, and that too few have acknowledged; nil if there is none.
-    /// The caller must end the operation at the deadline in `limits`.
+    /// Creates the operation without starting it. `goal` describes what to write, such as a conditional change. If the
+    /// operation retries an unconditional write that too few replicas acknowledged, `sent` is that write; otherwise it
+    /// is nil. The caller must end the operation at the deadline in `limits`.
     init(
         _ goal: Goal, _ replicas: ReplicaSet, _ context: OperationContext, sent: StoredItem? = nil,
         within limits: Limits, completion: @escaping (Coordinator.ChangeAnswer) -> Void
@@ -119,8 +117,8 @@ final class FencedWrite: QueuedChange {
         if !context.services.keyQueue.enter(self, at: replicas.place) { fail(.contended) }
     }
 
-    /// Begins the operation when its turn in the queue of its key has come. No other operation in that queue changes
-    /// the item meanwhile.
+    /// Begins this write by reading the item. A node queues its conditional writes of the same key and runs one at a
+    /// time; this method is called when the earlier ones have ended.
     func begin() {
         holdsKey = true
         look()
@@ -137,13 +135,12 @@ final class FencedWrite: QueuedChange {
         end()
     }
 
-    /// Begins the conditional write again with the replicas that the item has now, because the members of the cluster
-    /// have changed. The fence of the previous replicas, their promise to refuse older writes, does not count any more.
-    /// If the result was sent to them already, it has perhaps taken effect; the operation reads the item again, and
-    /// finds that out from its list of recent changes.
+    /// Restarts the conditional write on the item's new replicas after a membership change. If the new value was
+    /// already sent to replicas, the write history stored with the item shows whether it took effect.
     ///
-    /// [Otherwise: the previous replicas have granted a fence. A new one has not, and acknowledges an older write. The
-    /// conditional write is sent to the new replicas, too, and hides the older write, without which it was computed.]
+    /// The previous replicas had promised to refuse older writes of the item. These promises must be requested again.
+    /// [Otherwise: a new replica, which has promised nothing, acknowledges an older write. The conditional write was
+    /// computed without that write, and overwrites it.]
     func membersChanged() {
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         cancelRounds()
@@ -229,8 +226,8 @@ extension FencedWrite {
         case .effective(let version): return finish(.written(result(of: version)))
         case .unknowable: return fail(.contended)
         case .open: return fence(knowing: item)
-        // W replicas hold the item that was read, so every later item is computed from it or from a newer one. The
-        // writes that this operation has sent before can never take effect any more.
+        // The item just read is newer than all earlier attempts of this write, and was not computed from any of them. W
+        // replicas hold it, so later writes build on it. The earlier attempts can therefore never take effect.
         case .ineffective: sent = []
         }
         if let answer = earlierRequest(in: item) { return finish(answer) }
@@ -261,9 +258,9 @@ extension FencedWrite {
         return decision
     }
 
-    /// Returns the answer to the client if its change must not be made: the item's list of recent changes shows that
-    /// the request, or another one with the same idempotency key, took effect before, or does not reach back far enough
-    /// to tell. Nil if the change is still to be made.
+    /// Keeps a retried request from changing the item twice. Searches the recent writes that are listed in `item` for
+    /// this request or its idempotency key. Returns the answer for the client if there is a match, or an error answer
+    /// if the list does not reach back far enough to tell. Returns nil if the change is still to be made.
     private func earlierRequest(in item: StoredItem?) -> Coordinator.ChangeAnswer? {
         guard goal.kind == .change, !PlantedFault.repeatedRequestExecuted.isPlanted else { return nil }
         return switch earlier.find(in: item) {
@@ -275,16 +272,18 @@ extension FencedWrite {
     }
 }
 
-// The second round of a conditional write: asks the replicas to refuse older writes of the key (a fence).
+// The second phase of a conditional write. As in the prepare phase of Paxos, the coordinator asks the replicas to
+// refuse all writes of the key that have a lower version than this write.
 extension FencedWrite {
-    /// Asks the replicas to refuse older writes of the key, once admission control has room for the write that follows.
-    /// `item` is the item that the operation has read; nil if there is none, or if the operation has not read it.
+    /// Waits until admission control admits this write. Then asks the replicas to refuse older writes of the key from
+    /// now on, as in the prepare phase of Paxos. `item` is the key's current item; nil if there is none or it was not
+    /// read.
     private func fence(knowing item: StoredItem?) {
-        // Fences (promises to refuse older writes) are used only when the program versions of all members support
-        // conditional writes. Before that, no item depends on an earlier one, and a strong read is enough to decide
-        // whether a write took effect.
+        // The next step asks replicas to refuse older writes of the key. It is part of the protocol for conditional
+        // writes, so the operation fails here unless all members support that protocol.
         if let problem = context.services.fenceSupport.problem { return fail(.notReady(problem.text)) }
-        // Rewriting an item to decide an unfinished write is a repair, which bypasses admission control.
+        // A `.settle` operation only rewrites the current item under a new version, so that an interrupted write cannot
+        // take effect later. This is a repair, and admission control applies only to client writes.
         guard goal.kind != .settle else { return sendFence(knowing: item) }
         let bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
@@ -318,10 +317,10 @@ extension FencedWrite {
         }
     }
 
-    /// Begins anew after a pause, because another coordinator writes the key, too. The pauses grow and differ between
-    /// coordinators, so that one of them finds the time for all its rounds. While a write of this operation may still
-    /// take effect, they stay short: the item lists only its last few writes, and the operation learns from that list
-    /// whether its own took effect.
+    /// Retries the conditional write after a pause, because another coordinator writes the same key. Pauses grow and
+    /// have jitter, so that one coordinator can finish undisturbed. Pauses stay short if an earlier attempt has an
+    /// unknown outcome. The retry learns that outcome from the list of the last 32 conditional writes stored with the
+    /// item, so it must read the list before newer writes push the attempt out.
     private func startOver(after version: Version) {
         room.take()?.leaveAll()
         guard goal.kind != .settle else { return fail(.contended) }
@@ -337,9 +336,10 @@ extension FencedWrite {
     }
 }
 
-// The third round of a conditional write: writes the result.
+// The last phase of a conditional write, like the accept phase of Paxos: sends the new item to the replicas.
 extension FencedWrite {
-    /// Writes the result of the change. `base` is the item that it replaces; nil if there is none.
+    /// Computes the item that the conditional write stores, and sends it to the replicas. `base` is the key's current
+    /// item; nil if there is none.
     private func write(_ version: Version, replacing base: StoredItem?) {
         context.note(.base(base?.version))
         let copy = copy(of: base, as: version)
@@ -362,9 +362,8 @@ extension FencedWrite {
         send(item, answering: .written(item))
     }
 
-    /// Returns the item that decides an unfinished write of a key: the present item under a new version, or a tombstone
-    /// if there is none. Writing it ends the replicas' wait for the unfinished write, and makes sure that W replicas
-    /// hold the item.
+    /// Returns the key's current item `base` with a new version, or a tombstone if `base` is nil. Storing this copy on
+    /// W replicas ensures that an older write which reached too few replicas cannot take effect later.
     private func copy(of base: StoredItem?, as version: Version) -> StoredItem {
         let step = Lineage.Step(version: version, identity: .rewrite)
         return StoredItem(

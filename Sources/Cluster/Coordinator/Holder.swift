@@ -1,5 +1,5 @@
-/// A replica that held an item when it answered, and the store in which it held it. The replica counts as a holder only
-/// while it has this store, because a replaced disk has lost the item.
+/// A replica that has reported holding an item, with the id of its data directory at that time. If the id changes, the
+/// disk was replaced, and the report no longer counts towards a quorum.
 struct Holder {
     let member: MemberIndex
     let storeID: StoreID

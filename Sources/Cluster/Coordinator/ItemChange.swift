@@ -1,5 +1,5 @@
-/// A change that is computed from the item's current state, such as an increment, or a put that depends on the item's
-/// version. No other write of the item takes effect between that state and the change.
+/// An atomic read-modify-write of one item, such as an increment, or a put that requires a certain version. No other
+/// write of the item takes effect between the read and the write.
 package struct ItemChange {
     package enum Decision: Equatable, Sendable {
         case put([UInt8])
@@ -8,8 +8,8 @@ package struct ItemChange {
         case nothing
     }
 
-    /// Computes the change from the current item, which is nil if the key has none. Called on the event loop, and again
-    /// if another write came first.
+    /// Decides what a read-modify-write request writes, if anything, given the current item (nil if the key has none).
+    /// It is called on the event loop, and called again if a concurrent write changes the item first.
     package let decide: (StoredItem?) -> Decision
     package let identity: OperationIdentity
     /// How many milliseconds the client's request waited in the kernel before this node read it. Meanwhile the client
@@ -30,42 +30,46 @@ package struct ItemChange {
 /// to this or another node.
 struct EarlierRequest {
     enum Finding: Equatable {
-        /// The request has not taken effect before, so the change is still to be made.
+        /// No earlier attempt of the client's request has taken effect, so the item still has to be changed.
         case none
-        /// The request took effect before, and wrote the item with this version.
+        /// An earlier attempt of the same client request has already taken effect. The associated value is the item
+        /// version that the attempt wrote.
         case effective(Version)
         /// The client has used the idempotency key for another request before, which took effect.
         case otherRequest
-        /// Nobody knows whether the request took effect: its client has had the time to repeat it at another node, and
-        /// the item's list of recent changes no longer shows all changes since the request arrived.
+        /// It is unknown whether the request was executed already. The client may have retried it at another node, and
+        /// the item has changed so often since that its list of recent changes might no longer show that retry.
         case forgotten
     }
 
     private let change: ItemChange
     private let time: ClusterTime
-    /// When the request arrived at this machine, in milliseconds of cluster time; nil if its client never repeats it.
+    /// The time at which the request arrived at this machine, in milliseconds by the median of the members' clocks. It
+    /// is nil if the request has no idempotency key, because only the detection of retries needs it.
     private let arrivedAt: UInt64?
 
-    /// Must be called when the operation that carries out the change begins, because the time at which the request
-    /// arrived is computed from the present time.
+    /// Creates the check for whether a client's request was executed already. It must be created as soon as the node
+    /// starts on the request, because it computes the request's arrival time from the current time.
     init(_ change: ItemChange, _ time: ClusterTime) {
         self.change = change
         self.time = time
         arrivedAt = change.millisecondsUnread.map { time.milliseconds.subtractingToZero($0) }
     }
 
-    /// Looks for the request in the lineage of the item, which lists its last 32 changes. If the request has waited
-    /// long and the list does not reach back to its arrival, the result is unknown and the request is not executed.
-    /// [Otherwise: a client sends an increment to a frozen node, gets no answer, and repeats it at another node. After
-    /// 32 further changes, the lineage does not show the increment any more. The frozen node continues, reads the
-    /// request, and increments the item once more.]
+    /// Checks whether a client's request was executed before, by looking for it in the list of the item's last 32
+    /// changes. Returns `forgotten` if the request has waited so long that a retry of it may have been executed and
+    /// dropped from that list. The request must then be refused. [Otherwise: a client sends an increment to a frozen
+    /// node, gets no answer, and retries at another node. 32 further changes push the increment out of the list. The
+    /// frozen node resumes, reads the request, and increments the item once more.]
     func find(in item: StoredItem?) -> Finding {
         if let step = item?.lineage?.steps.last(where: { $0.identity.hash == change.identity.hash }) {
             return step.identity == change.identity ? .effective(step.version) : .otherRequest
         }
         guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }
-        // A node that was frozen may be wrong about the time. So it executes no request that it has read late if the
-        // item's list of recent changes is full, whatever times the list shows.
+        // If the request waited long in the socket, the client may have retried it at another node. Each item lists its
+        // last 32 writes to detect such duplicates. If the list has overflowed, the retry may be missing from it, so
+        // the request is refused. Comparing timestamps would not be safe, because this node's time may be wrong after a
+        // pause of its process.
         let wasReadLate = change.millisecondsUnread ?? 0 >= FenceLimits.repetitionMilliseconds
         if wasReadLate, item.lineage?.isCut == true { return .forgotten }
         guard time.milliseconds.subtractingToZero(arrivedAt) >= FenceLimits.repetitionMilliseconds else { return .none }
@@ -75,20 +79,21 @@ struct EarlierRequest {
 
 extension Coordinator {
     package enum ChangeAnswer: Equatable, Sendable {
-        /// The change has taken effect, and this is its result; a tombstone after a delete. If the change was computed
-        /// several times, it is the result that took effect, which need not be the last one.
+        /// The conditional write has taken effect. Contains the item that it stored, or a tombstone after a delete. If
+        /// the coordinator retried the write, this is the item of the attempt that took effect, which need not be the
+        /// last attempt.
         case written(StoredItem)
         /// Nothing was written, because the requested change leaves the item as it is. Contains the item; nil if there
         /// is none.
         case unchanged(StoredItem?)
-        /// The client has repeated a request that had taken effect already, with this version. `current` is the item as
-        /// it is now; nil if there is none.
+        /// The request is a retry of a write that has already taken effect. The `Version` is the one that the original
+        /// write created. `current` is the item as it is now; nil if there is none.
         case repeated(Version, current: StoredItem?)
-        /// Another request has used the same idempotency key for this item. Nothing was written.
+        /// The idempotency key was already used on this item by a request with different content. Nothing was written.
         case otherRequest
         case noTable
-        /// This cluster does not support changes that depend on the current item, for the given reason. Nothing was
-        /// written.
+        /// This cluster does not support conditional writes, patches or increments. The string gives the reason.
+        /// Nothing was written.
         case unsupported(String)
         case unavailable(Unavailable)
     }

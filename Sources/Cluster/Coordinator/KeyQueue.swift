@@ -3,20 +3,21 @@ internal import DequeModule
 /// An operation that waits for its turn to change an item.
 protocol QueuedChange: AnyObject {
     var isFinished: Bool { get }
-    /// Begins the change when its turn has come. No other operation in the queue changes the item before this change
-    /// has ended.
+    /// Begins this operation when it reaches the head of the queue of operations that change the same item. The other
+    /// operations in the queue wait until this one has ended.
     func begin()
 }
 
-/// Lets one operation at a time change an item in a way that depends on its current state; the others wait for their
-/// turn in a queue. Without the queue, all would compute their results from the same item, and all but one would have
-/// to start over. Operations on other nodes do not wait here, so nothing but speed depends on it. Bound to the loop.
+/// Runs this node's read-modify-write operations on the same item one at a time. Without this queue, all would read the
+/// same version, and all but one would have to start over. The queue is only an optimization: it does not prevent
+/// conflicts with operations on other nodes. It may be used only on the event loop's thread.
 final class KeyQueue {
     /// The operations that wait until they may change an item, by item. While an operation changes an item, the item is
     /// listed here, even if no other operation waits.
     private var waiting: [RowPlace: Deque<any QueuedChange>] = [:]
 
-    /// Begins the operation, now or when the operations before it have left the queue. Returns false if too many wait.
+    /// Queues an operation behind those that change the same item, or begins it at once if there are none. Returns
+    /// false if the item's queue is full.
     func enter(_ operation: any QueuedChange, at place: RowPlace) -> Bool {
         guard let others = waiting[place] else {
             waiting[place] = []
@@ -28,7 +29,8 @@ final class KeyQueue {
         return true
     }
 
-    /// Lets the next operation on the item begin. Called by the operation that has changed it until now.
+    /// Starts the next operation that waits to change the item at `place`. The operation at the head of the item's
+    /// queue calls this method when it ends.
     func leave(_ place: RowPlace) {
         while let next = waiting[place]?.popFirst() {
             if !next.isFinished { return next.begin() }

@@ -1,16 +1,16 @@
-/// One change that is computed from the item it replaces, on a node that is alone in its cluster. The store writes the
-/// result only in place of that item. If another write was first, the change is computed again from the new item.
+/// A read-modify-write of one item in a single-node cluster. The result is stored only if the item has not changed
+/// since it was read (compare-and-swap). Otherwise the result is computed again from the new item.
 final class LocalChange: Operation, QueuedChange {
     private let change: ItemChange
     private let earlier: EarlierRequest
     private let replicas: ReplicaSet
     private let context: OperationContext
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
-    /// Whether it is this operation's turn to change the item, while others wait. If so, it lets the next one begin
-    /// when it ends.
+    /// Whether this operation is at the head of the queue of operations that change the same item. If so, it must start
+    /// the next operation in the queue when it ends.
     private var holdsKey = false
-    /// Whether a new value of the item was handed to the store and not refused, so that the change may take effect even
-    /// if the operation times out.
+    /// Whether the item's new value was submitted to the local store and has not been rejected. If so, the value may
+    /// still be written after this operation has timed out.
     private var mayTakeEffect = false
 
     init(
@@ -31,7 +31,8 @@ final class LocalChange: Operation, QueuedChange {
         if !context.services.keyQueue.enter(self, at: replicas.place) { fail(.contended) }
     }
 
-    /// Reads the item. The queue of the item calls this method when no other operation changes it.
+    /// Begins this read-modify-write operation by reading the item. Called when all earlier operations in the item's
+    /// queue have ended.
     func begin() {
         holdsKey = true
         read()
@@ -83,8 +84,8 @@ final class LocalChange: Operation, QueuedChange {
         return services.stamper.stamp(above: floors.compactMap(\.self).max())
     }
 
-    /// Hands the changed item to the store at the end of the loop iteration. Plain writes are handed over then, too, so
-    /// the store receives all writes of the item in the order of their versions.
+    /// Submits the result of the conditional write to the store at the end of the loop iteration. Unconditional writes
+    /// are submitted at the same point, so the store receives all writes of the item in the order of their versions.
     private func write(_ item: StoredItem, replacing base: Version) {
         mayTakeEffect = true
         let write = ReplicaWrite(table: replicas.tableID, key: replicas.key, item: item, replaces: base)

@@ -6,14 +6,14 @@ protocol Operation: AnyObject {
     func start()
     /// Asks further replicas, because those asked first are slow.
     func hedge()
-    /// Lets an eventual operation finish without the replica that it prefers, because that replica is slow. The
-    /// preferred replica is the one that eventual reads through this node ask first.
+    /// Stops waiting for the preferred replica, because it is slow. Eventually consistent reads and writes of a key
+    /// through this node normally wait for the same replica, so that clients read their own writes.
     func endReaderWait()
     /// Answers that the operation timed out. Later answers of replicas are ignored.
     func expire(afterMilliseconds timeout: UInt64)
-    /// The cluster has new members, and the operation must reach a quorum of them: it begins again, or ends. What
-    /// replicas have answered before does not count any more. [Otherwise: a write has its first acknowledgement when
-    /// the members change. The replica that gave it holds the item no longer afterwards.]
+    /// Called on a running read or write after a membership change. The operation must either restart with the new
+    /// replicas or end, because answers from before the change must not count toward its quorum. [Otherwise: a write
+    /// counts the acknowledgement of a former replica, and succeeds although too few of the new replicas hold it.]
     func membersChanged()
 }
 

@@ -30,8 +30,8 @@ struct OperationContext {
         tracer.end(trace, end())
     }
 
-    /// Sends a call to one member, which may be this node. `completion` is called once: after this method has returned,
-    /// and at the latest soon after the replica timeout.
+    /// Sends a request to one replica, which may be this node. `completion` runs exactly once, never before this method
+    /// returns. If no answer arrives, it runs with a failure soon after the request times out.
     func call(
         _ member: MemberIndex, _ operation: PeerCall.Operation, over lane: PeerLane,
         completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
@@ -41,16 +41,16 @@ struct OperationContext {
             completion: services.observing(operation, of: member, completion))
     }
 
-    /// Records that a member holds an item, with the id of its present store: once its disk is replaced, it no longer
-    /// counts as a holder.
+    /// Returns a member that holds an item, paired with the current id of the member's data directory. If its disk is
+    /// replaced later, the id changes, and the member's copy no longer counts toward a quorum.
     func holder(_ member: MemberIndex) -> Holder {
         Holder(member: member, storeID: roster.storeID(of: member))
     }
 
-    /// Whether a replica still has the store in which it held an item. If its disk was replaced since, the replica does
-    /// not count as a holder. [Otherwise: A acknowledges, A's disk is replaced, B acknowledges: one disk holds the
-    /// write.] [Otherwise: only A reports the newest version to a reader, A's disk is replaced, B stores the version:
-    /// one disk holds what the read returns, and the next reader does not find it.]
+    /// Whether a replica that reported holding an item still has the same disk. If not, its answer must not count in a
+    /// quorum. [Otherwise: replica A acknowledges a write, A's disk is replaced, and B acknowledges: the write succeeds
+    /// with a single copy. Likewise, a read could return a version that only one disk holds, which the next read may
+    /// miss.]
     func isCurrent(_ holder: Holder) -> Bool {
         holder.storeID == roster.storeID(of: holder.member) || PlantedFault.readCountsLostStore.isPlanted
     }
@@ -71,7 +71,8 @@ struct OperationContext {
 
 // Whether this node's own replica may answer reads, and the order in which the replicas of a key are asked.
 extension OperationContext {
-    /// Whether this node is a replica of the key and its own answer may count in a quorum.
+    /// Whether this node is a replica of the key and counts in quorums. It does not count while it recovers lost data,
+    /// or until it is certain that its disk was not rolled back.
     func ownReplicaVotes(in replicas: ReplicaSet) -> Bool {
         guard let own = ownReplica(in: replicas) else { return false }
         return roster.liveness(of: own).answersReads && roster.ownIsConfirmed
@@ -101,9 +102,9 @@ extension OperationContext {
         return ordered
     }
 
-    /// The replicas that an eventual read through this node asks, in this order: this node, then other nodes, of which
-    /// those that were slow come last. An eventual write waits for the first of them, so that a client that stays with
-    /// one node reads its own writes.
+    /// Returns the replicas in the order in which a read with eventual consistency tries them: this node first, and
+    /// slow nodes last. A write with eventual consistency waits for the first replica in this list, so that a client
+    /// that always uses the same node reads its own writes.
     func eventualReaders(of replicas: ReplicaSet) -> [MemberIndex] {
         let own = ownReplicaServes(in: replicas) ? roster.selfIndex : nil
         let others = readers(of: replicas).filter { $0 != own && replicas.serves($0) }

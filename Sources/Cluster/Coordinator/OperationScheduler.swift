@@ -1,6 +1,6 @@
-/// Watches the time for the operations that this node coordinates: when each times out, when it sends a hedged request,
-/// and when it no longer waits for members that its quorum does not need. At the end of each loop iteration, it also
-/// reports the results that came before the method that started the operation had returned. Bound to the loop.
+/// Runs the timers of the operations that this node coordinates, such as timeouts and the delays before hedged
+/// requests. If an operation finishes while it is still being started, the scheduler defers its completion handler to
+/// the end of the event loop iteration. Must be used only on the event loop's thread.
 final class OperationScheduler {
     private let clock: any TimeSource
     private let observer: any ClusterObserver
@@ -9,8 +9,8 @@ final class OperationScheduler {
     private var readerWaits = DelayQueue<any Operation>(
         delayMilliseconds: CoordinatorLimits.readerWaitMilliseconds)
     private var graces = DelayQueue<TableOperation>(delayMilliseconds: CoordinatorLimits.graceMilliseconds)
-    /// The operations that pause, in any order, with the time at which each continues. An operation pauses only after
-    /// it has met a conditional write of another node.
+    /// The client operations that are backing off after a conflict with another node's conditional write. Each element
+    /// has the time at which to resume and the closure that does so. The list is not sorted.
     private var pauses: [(due: UInt64, work: () -> Void)] = []
     private var isStarting = false
     private var enqueued: [() -> Void] = []
@@ -52,7 +52,8 @@ final class OperationScheduler {
         isStarting = false
     }
 
-    /// Makes all running operations continue with the new members of the cluster.
+    /// Notifies all running operations that the cluster's membership has changed, so that they can switch to the new
+    /// replicas of their keys.
     func membersChanged() {
         for operation in running.elements where !operation.isFinished { operation.membersChanged() }
     }
@@ -63,9 +64,9 @@ final class OperationScheduler {
         hedges.add(operation, nowMilliseconds: deadlineClock)
     }
 
-    /// Limits how long an eventual operation waits for its preferred replica, the one that eventual reads through this
-    /// node ask first. `operation.endReaderWait` is called when the wait has lasted too long, unless the operation has
-    /// finished by then.
+    /// Starts the timer that limits how long an eventually consistent operation waits for its preferred replica. Reads
+    /// and writes of a key prefer the same replica, so that a client reads its own writes. The timer calls
+    /// `operation.endReaderWait` unless the operation has finished by then.
     func limitReaderWait(of operation: any Operation) {
         readerWaits.dropFirst(while: \.isFinished)
         readerWaits.add(operation, nowMilliseconds: deadlineClock)
@@ -89,9 +90,9 @@ final class OperationScheduler {
         for pause in due { pause.work() }
     }
 
-    /// Calls the methods of operations that must send a hedged request now, have timed out, or have waited long enough
-    /// for members that their quorum does not need. Must be called at least every few milliseconds while operations
-    /// run: hedged requests are due after 10 ms.
+    /// Fires the timers of running operations that are due: retries, hedged requests, timeouts, and the end of waits
+    /// for replicas beyond the quorum. Must be called at least every few milliseconds while operations run, because
+    /// hedged requests are due after 10 ms.
     func tick() {
         let now = deadlineClock
         endPauses(nowMilliseconds: now)
@@ -114,8 +115,9 @@ final class OperationScheduler {
     }
 }
 
-// Work that operations put off to the end of the loop iteration, such as the report of a result that is known before
-// the method that started the operation has returned.
+// Deferred closures, which run at the end of the event loop iteration. For example, an operation that fails at once
+// defers its completion handler, so that the handler runs only after the method that started the operation has
+// returned.
 extension OperationScheduler {
     var hasEnqueued: Bool { !enqueued.isEmpty }
 

@@ -1,5 +1,6 @@
-/// The parts of a node that all its operations use, such as its tables, its timers and the calls to replicas. Created
-/// once, when the node becomes an active member. Bound to the loop.
+/// The services shared by all reads and writes that this node coordinates, such as the list of tables, timers and RPCs
+/// to replicas. They are created once, when the node becomes an active member of the cluster. Only the event loop may
+/// use them.
 final class OperationServices {
     let roster: any Roster
     let calls: any PeerCalls
@@ -19,8 +20,8 @@ final class OperationServices {
     let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
     let slowReaders: SlowReaders
-    /// The items of the eventual writes that this node has acknowledged to clients in the last two seconds. Reads of
-    /// these items wait longer for the replica that has the write, because others perhaps do not hold it yet.
+    /// The keys of the eventually consistent writes that this node has acknowledged in the last two seconds. Eventually
+    /// consistent reads of these keys are not hedged to a second replica, which might not have the write yet.
     let acknowledgedWrites: RecentWrites
 
     init(

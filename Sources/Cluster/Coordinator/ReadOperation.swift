@@ -1,19 +1,20 @@
-/// One GET that could not be answered from memory at once.
+/// A strong read of one item that could not be answered from memory at once.
 ///
-/// A strong read takes the item from one replica and versions from others until R have answered. It may answer only
-/// when W members are known to hold the newest version among them, so that every later read finds it; otherwise it
-/// writes that version back first. (Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems",
-/// 1995.) Agreement of R replicas is not enough when R < W.
+/// The read asks one replica for the item and others for their versions, until R have answered. It returns the newest
+/// of these versions only when W replicas are known to hold it, so that every later read finds it. If fewer do, it
+/// first writes that version back to the replicas, even if all R answers agree. (Attiya, Bar-Noy and Dolev, "Sharing
+/// Memory Robustly in Message-Passing Systems", 1995.)
 ///
-/// If a newer write overtakes the version that is written back, the read starts over. If that happens again and again,
-/// the read settles the key: it writes the newest item under a new version, and answers that.
+/// If replicas refuse the write-back because of a newer write, the read starts over. After several such attempts, it
+/// writes the newest item again under a new version, and returns that item.
 final class StrongRead: Operation {
     enum Outcome {
-        /// The item, or its tombstone, that W replicas hold; nil if there was never one.
+        /// The read succeeded with this item or tombstone, which W replicas hold. The value is nil if the key has
+        /// neither.
         case item(StoredItem?)
-        /// The read gave up, because newer writes of the key overtook its write-back again and again. `above` is the
-        /// highest version seen. Only a read that was not allowed to write the newest item again under a new version
-        /// ends like this.
+        /// The read gave up: it repeatedly tried to write the item that it found back to W replicas, and they refused
+        /// because of newer writes. `above` is the highest version seen. Normally the read then rewrites the item under
+        /// a new version; this outcome occurs only if the caller has disabled that.
         case undecided(above: Version)
         case noTable
         case unavailable(Unavailable)
@@ -25,8 +26,8 @@ final class StrongRead: Operation {
 
     private var replicas: ReplicaSet
     private let context: OperationContext
-    /// Whether the read writes the newest item again under a new version if newer writes overtake its write-back again
-    /// and again. Otherwise it gives up.
+    /// Whether a strong read falls back to consensus when replicas repeatedly refuse its read repair because of newer
+    /// writes. The fallback writes the newest item again under a new version. If false, the read gives up.
     private let settles: Bool
     private var completion: ((Outcome) -> Void)?
     private var state = State.askingVersions
@@ -112,9 +113,9 @@ final class StrongRead: Operation {
         conclude(item)
     }
 
-    /// Answers that there is no item, once enough replicas have reported none: the largest of R, N - W + 1 and a
-    /// majority. Until then, more replicas are asked: R replicas may be fewer than a majority, and there is no row on W
-    /// replicas that would prove the answer.
+    /// Answers that the key has no item. A strong read keeps later reads consistent with it by copying the item to W
+    /// replicas, but here there is nothing to copy. So it first asks further replicas, until at least max(R, N - W + 1,
+    /// a majority) of them report no item.
     private func answerNothing(_ versions: VersionRound) {
         if versions.isQuorum(PlantedFault.absentForOneReplica.isPlanted ? .read : .fence) {
             return answer(.item(versions.newest.map { StoredItem(tombstone: $0.version) }))
@@ -145,7 +146,8 @@ final class StrongRead: Operation {
 
     private func conclude(_ item: StoredItem) {
         guard let versions else { return }
-        // A purged key needs no write-back: it was deleted on all replicas before its tombstones were purged.
+        // If the key's tombstones were purged, the read has no replica to repair: a purge happens only after all
+        // replicas have stored the delete.
         if item.version.isPurgeMark { return answerNothing(versions) }
         let holders = versions.holders(of: item.version)
         let quorum = PlantedFault.readBeforeWHold.isPlanted ? Quorum.read : .write
@@ -171,8 +173,9 @@ final class StrongRead: Operation {
         round.start()
     }
 
-    /// Begins the read anew, because newer writes have overtaken its write-back. After several attempts, the read
-    /// writes the newest item again under a new version instead, or gives up.
+    /// Restarts a strong read whose read repair failed because replicas refused the item as outdated. After
+    /// `readAttempts` attempts, the read instead writes the newest item again under a version above `version`, or gives
+    /// up if `settles` is false.
     private func startOver(above version: Version) {
         attempts += 1
         let maySettle = !settles || context.services.fenceSupport.problem == nil
@@ -219,17 +222,18 @@ final class StrongRead: Operation {
     }
 }
 
-/// An eventual read: the answer of this node's own replica, or of the first live replica that answers.
+/// An eventually consistent read. It returns the answer of this node's own replica, or of the first live replica that
+/// answers.
 ///
-/// If this node has just acknowledged an eventual write of the item, the read waits longer for the replica that the
-/// write has waited for. [Otherwise: the replica asked first is slow, another one is asked after 10 ms, and it does not
-/// hold the client's own write yet.]
+/// A slow read normally sends a hedged request to another replica after 10 ms. It waits longer if this node has just
+/// acknowledged an eventual write of the item: the replica asked first holds that write, but the others may not yet.
 final class EventualRead: Operation {
     private var replicas: ReplicaSet
     private let context: OperationContext
     private var unasked: [MemberIndex] = []
-    /// The replica whose answer an eventual read prefers, because it holds the write of the item that this node
-    /// acknowledged last; nil if there was no such write recently, or if the read has waited long enough.
+    /// The replica that holds the latest write of the item that this node acknowledged. An eventual read waits a
+    /// limited time for this replica before asking others, so that the client sees its write. Nil if there was no
+    /// recent write, or once the wait has ended.
     private var awaited: MemberIndex?
     private var completion: ((Coordinator.ReadAnswer) -> Void)?
     private var failures = ReplicaFailures()

@@ -1,8 +1,8 @@
 // Reports, for metrics, how long each read at another member takes and whether it succeeds.
 
 extension OperationServices {
-    /// Returns a callback for the answer to a call, which calls `completion`. If the call reads one key at another
-    /// member, the callback first reports how long the read took and whether it succeeded, for metrics.
+    /// Wraps `completion` so that the duration and the success of a single-key read from another node are recorded in
+    /// the metrics. For any other request, returns `completion` unchanged.
     func observing(
         _ operation: PeerCall.Operation, of member: MemberIndex,
         _ completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
@@ -27,8 +27,8 @@ extension PeerCall.Operation {
 }
 
 extension Result where Failure == PeerFailure {
-    /// Whether the replica has answered the call at all, with a success or a failure. Its speed is measured by its
-    /// answers.
+    /// Whether a response arrived from the replica, even one that reports an error. Only writes with a response count
+    /// toward the replica's measured write throughput.
     var isAnswer: Bool {
         if case .success = self { true } else { false }
     }

@@ -1,11 +1,11 @@
-/// The reasons why replicas failed an operation, for its error text. Each replica that answered with a failure is
-/// named, and of those that did not answer only the last one. [Otherwise: one replica answers that its row is damaged,
-/// and a healthy one is down: the error names only the healthy one.]
+/// Collects the reasons why replicas failed an operation, for the operation's error message. The message lists every
+/// error that a replica returned, and the most recent failure to reach a replica. Keeping only the last reason would
+/// let an unreachable replica hide another replica's report of a damaged row.
 struct ReplicaFailures {
     private var answers: [String] = []
     private var silence: String?
 
-    /// The failures of the replicas as one text; nil if there were none.
+    /// The reasons why requests to replicas failed, joined by semicolons for an error message; nil if none failed.
     var text: String? {
         let all = answers + [silence].compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: "; ")
@@ -16,12 +16,12 @@ struct ReplicaFailures {
         if !answers.contains(answer) { answers.append(answer) }
     }
 
-    /// Adds the failure of a replica that did not answer to the reasons why the operation failed. Only the last one is
-    /// kept.
+    /// Stores why a replica did not answer, for the operation's error message. Replaces the reason stored earlier for
+    /// any replica that did not answer.
     mutating func add(silence: String) { self.silence = silence }
 
-    /// Adds the reason why a call to a replica had no result: the call failed, or the answer is of another kind than
-    /// expected. `explain` adds the name of the replica to the reason.
+    /// Adds a replica's failure to the operation's error text. `result` is the error of the request to that replica, or
+    /// its unexpected answer. `explain` adds the replica's name to the description of the failure.
     mutating func add(_ result: Result<PeerAnswer, PeerFailure>, explain: (String) -> String) {
         switch result {
         case .success(let answer): add(answer: explain(answer.explanation))

@@ -1,8 +1,9 @@
-/// A list of slow replicas: an eventual operation has recently waited for each of them in vain. For a while, eventual
-/// writes do not wait for them, and eventual reads ask other nodes first.
+/// The replicas that recently did not answer an eventually consistent operation in time. For two seconds, eventually
+/// consistent writes do not wait for such a replica, and eventually consistent reads ask other nodes first. Only the
+/// event loop may use this list.
 ///
-/// [Otherwise: a node freezes. The failure detector suspects it after seconds, and until then each eventual operation
-/// that prefers it waits.] With this list, each client waits only once in two seconds. Bound to the loop.
+/// [Otherwise: a node freezes. The failure detector needs seconds to notice, and until then every operation that asks
+/// this node first is delayed.]
 final class SlowReaders {
     private let clock: any TimeSource
     private var entries: [(member: MemberIndex, endMilliseconds: UInt64)] = []

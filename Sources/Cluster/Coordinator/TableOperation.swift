@@ -17,7 +17,8 @@ final class TableOperation: Operation {
     private var completion: ((Coordinator.TableAnswer) -> Void)?
     private var state = State.reading
     private var newest: TableState?
-    /// The members that have reported the table's state. The new state is chosen when they are a majority.
+    /// The members that have answered whether the table exists. The coordinator waits for a majority of the members
+    /// before it creates or deletes the table.
     private var answered: [MemberIndex] = []
     /// The members that have stored that the table was created or deleted. The operation succeeds when they are a
     /// quorum.
@@ -26,8 +27,8 @@ final class TableOperation: Operation {
     private var pendingReads: [MemberIndex] = []
     private var pendingWrites: [MemberIndex] = []
     private var lastFailure: String?
-    /// The new state of the table, which is being written to the members; nil while they are still asked for the
-    /// present state.
+    /// The table metadata that this operation writes to the members to create or delete the table. It is nil while the
+    /// operation is still reading the table's current metadata from them.
     private var written: TableState?
     /// How often the operation has begun again because the members of the cluster changed. Answers to calls from before
     /// the last beginning are recognised by this number and ignored.
@@ -59,14 +60,14 @@ final class TableOperation: Operation {
     }
 
     func expire(afterMilliseconds timeout: UInt64) {
-        // The table operation has succeeded: a quorum has stored the table's state, and only the wait for the other
-        // live members took too long.
+        // If a quorum has stored the creation or deletion of the table, the operation succeeds despite the timeout. It
+        // was only waiting for the remaining live members to store the change too.
         if isStored { return answer(.done) }
         fail(.timedOut(afterMilliseconds: timeout))
     }
 
-    /// Ends the wait for live members that the quorum does not need: answers the client that the table was created or
-    /// deleted.
+    /// Tells the client that the table was created or deleted, without waiting any longer for the remaining live
+    /// members. A quorum has already stored the change.
     func endGrace() {
         if !isFinished { answer(.done) }
     }
@@ -144,8 +145,8 @@ extension TableOperation {
     }
 }
 
-// The second round of the creation or deletion of a table: writes the table's new state to all members that are not
-// dead.
+// The write phase of creating or deleting a table, which follows reading the table's metadata from a majority. It sends
+// the new metadata to all members that are not considered dead.
 extension TableOperation {
     private func write(_ next: TableState) {
         state = .writing

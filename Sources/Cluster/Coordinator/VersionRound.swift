@@ -1,8 +1,8 @@
-/// Asks replicas of one key which version they hold, until enough have answered. The first of an operation's two
-/// rounds: versions from R replicas include every write that W replicas have acknowledged.
+/// Asks the replicas of one key which version they hold, until enough have answered. A coordinator does this first to
+/// find the key's newest version: any R replicas include one that has the latest write acknowledged by W replicas.
 ///
-/// Asks as few replicas as needed, in order of preference, one more for each that fails, and all the rest when the
-/// answers take too long. One replica may be asked for the item itself.
+/// It starts with as few replicas as needed, in order of preference. It asks one more for each that fails, and all the
+/// rest if the answers take too long. One replica may also be asked for the item's value.
 final class VersionRound {
     enum Outcome {
         case answered
@@ -16,19 +16,21 @@ final class VersionRound {
         /// The replicas of the key in the order in which they are asked, until a quorum has answered.
         let members: [MemberIndex]
         let quorum: Quorum
-        /// A replica that counts in the quorum without being asked, because the version of the new write will be above
-        /// all versions that it holds; nil if every replica must be asked.
+        /// Before a write, the coordinator asks a quorum of replicas for their versions in order to choose a higher
+        /// one. This replica counts toward that quorum without being asked, because the new version is known to exceed
+        /// all that it holds. Nil if there is no such replica.
         var exempt: MemberIndex?
-        /// Whether the first replica is asked for the item itself, and not only for its version.
+        /// Whether the first replica to be contacted is asked for the whole item. The other replicas are always asked
+        /// only for the item's version.
         var asksForItem = false
     }
 
     /// The replicas that answered, each with the version that it held; nil for a replica that held nothing.
     private(set) var held: [(holder: Holder, version: HeldVersion?)] = []
-    /// The item of the replica that was asked for it, once it has answered.
+    /// The item from the one replica that was asked for the value as well as the version; nil until it has answered.
     private(set) var item: StoredItem?
-    /// The highest timestamp up to which a replica that answered rejects writes, in order to purge tombstones of that
-    /// age. The version of a new write must be above it.
+    /// The timestamp that a new write's version must exceed. Each replica rejects writes up to a cutoff time, so that
+    /// it can safely purge older tombstones. This is the highest cutoff among the replicas that answered.
     private(set) var floor = HybridTimestamp(rawValue: 0)
     private let replicas: ReplicaSet
     private let context: OperationContext
@@ -75,8 +77,8 @@ final class VersionRound {
         failIfQuorumImpossible()
     }
 
-    /// Asks further replicas which version they hold, until a larger quorum has answered. A read needs that before it
-    /// may answer that the key has no item.
+    /// Asks further replicas for their version of the key, until enough for `quorum` have answered. A strong read uses
+    /// this when R replicas have no item, because it needs at least a majority to report "not found".
     func extend(to quorum: Quorum, completion: @escaping (Outcome) -> Void) {
         precondition(isFinished, "a version round was extended while it ran")
         self.quorum = quorum
@@ -85,7 +87,8 @@ final class VersionRound {
         failIfQuorumImpossible()
     }
 
-    /// Stops asking replicas for their versions, without a result, because the members of the cluster have changed.
+    /// Abandons this quorum read of a key's version without calling its completion handler. It is used when the
+    /// cluster's membership changes during the read.
     func cancel() { completion = nil }
 
     /// Asks all replicas that were not asked yet, because one of those asked is slow.
@@ -126,8 +129,8 @@ final class VersionRound {
         replicas.isQuorum(quorum) { hasAnswered($0) || pending.contains($0) }
     }
 
-    /// Asks as many further replicas as a quorum needs if all that were asked answer; or all that are left, if they are
-    /// too few.
+    /// Asks further replicas until the answers received and those still expected are enough for a quorum, or until no
+    /// replica is left to ask.
     private func askMore() {
         while !isQuorumPossible, !unasked.isEmpty { askNext() }
     }

@@ -14,23 +14,24 @@ final class VersionStamper {
         writeIDs = WriteIDs(random: dependencies.random)
     }
 
-    /// A timestamp that no version in this node's own store exceeds, so that a new version above it can be created
-    /// without a look into the store. Nil if the timestamp is further in the future than the allowed clock skew: new
-    /// versions above it would spread the time of one wrong clock to every key.
+    /// An upper bound for the timestamps of all items stored on this node. A write with a higher timestamp is newer
+    /// than the stored item, so that item need not be read first. Nil if the bound is further in the future than the
+    /// allowed clock skew, because using it would spread the time of one wrong clock to every key.
     var ownFloor: HybridTimestamp? {
         let highest = store.highestClock
         return highest.milliseconds <= time.milliseconds + maximumClockSkewMilliseconds ? highest : nil
     }
 
-    /// Creates the versions of several new writes, in ascending order. They are above `floor`, and above the versions
-    /// that this node created before, unless those turned out to be far ahead of cluster time.
+    /// Creates ascending versions for `count` new writes, all with timestamps above `floor`. They are also above the
+    /// versions that this node created before, unless a wrong clock dated those far in the future.
     func stamp(_ count: Int, above floor: HybridTimestamp) -> [Version] {
         let now = time.milliseconds
         return (0..<count).map { _ in stamp(above: floor, nowMilliseconds: now) }
     }
 
-    /// Creates the version of a new write. It is above `floor`, and above the versions that this node created before,
-    /// unless those turned out to be far ahead of cluster time.
+    /// Creates the version of a new write, with a timestamp above `floor` if one is given. Each version is higher than
+    /// the previous one from this node, unless the previous one turned out to be far ahead of the median of the
+    /// members' clocks.
     func stamp(above floor: HybridTimestamp?) -> Version {
         stamp(above: floor, nowMilliseconds: time.milliseconds)
     }

@@ -1,19 +1,19 @@
-/// The fate of a write that too few replicas have acknowledged, as far as its coordinator can tell from the item that
-/// the key has now.
+/// Tells whether a write that missed its quorum has taken effect nevertheless. The coordinator infers this from the
+/// item that is now stored under the key.
 enum WriteFate: Equatable {
-    /// The write took effect. `version` is that of the write, or of a later one that only repeated it.
+    /// The write took effect. Each retry of a write has a new version; `version` is the latest one that took effect.
     case effective(version: Version)
     /// The write has had no effect, and never will.
     case ineffective
-    /// The item is older than the write, which may still take effect.
+    /// The write has not taken effect yet but still may, because the key's current item is older than the write.
     case open
-    /// Nobody can tell whether the write took effect: a later write has replaced the item, and the item's list of
-    /// recent changes does not reach back far enough.
+    /// It is impossible to tell whether the write took effect. The current item is newer than the write. An item lists
+    /// only the last few versions from which it was computed, and this list does not reach back to the write.
     case unknowable
 
-    /// Decides whether a write took effect. `versions` are those under which it was sent to replicas, one after
-    /// another. `item` is the present item of its key; nil if there is none. `isPlain` is true if the write did not
-    /// depend on an earlier item, and `isFenced` if so many replicas have promised to refuse it that it can no longer
+    /// Determines whether a write that missed its quorum took effect. Each attempt of the write has its own version;
+    /// `versions` lists them in order. `item` is the item now stored under the key, or nil. `isPlain` is true for an
+    /// unconditional write. `isFenced` is true if so many replicas now refuse these versions that they can no longer
     /// reach a quorum.
     init(of versions: [Version], in item: StoredItem?, isPlain: Bool, isFenced: Bool) {
         let lineage = item?.lineage?.steps ?? []
@@ -25,9 +25,9 @@ enum WriteFate: Equatable {
             return
         }
         let plain = item?.plainVersion ?? .zero
-        // A plain write counts as effective if a plain write with a higher version has overtaken it: it was replaced at
-        // once. The two were under way at the same time: if the other had ended before this write began, this write
-        // would have received the higher version.
+        // If the item has had an unconditional write B with a higher version than this unconditional write A, then A
+        // counts as successful, as if B had overwritten it immediately. That order is linearizable: if B had ended
+        // before A began, A would have the higher version.
         if isPlain, let version = versions.last(where: { $0 <= plain }) {
             self = .effective(version: version)
         } else if versions.contains(where: { $0 < plain }) {

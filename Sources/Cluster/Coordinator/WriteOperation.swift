@@ -1,12 +1,12 @@
-/// One PUT or DELETE: a round of version requests if needed, a new version above the versions found, a round of writes.
+/// Coordinates one PUT or DELETE. It asks the replicas for their versions if needed, chooses a higher version, and
+/// sends the write to the replicas.
 ///
-/// A strong write takes two rounds, as in the multi-writer register of Lynch and Shvartsman (1997), after Attiya,
-/// Bar-Noy and Dolev. With one round, a coordinator whose clock is behind could acknowledge a write that an earlier
-/// write with a later version hides.
+/// A strong write needs both round trips, as in the multi-writer register of Lynch and Shvartsman (1997), after Attiya,
+/// Bar-Noy and Dolev. Without the first, a coordinator whose clock is behind could choose a version below the stored
+/// one, and the acknowledged write would be lost.
 ///
-/// An eventual write takes one acknowledgement, and waits for that of the replica that an eventual read through this
-/// node would ask first. [Otherwise: another replica acknowledges sooner, and the client's next read does not find the
-/// item.]
+/// An eventual write needs one acknowledgement. It waits for the replica that an eventual read through this node would
+/// ask first. [Otherwise: another replica acknowledges sooner, and the client's next read does not find the item.]
 final class WriteOperation: Operation {
     enum Kind {
         case put([UInt8])
@@ -17,8 +17,8 @@ final class WriteOperation: Operation {
         case created, askingVersions, confirming, writing, fencing, finished
     }
 
-    /// The requested change: a put with the item's value, or a delete. The value is dropped once it has been sent, to
-    /// free its memory: the finished operation may stay in a queue of timers behind one that still runs.
+    /// The requested change: a put with the item's value, or a delete. The value is freed once it has been sent to the
+    /// replicas, because this object may stay in memory for a while after the write has finished.
     private var kind: Kind
     private let consistency: Consistency
     private var replicas: ReplicaSet
@@ -28,22 +28,26 @@ final class WriteOperation: Operation {
     private var deadline: UInt64 = 0
     private var versions: VersionRound?
     private var round: WriteRound?
-    /// The write's share of each replica's limit for the bytes of unanswered writes; nil once the write is sent.
+    /// The reservation that counts this write toward each replica's limit on the bytes of unanswered writes. Nil once
+    /// the write is sent, because `round` then holds the reservation.
     private var room: WriteRoom?
-    /// A timestamp that no version in this node's own replica exceeds, so that the replica need not be asked for its
-    /// version. Read once per operation, because cluster time may change before the timestamp is used.
+    /// An upper bound of the timestamps of all versions stored on this node. The write picks a higher timestamp, so it
+    /// need not read the key's version from the local disk. The bound is read once per write, because the node's clock
+    /// may be corrected meanwhile.
     private var ownFloor: HybridTimestamp?
-    /// The replica whose acknowledgement an eventual write waits for; nil for a strong write, and when the write has
-    /// waited long enough.
+    /// The replica that eventual reads through this node ask first. An eventual write waits for its acknowledgement, so
+    /// that the client can read its own write. Nil for a strong write, and if that replica is too slow.
     private var awaited: MemberIndex?
     /// The item that the write has sent to the replicas; nil until it is sent.
     private var sent: StoredItem?
-    /// Whether an earlier round of writes, before the members of the cluster changed, may still take effect.
+    /// Whether this write was sent to replicas before a membership change, and that attempt may still take effect.
     private var mayTakeEffect = false
-    /// The conditional write by which a plain strong write continues, if a newer write has overtaken it or clients make
-    /// conditional writes of the same item; nil while the write takes its ordinary rounds.
+    /// The fallback that carries out this unconditional strong write with the consensus protocol of conditional writes.
+    /// Nil unless replicas have rejected this write because they know of a newer one, or the item has had a recent
+    /// conditional write.
     private var fencedWrite: FencedWrite?
-    /// The strong read by which a delete that found no item confirms that there is none; nil until that read begins.
+    /// The strong read that a delete makes when it finds no item; nil until that read begins. The read copies any
+    /// tombstone of the key to W replicas, so that no later read finds the deleted item.
     private var confirmation: StrongRead?
 
     init(
@@ -73,7 +77,7 @@ final class WriteOperation: Operation {
         }
     }
 
-    /// Begins the write, now that the windows of its replicas have room for it. Nothing of the write was sent before.
+    /// Begins the write, now that admission control has let it pass. Nothing of the write was sent before.
     private func begin() {
         switch consistency {
         case .strong: startStrong()
@@ -106,8 +110,8 @@ final class WriteOperation: Operation {
         round?.stopAwaiting()
     }
 
-    /// Begins again with the replicas that the item has now. If it was sent already, it is sent again with the same
-    /// version. [With a new version the write might take effect twice.]
+    /// Restarts the write with the item's new replicas after a membership change. A write that was sent already is sent
+    /// again with the same version, because with a new version it might take effect twice.
     func membersChanged() {
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         versions?.cancel()
@@ -144,15 +148,17 @@ extension WriteOperation {
         ask(context.readers(of: replicas).filter { $0 != own }, for: .fence, exempt: own)
     }
 
-    /// Whether every new version exceeds the versions in this node's own replica, which then need not be asked.
+    /// Returns whether this write can skip reading the key's version from the local replica. A put can, by choosing a
+    /// version above the highest timestamp in the local store. This requires that the replica counts in quorums and
+    /// that the timestamp is not too far in the future.
     private func floorCoversOwnReplica() -> Bool {
         guard case .put = kind, context.ownReplicaVotes(in: replicas) else { return false }
         ownFloor = context.services.stamper.ownFloor
         return ownFloor != nil
     }
 
-    /// Starts an eventual write. The new version needs to exceed the version in one replica: this node's own, or else
-    /// the first to answer.
+    /// Starts a write with the consistency level `eventual`. The write gets a version above the key's current version,
+    /// which is taken from just one replica: this node if possible, otherwise the first replica to answer.
     private func startEventual() {
         let readers = context.eventualReaders(of: replicas)
         if let first = readers.first, !context.services.slowReaders.contains(first) {
@@ -170,8 +176,8 @@ extension WriteOperation {
         ) { [self] in versionsEnded($0) }
         versions = round
         round.start()
-        // If the client has just written the item through this node and now deletes it, no hedged request is sent: the
-        // other replicas may not hold the item yet.
+        // An eventual delete sends no hedged request if the item was just written through this node. Another replica
+        // might not hold the item yet, and would report that there is nothing to delete.
         let mayMissOwnWrite = awaited != nil && context.services.acknowledgedWrites.contains(replicas.place)
         if !mayMissOwnWrite { context.scheduler.hedge(self) }
     }
@@ -191,8 +197,9 @@ extension WriteOperation {
         answerNothingToDelete(versions)
     }
 
-    /// Answers a delete that found no item. As in a read, a tombstone must be held by W replicas before it is reported.
-    /// An eventual delete that found nothing at the first replica asks a read quorum before it answers.
+    /// Answers a delete that has found no item, after confirming that the item is absent. If a strong delete found a
+    /// tombstone, W replicas must hold the tombstone first, so that no later read finds the item. An eventual delete
+    /// must have asked R replicas for the item.
     private func answerNothingToDelete(_ versions: VersionRound) {
         if consistency == .eventual {
             if versions.isQuorum(.read) { return answer(.noItem) }
@@ -207,8 +214,8 @@ extension WriteOperation {
         confirmAbsence()
     }
 
-    /// Checks by a strong read whether there is really no item to delete. If the read finds none, no later read finds
-    /// an older item again.
+    /// Confirms by a strong read that there is no item to delete. The read copies the key's tombstone to W replicas, so
+    /// that no later read finds the deleted item. If the read does find an item, the delete starts over.
     private func confirmAbsence() {
         state = .confirming
         let read = StrongRead(replicas, context, deadline: deadline) { [self] outcome in
@@ -225,7 +232,8 @@ extension WriteOperation {
     }
 }
 
-// The second round of a write: sends the new version to all replicas.
+// The write phase of a PUT or DELETE: chooses a version above any found on the replicas, and sends the item with that
+// version to all replicas.
 extension WriteOperation {
     private func write(above found: Version?) {
         let floor = [found?.clock, ownFloor, versions?.floor].compactMap(\.self).max()
@@ -233,10 +241,9 @@ extension WriteOperation {
         send(takeItem(version))
     }
 
-    /// Whether a plain strong write must take the rounds of a conditional one, because clients make conditional writes
-    /// of the same item at present. An ordinary strong write would be correct, too, but it would hide whether a
-    /// conditional write just before it took effect: the client of that write would learn only that the outcome is
-    /// unknown.
+    /// Whether an unconditional strong write must use the protocol of conditional writes, because the item has had a
+    /// recent conditional write. An ordinary write would be correct, too, but would erase the item's list of recent
+    /// changes. A concurrent conditional write needs that list to tell its client whether it took effect.
     private func isContended(_ newest: HeldVersion) -> Bool {
         let services = context.services
         let age = services.time.milliseconds.subtractingToZero(newest.version.clock.milliseconds)
@@ -245,9 +252,9 @@ extension WriteOperation {
             && services.fenceSupport.problem == nil
     }
 
-    /// Executes an unconditional put or delete by the consensus protocol of conditional writes, which orders it among
-    /// them. `isSent` is true if replicas were sent the write before, under the version of `item`, so that it may still
-    /// take effect.
+    /// Executes an unconditional put or delete through the consensus protocol that conditional writes use. This gives
+    /// it a definite order relative to concurrent conditional writes of the key. `isSent` is true if an earlier attempt
+    /// already sent `item` to replicas, so that attempt may still take effect.
     private func fence(_ item: StoredItem, isSent: Bool, above floor: Version) {
         state = .fencing
         context.observer.noted(.fencing(.plainWrite))
@@ -298,8 +305,10 @@ extension WriteOperation {
         round.start()
     }
 
-    /// Continues a write that too many replicas have refused because they hold a newer one: sends it again under a
-    /// higher version, makes it in the rounds of a conditional write, or lets it fail.
+    /// Handles a write that missed its quorum because replicas refused its version as too old. With strong consistency
+    /// and several replicas, the consensus protocol of conditional writes completes the write. Otherwise the write is
+    /// sent again under a higher version. If a replica may have stored it, it fails instead, so that it cannot take
+    /// effect twice.
     private func overtaken(_ item: StoredItem, by version: Version) {
         if PlantedFault.concludeWithoutFence.isPlanted, consistency == .strong {
             kind = item.isTombstone ? .delete : .put(item.value)
@@ -309,8 +318,8 @@ extension WriteOperation {
         guard consistency == .eventual || replicas.members.count == 1 else {
             return fence(item, isSent: !maySendAgain, above: max(version, item.version))
         }
-        // If every replica has refused the write because of a newer conditional one, none will ever store it, so it can
-        // be sent again under a higher version.
+        // Replicas have refused this write because of a newer one. It is retried under a higher version only if no
+        // replica has stored the first attempt or ever will. Otherwise it might take effect twice.
         guard maySendAgain else { return fail(.contended) }
         kind = item.isTombstone ? .delete : .put(item.value)
         write(above: version)

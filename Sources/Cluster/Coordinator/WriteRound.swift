@@ -1,11 +1,12 @@
-/// Sends one version to replicas and counts those that hold it durably: the second round of a write, and the write-back
-/// of a read. Answers that arrive after the result was reported are still counted.
+/// Sends an item or tombstone to its replicas and counts their acknowledgements toward a quorum. Client writes use it,
+/// and so do reads that copy the newest version to stale replicas. Answers that arrive after the result was reported
+/// are still processed.
 final class WriteRound {
     enum Outcome: Equatable {
         case acknowledged
-        /// So many replicas have refused the write that too few are left to acknowledge it. They hold a newer write of
-        /// the key, or have promised a conditional write to refuse older ones; `by` is the highest version that they
-        /// named. The newer item may or may not have been computed from the item of this write.
+        /// The write cannot reach its quorum, because too many replicas refused it. They have stored a newer write of
+        /// the key or prepared a newer conditional write; `by` is the highest version that they reported. The refused
+        /// write may still have taken effect, because a newer write may have read its value and built on it.
         case overtaken(by: Version)
         case tableDeleted
         /// Too many replicas have failed: the required acknowledgements can no longer arrive.
@@ -16,16 +17,17 @@ final class WriteRound {
     /// already.
     struct Options {
         let quorum: Quorum
-        /// The replica whose acknowledgement the write waits for even if enough others have acknowledged; nil if there
-        /// is none.
+        /// A replica that the write waits for even after reaching its quorum, or nil. Eventually consistent writes wait
+        /// for the replica that reads through this node ask first, so that clients read their own writes.
         var awaited: MemberIndex?
-        /// Whether the write copies an item that a replica holds already, as a write-back does. Replicas accept such a
-        /// copy even if they reject new writes of that age in order to purge tombstones.
+        /// Whether the write copies an existing item from one replica to others, as read repair does. Replicas reject
+        /// ordinary writes that are as old as the tombstones being purged, but accept such copies.
         var isRepair = false
-        /// The replicas that hold the item already. They count in the quorum, and the item is not sent to them.
+        /// The replicas that already hold the version being written. They count toward the quorum of this write, and
+        /// nothing is sent to them.
         var knownHolders: [Holder] = []
-        /// The write's share of each replica's limit for the bytes of unanswered client writes; nil for the write-back
-        /// of a read, which is not limited.
+        /// The reservation that counts this write toward each replica's limit on the bytes of unanswered client writes.
+        /// Nil for a read repair, to which the limit does not apply.
         var room: WriteRoom?
     }
 
@@ -40,14 +42,16 @@ final class WriteRound {
     private let context: OperationContext
     private let item: StoredItem
     private let quorum: Quorum
-    /// The replica whose acknowledgement the write still waits for; nil if there is none, and when it has answered.
+    /// A replica that the write waits for even after it has a quorum, because reads with eventual consistency ask that
+    /// replica first. Nil if the write does not wait for such a replica, or no longer does.
     private var awaited: MemberIndex?
     private let isRepair: Bool
-    /// Whether the write is eventual. Then replicas that hold the item of a newer conditional write count as
-    /// acknowledgements, and so do replicas that do not count in read quorums yet.
+    /// Whether the write has eventual consistency. If so, a replica counts as having acknowledged it even if the
+    /// replica refused it for holding a newer conditional write, or stored it while not yet eligible for quorums, as
+    /// after a disk loss.
     private let isEventual: Bool
-    /// The replicas that have refused the write, because they hold a newer write of the key or expect a newer
-    /// conditional one, and the highest version that they named.
+    /// The replicas that refused this write, and the highest version that they reported. A replica refuses if it holds
+    /// a newer write of the key, or has prepared a newer conditional write.
     private var refusals: (members: [MemberIndex], by: Version) = ([], .zero)
     private let room: WriteRoom?
     private var pending: [MemberIndex] = []
@@ -99,27 +103,28 @@ final class WriteRound {
         failIfQuorumImpossible()
     }
 
-    /// Ends this round of an operation without a result, because the members of the cluster have changed and the
-    /// operation begins again.
+    /// Stops waiting for the replicas to acknowledge this write; the completion handler is never called. Used when a
+    /// membership change restarts the operation.
     func cancel() { completion = nil }
 
-    /// The number of replicas that hold the item now, for traces and error texts. A replica whose disk was replaced
-    /// since does not count.
+    /// The number of replicas known to hold the item being written, for traces and error texts. A replica is left out
+    /// if its disk was replaced after it stored the item.
     var acks: Int { holders.count(where: context.isCurrent) }
 
     private func holdsItem(_ member: MemberIndex) -> Bool {
         holders.contains { $0.member == member && context.isCurrent($0) }
     }
 
-    /// Whether the replica has ever held the item, even if its disk was replaced since. Once a quorum has, hints are
-    /// stored for the other replicas.
+    /// Whether the replica `member` has stored this write or a newer one, even if it has lost its disk since. Once a
+    /// quorum of replicas has done so, the coordinator stores hints for the replicas that missed the write.
     private func hasHeldItem(_ member: MemberIndex) -> Bool { holders.contains { $0.member == member } }
 
     /// Whether the write can still take effect, because a replica holds it or may store it later.
     var mayTakeEffect: Bool { undecided > 0 }
 
-    /// Reports the write as done without the answer of the replica that it waits for, as soon as enough other replicas
-    /// have acknowledged.
+    /// Lets the write succeed as soon as any sufficient set of replicas has acknowledged it. Until this call, an
+    /// eventually consistent write also waits for the replica that this node reads from first, so that clients read
+    /// their own writes. Called when that replica is too slow.
     func stopAwaiting() {
         guard awaited.take() != nil, !isFinished else { return }
         finishIfAcknowledged()
@@ -139,8 +144,9 @@ final class WriteRound {
             failures.add(answer: context.explain("the key was deleted there", of: member))
         case .success(.overtaken(by: let version)) where !isEventual && !PlantedFault.overtakenCounts.isPlanted:
             refusals = (refusals.members + [member], max(refusals.by, version))
-            // If this node's own replica refuses the write, it has certainly not stored it. A replica on another node
-            // may have received the write twice, and have stored the first copy before the newer item arrived.
+            // The replica refused the write because it holds a newer version. Only for the local replica does this
+            // prove that the write was never stored there. A remote replica may have received the message twice, stored
+            // the write the first time, and refused only the duplicate.
             if isOwn { undecided -= 1 }
         case .success(.storedByNonvoter) where !isEventual && !PlantedFault.nonvoterAcknowledges.isPlanted:
             failures.add(answer: context.explain("it does not vote yet", of: member))
@@ -202,8 +208,8 @@ final class WriteRound {
 
     private func failIfQuorumImpossible() {
         guard !isFinished, !replicas.isQuorum(quorum, where: { holdsItem($0) || pending.contains($0) }) else { return }
-        // The failure of the write is reported at the end of the loop iteration, because the method that began the
-        // write may not have returned yet.
+        // The failure is reported only at the end of the loop iteration, so that the completion handler never runs
+        // before the method that started the write has returned.
         let isOvertaken = !refusals.members.isEmpty
             && replicas.isQuorum(quorum) { holdsItem($0) || refusals.members.contains($0) || pending.contains($0) }
         context.enqueue { [self] in

@@ -1,14 +1,13 @@
-/// Selects the table states that a heartbeat carries to a member whose catalog differs. Their number is bounded, so
-/// that creating and dropping a table costs the same whatever number of names the catalog holds.
+/// Selects the table creations and deletions to send in a heartbeat to a member whose list of tables differs from this
+/// node's. A heartbeat carries a limited number of these changes, however many tables exist.
 ///
-/// The first heartbeat after the catalogs began to differ carries the latest changes, which is nearly always enough.
-/// While they still differ, each further one also carries the next page of all other states, the later changes first,
-/// and begins again after the last page. So a member that missed any changes receives them, even if heartbeats are
-/// lost.
+/// The first heartbeat carries the latest changes, which is nearly always enough. While the lists still differ, each
+/// further heartbeat also carries the next page of older changes, newest first. After the last page, the pages start
+/// over. So the member receives every change that it missed, even if heartbeats are lost.
 struct CatalogPages {
     private let limits: CatalogLimits
-    /// How far table states were sent to each member whose table catalog differs. They are sent from the latest change
-    /// back to the first; this is the position, in the list of changes, of the earliest one that was sent.
+    /// The progress of sending the table catalog to each member whose catalog differs. The list of table creations and
+    /// deletions is sent in pages, newest first. Each value is the index in that list of the oldest change sent so far.
     private var positions: [NodeID: Int] = [:]
 
     init(limits: CatalogLimits) { self.limits = limits }
@@ -34,6 +33,7 @@ struct CatalogPages {
         return names.compactMap { seen.insert($0).inserted ? tables.catalog.state(of: $0) : nil }
     }
 
-    /// Forgets how far table states were sent to a member, because its catalog now equals this node's.
+    /// Heartbeats carry this node's table catalog, page by page, to a member whose catalog differs. This method
+    /// discards the paging position for `member` once both catalogs are equal.
     mutating func finish(_ member: NodeID) { positions[member] = nil }
 }

@@ -1,6 +1,7 @@
-/// Sends a heartbeat to every known node once per interval. A heartbeat and its response carry each node's address and
-/// store, the nodes it knows, the state of the bootstrap, and the digest of its table catalog. All-to-all heartbeats
-/// are cheap in a small cluster, and the failure detector relies only on responses that this node itself received.
+/// Sends a heartbeat to every known node once per interval. A heartbeat and its response each carry the sender's
+/// address, the id of its data directory, the nodes it knows, its progress in bootstrapping the cluster, and the digest
+/// of its table catalog. All-to-all heartbeats are cheap in a small cluster, and the failure detector relies only on
+/// responses that this node itself received.
 final class Gossip {
     private let settings: MemberSettings
     private let store: any ReplicaStore
@@ -11,15 +12,15 @@ final class Gossip {
     private let tables: DurableCatalog
     private let membership: Membership
     private let bootstrap: Bootstrap
-    /// Called when a member reports a later state of this node's disk than the disk has, which shows that the disk was
-    /// rolled back.
+    /// Called when a peer reports that this node's disk is older than it was in earlier heartbeats, for example because
+    /// a snapshot was restored. `by` is that peer.
     var onContradiction: ((_ by: NodeID) -> Void)?
     private var nextRoundAt: UInt64 = 0
     /// The addresses to which a heartbeat was sent that has not been answered yet. No second one is sent there
     /// meanwhile.
     private var inFlight: Set<String> = []
-    /// The addresses whose nodes have sent a heartbeat while this node's own heartbeat to them was under way. If that
-    /// fails, it is sent again at once, because the nodes can be reached.
+    /// The addresses of peers from which a heartbeat arrived while this node's own heartbeat to them was in flight.
+    /// Such a peer is evidently running, so if this node's heartbeat fails, it is sent again at once.
     private var arrivedMeanwhile: Set<String> = []
     /// Addresses among the configured seeds that turned out to be this node's own. No heartbeat is sent to them.
     private var ownAddresses: Set<String> = []
@@ -33,14 +34,14 @@ final class Gossip {
     /// are told of them.
     private var rejecting: Set<String> = []
     private var digests: [NodeID: UInt64] = [:]
-    /// The epoch of the cluster record with which each member worked when it sent its latest message. It shows whether
-    /// all members work with the present record.
+    /// The version number (epoch) of the cluster configuration that each member reported in its latest message. It
+    /// shows whether all members use the current configuration.
     private var epochs: [NodeID: UInt32] = [:]
     /// The nodes that were started to join this cluster and are not members yet, with the time of their latest
     /// heartbeat. An operator can add them to the cluster.
     private var candidates: [NodeID: (node: NodeDescription, seenAt: UInt64)] = [:]
-    /// The addresses to which a heartbeat is under way that still carries the previous cluster record. When it has
-    /// ended, another one follows at once.
+    /// The addresses of peers with an unanswered heartbeat that was sent before the cluster configuration changed. As
+    /// soon as that heartbeat is answered or fails, the peer is sent another one with the new configuration.
     private var outdated: Set<String> = []
     private var pages: CatalogPages
 
@@ -60,11 +61,11 @@ final class Gossip {
         ownAddresses = [membership.own.address]
     }
 
-    /// The reasons of failed heartbeats with the addresses, as text sorted by address.
+    /// One error message for each peer address whose latest heartbeat failed, sorted by address.
     var problems: [String] { failures.sorted { $0.key < $1.key }.map(\.value) }
 
-    /// The reasons of failed heartbeats to nodes that run, but rejected the heartbeat or sent a response that this node
-    /// rejects.
+    /// The error texts of heartbeats that failed although the peer was reachable: either the peer rejected the
+    /// heartbeat, or this node rejected the response.
     var rejections: [String] { rejecting.sorted().compactMap { failures[$0] } }
 
     func tick() {
@@ -97,9 +98,10 @@ final class Gossip {
         ) { [self] result in
             inFlight.remove(address)
             answered(result, from: address, target: target, sentAt: sentAt, sentAs: own)
-            // If a heartbeat of the peer has arrived meanwhile, the link is back and the next heartbeat need not wait
-            // for its turn. [Otherwise: a heartbeat from before the link returned fails after a second. For another
-            // second this node takes the peer for dead and refuses strong operations.]
+            // A failed heartbeat is sent again at once if the peer's own heartbeat has arrived since it was sent, which
+            // shows that the network works again. [Otherwise: a heartbeat sent during an outage times out after the
+            // outage has ended. Until the next regular heartbeat, this node treats the peer as dead and refuses
+            // strongly consistent operations.]
             let isFailure = if case .failure = result { true } else { false }
             let isOutdated = outdated.remove(address) != nil
             if isOutdated || isFailure && arrivedMeanwhile.contains(address) { send(to: address, target: target) }
@@ -111,8 +113,8 @@ final class Gossip {
         return record.nodeIDs.allSatisfy { $0 == settings.nodeID || !membership.isDead($0) }
     }
 
-    /// Sends a heartbeat to all nodes at once, because this node works with a new cluster record. The other members
-    /// answer calls of this node only when they have the same record.
+    /// Sends a heartbeat to all nodes immediately, to announce this node's new cluster configuration. The other members
+    /// serve this node's requests only when they have the same configuration.
     func spreadRecord() {
         for (nodeID, candidate) in candidates.sorted(by: { $0.key < $1.key }) where isKnownMember(candidate.node) {
             membership.apply(candidate.node, nowMilliseconds: clock.monotonicMilliseconds)
@@ -123,8 +125,9 @@ final class Gossip {
         tick()
     }
 
-    /// Whether all other members work with the present cluster record, as their latest heartbeats show. A node that
-    /// gets partitions waits for that before it copies them. A failed member that is being removed does not count.
+    /// Whether the latest heartbeats show that all other members use the same cluster configuration as this node. A
+    /// failed member that is being removed is ignored. During a membership change, a node waits for this condition
+    /// before it copies its newly assigned partitions.
     var allHaveRecord: Bool {
         guard let record = bootstrap.bootstrapped else { return false }
         return record.memberIndexes.allSatisfy { index in
@@ -142,15 +145,16 @@ final class Gossip {
         return candidate.node
     }
 
-    /// Whether this node counts the age of deleted tables for all members: it is the first member of the cluster, and
-    /// its catalog is complete.
+    /// Whether this node advances the cluster-wide count of elapsed time periods, which decides when the names of
+    /// deleted tables expire. Only the first member in the cluster's configuration does so, and only while it knows the
+    /// members' shared time and is sure that its disk has lost no data.
     private var countsPeriods: Bool {
         bootstrap.bootstrapped?.nodeIDs.first == settings.nodeID && time.problem == nil
             && membership.ownIsConfirmed && !membership.own.isRecovering
     }
 
-    /// Whether all other members are alive and have sent the digest that this node's catalog has. Then none of them
-    /// has a table whose deletion this node knows.
+    /// Whether all other members are alive and have reported the same hash of the table catalog as this node has. If
+    /// so, every table deletion in this node's catalog has reached all members.
     private var allHaveThisCatalog: Bool {
         guard let record = bootstrap.bootstrapped, membership.ownIsConfirmed, !membership.own.isRecovering
         else { return false }
@@ -160,10 +164,10 @@ final class Gossip {
         }
     }
 
-    /// The table states that the next heartbeat to the member `target` carries. None if its latest message had the same
-    /// digest of the catalog as this node has, and none before a restarted node knows that its disk was not rolled
-    /// back. [Otherwise: an old copy of a disk has a table whose deletion the others have forgotten, and the table
-    /// returns.]
+    /// Returns the table creations and deletions to include in the next heartbeat to `target`. Returns none if `target`
+    /// last reported the same table catalog digest as this node has. Also returns none after a restart, until this node
+    /// knows whether its disk was rolled back. [Otherwise: a disk restored from an old copy brings back a deleted table
+    /// whose tombstone the other members have purged.]
     private func tableStates(for target: NodeID?) -> [TableState] {
         guard let target, let digest = digests[target], membership.ownIsConfirmed || membership.own.isRecovering
         else { return [] }
@@ -226,8 +230,8 @@ extension Gossip {
             return
         }
         failures[address] = nil
-        // The response may answer a heartbeat from before this node changed its store id. Then it says nothing about
-        // the present store, and is not used to detect a rollback of the disk.
+        // Checks whether the response shows that this node's disk was rolled back. The check is skipped if this node's
+        // data directory got a new id after the heartbeat was sent, because the response then refers to the old id.
         if own.storeID == membership.own.storeID { checkStaleness(message) }
         membership.answered(
             message.sender.nodeID, by: message.sender.bootNonce, nowMilliseconds: clock.monotonicMilliseconds)
@@ -239,14 +243,15 @@ extension Gossip {
 
 // Evaluates and answers the heartbeats of other nodes.
 extension Gossip {
-    /// Evaluates what the sender of a response knows of this node's disk. If it knows no later state, the disk is
-    /// confirmed not to have been rolled back; if it does, the disk was rolled back.
+    /// Uses a heartbeat response to detect that this node's disk was rolled back, for example to an old snapshot. The
+    /// peer reports a rollback if this node's earlier heartbeats described a newer disk than its latest one. A response
+    /// without such a report rules out a rollback, unless the peer has lost its own disk.
     private func checkStaleness(_ message: GossipMessage) {
         guard let own = bootstrap.bootstrapped, message.bootstrap.isBootstrapped, message.bootstrap.record == own
         else { return }
         if message.seen == nil {
-            // A member that lost its own disk does not remember the states of other members' disks, so it cannot
-            // confirm that this node's disk was not rolled back.
+            // Peers detect a rollback of this node's disk by comparing its boot and write counters with values that
+            // they stored earlier. A peer that lost its own disk lacks those values, so it cannot rule out a rollback.
             if !message.sender.isRecovering { membership.confirmed() }
         } else {
             onContradiction?(message.sender.nodeID)
@@ -271,13 +276,13 @@ extension Gossip {
         return .success(self.message(to: message.sender.nodeID, seen: seen))
     }
 
-    /// Whether a heartbeat comes from a node that is no member, but gets an answer, so that it learns the cluster
-    /// record: the node was started to join this cluster, or has joined or left it by a change that one of the two
-    /// nodes does not know yet. Only the cluster record in its heartbeat is used.
+    /// Whether to answer a heartbeat from a node that is not in this node's list of members. True if the sender was
+    /// started to join this cluster. Also true if the sender has joined or left, and one of the two nodes does not know
+    /// that yet. Such a heartbeat and its answer serve only to pass on the cluster configuration.
     private func meetsOutsider(_ message: GossipMessage) -> Bool {
         guard let own = bootstrap.bootstrapped else {
-            // During bootstrap, a node that was started to join the cluster later gets an answer, but does not count
-            // towards `--bootstrap-expect`.
+            // The cluster is still forming. If the sender was started to join an existing cluster, its heartbeat is
+            // answered, but it is not counted among the initial members that `--bootstrap-expect` waits for.
             return message.bootstrap.record == nil && message.bootstrap.expected == 0
         }
         guard !isKnownMember(message.sender) else { return false }
@@ -295,7 +300,8 @@ extension Gossip {
         return true
     }
 
-    /// Records what a heartbeat says about its sender, other nodes and tables, unless the sender is rejected.
+    /// Merges the node and table information of a received heartbeat into this node's own. Returns a conflict instead
+    /// if the sender is not accepted, for example because it belongs to another cluster.
     private func merge(_ message: GossipMessage) -> Membership.ApplyResult {
         if let why = rejectionReason(message) { return .conflict(why) }
         let now = clock.monotonicMilliseconds

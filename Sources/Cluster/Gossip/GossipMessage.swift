@@ -1,23 +1,25 @@
 /// The content of a heartbeat and of its response, which have the same form.
 package struct GossipMessage: Equatable, Sendable {
     package let sender: NodeDescription
-    /// The sender's own wall clock in milliseconds since 1970, right or wrong, which the recipient compares with the
-    /// clocks of others. Cluster time in its place would make the members follow each other instead of clocks.
+    /// The sender's uncorrected wall clock, in milliseconds since 1970. The members derive their common time from these
+    /// readings. Sending the corrected time instead would create a feedback loop that could drift away from all real
+    /// clocks.
     package let wallMilliseconds: UInt64
     /// The node that the heartbeat is meant for; nil when the sender knows only its address.
     package let target: NodeID?
-    /// The sender's record of the recipient, if it contradicts the recipient's description of itself; otherwise nil.
-    /// The recipient learns from it that its disk was rolled back.
+    /// The recipient's boot counter and last durable sequence number, as the sender recorded them earlier. They show
+    /// the recipient that its disk was rolled back to an older copy. Nil unless they contradict the recipient's current
+    /// report.
     package let seen: NodeDescription?
     /// The other nodes that answer the sender's heartbeats. From them the recipient learns of nodes that it does not
     /// know yet.
     package let known: [NodeDescription]
     package let bootstrap: BootstrapView
-    /// The digest of all table states that the sender knows, deleted tables included. If it differs from the
-    /// recipient's own digest, the two nodes exchange table states.
+    /// The digest of the sender's table catalog: its list of all tables, deleted ones included. If the recipient's
+    /// digest differs, the two nodes send each other their catalogs in later heartbeats.
     package let catalogDigest: UInt64
-    /// A limited number of table states that the recipient may lack; empty if the sender knows of no difference between
-    /// the two catalogs.
+    /// A part of the sender's table catalog: the metadata of created or deleted tables that the recipient may lack. It
+    /// is empty unless the sender has found that the two nodes' catalogs differ.
     package let catalog: [TableState]
 
     package init(
@@ -35,15 +37,15 @@ package struct GossipMessage: Equatable, Sendable {
     }
 }
 
-/// A node's description of itself. If two descriptions name the same store, the one with the higher boot counter is
-/// newer.
+/// The identity, address and state that a node reports about itself in heartbeats. If two descriptions are from the
+/// same data directory, the one with the higher `bootCounter` (number of starts) is newer.
 package struct NodeDescription: Hashable, Sendable {
     package let nodeID: NodeID
     /// The host and port at which peers reach the node.
     package let address: String
     package let storeID: StoreID
-    /// The boot counter: how often this data directory has been opened. It tells a newer description of the node from
-    /// an older one.
+    /// The number of times that the node's data directory has been opened. Peers compare it to recognise information
+    /// that dates from before the node's latest restart.
     package let bootCounter: UInt64
     /// The boot nonce: a random number drawn at each process start, which tells this run of the process from others.
     package let bootNonce: UInt64
@@ -71,16 +73,17 @@ package struct NodeDescription: Hashable, Sendable {
     }
 }
 
-/// How far the bootstrap of the cluster has come, as the sender of a heartbeat knows it.
+/// The part of a heartbeat that reports the sender's progress in the bootstrap, in which the first nodes agree on the
+/// cluster's initial configuration.
 package struct BootstrapView: Equatable, Sendable {
     /// The sender's --bootstrap-expect.
     package let expected: Int
-    /// The cluster record that the sender works with, or that it has accepted during the bootstrap; nil if there is
-    /// none.
+    /// The cluster configuration (members and replication settings) that the sender uses. During the bootstrap, this is
+    /// the proposed configuration that the sender has accepted, or nil if it has accepted none.
     package let record: ClusterRecord?
     package let isBootstrapped: Bool
-    /// The members known to have accepted the proposed cluster record. It comes into force when all of its members have
-    /// accepted it.
+    /// The nodes known to have accepted the cluster configuration proposed at bootstrap. The configuration takes effect
+    /// when every node that it lists has accepted it.
     package let acceptedBy: [NodeID]
 
     package init(expected: Int, record: ClusterRecord?, isBootstrapped: Bool, acceptedBy: [NodeID]) {

@@ -3,7 +3,7 @@
 ///
 /// At most one hint exists per target and key, the one with the newest version.
 package struct Hint: Equatable, Sendable {
-    /// The replica that missed the write, as its index in the cluster record.
+    /// The replica that missed the write and must receive this hint, as an index into the cluster's list of members.
     package let target: MemberIndex
     package let write: ReplicaWrite
     /// The request id and the trace of the client request that caused the write, so that the later delivery of the hint
@@ -18,27 +18,27 @@ package struct Hint: Equatable, Sendable {
         self.storedAt = storedAt
     }
 
-    /// The hint's size in bytes, as counted in the hint budget and in the hint totals. It never changes for a stored
-    /// hint.
+    /// The approximate size of the hint in bytes. It counts toward the limit on the total size of a node's undelivered
+    /// hints, and never changes once the hint is stored.
     package var weightBytes: Int {
         Self.overheadBytes + write.key.bytes.count + write.item.value.count + trace.requestID.count
     }
 
-    /// The approximate size of a stored hint without its key, value and request id. It is part of what the hint counts
-    /// in the hint budget.
+    /// The approximate size of a stored hint without its key, value and request id. These bytes also count toward the
+    /// limit on the total size of stored hints.
     private static let overheadBytes = 100
 
     package var place: RowPlace { write.place }
 }
 
-/// The time at which a hint was stored, on two clocks. A hint's age is the larger of the two ages, because each clock
-/// alone can lag: cluster time may turn out to be earlier than it seemed, and the uptime clock stops while the node is
-/// down.
+/// The time at which a hint was stored, on two clocks: the wall time that all nodes share, and the store's total
+/// uptime. The hint's age is computed on both clocks, and the larger result is used. Either clock alone can make the
+/// hint seem too young: the shared time may be corrected backwards, and the uptime stops while the node is down.
 package struct HintTime: Equatable, Sendable {
-    /// The time at which the hint was stored, by cluster time, in milliseconds since 1970.
+    /// The time at which the hint was stored, in milliseconds since 1970, by the median of the members' wall clocks.
     package let wallMilliseconds: UInt64
-    /// The uptime of the store when the hint was stored, in milliseconds: how long it had been open in all runs
-    /// together.
+    /// The node's total uptime across restarts when the hint was stored, in milliseconds. It lets the hint expire even
+    /// if the wall clock is set back.
     package let uptimeMilliseconds: UInt64
 
     package init(wallMilliseconds: UInt64, uptimeMilliseconds: UInt64) {
@@ -46,7 +46,8 @@ package struct HintTime: Equatable, Sendable {
         self.uptimeMilliseconds = uptimeMilliseconds
     }
 
-    /// The age of a hint: the larger of its ages by cluster time and by the uptime clock.
+    /// Returns the age of a hint created at this time: the elapsed wall-clock time or the time for which this node has
+    /// run since then, whichever is larger.
     package func ageMilliseconds(now: HintTime) -> UInt64 {
         max(
             now.wallMilliseconds.subtractingToZero(wallMilliseconds),
@@ -54,9 +55,10 @@ package struct HintTime: Equatable, Sendable {
     }
 }
 
-/// A request to remove a stored hint, and the reason, which the hint totals count. It applies only to a hint of the
-/// given version: a newer hint for the same key may have taken its place. [Otherwise: a hint for v12 replaces v11 while
-/// v11 is being sent; the acknowledgement of v11 deletes the hint for v12.]
+/// A request to remove a stored hint, with the reason (delivered, superseded or expired) for the metrics. The hint is
+/// removed only if it still has the given version, because a newer hint for the same key may have replaced it.
+/// [Otherwise: a hint for v12 replaces v11 while v11 is being sent; the acknowledgement of v11 deletes the hint for
+/// v12.]
 package struct HintSettlement: Equatable, Sendable {
     package enum Fate: Equatable, Sendable {
         /// The hint is removed because its target holds the write, or a newer one.
@@ -73,7 +75,8 @@ package struct HintSettlement: Equatable, Sendable {
     package let version: Version
     package let fate: Fate
 
-    /// Whether `hint` has the version that is to be removed; false for a newer hint that has replaced it.
+    /// Whether this request to remove a hint applies to the stored `hint`. The versions must match, so that a newer
+    /// hint that was stored for the same key in the meantime is kept.
     package func applies(to hint: Hint) -> Bool {
         PlantedFault.hintAckDeletesNewer.isPlanted || hint.write.item.version == version
     }

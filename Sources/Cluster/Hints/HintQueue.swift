@@ -1,7 +1,7 @@
 internal import DequeModule
 
-/// The hints that wait in memory to be stored on this node's disk. Few of them are passed to the commit queue at a
-/// time, so that room is left there for the writes of clients. Bound to the loop.
+/// The hints that wait in memory to be stored on this node's disk. Only a few hints at a time are passed to the store's
+/// write queue, so that room is left there for client writes. Only the event loop may use this class.
 final class HintQueue {
     private struct Waiting {
         let hint: Hint
@@ -17,8 +17,8 @@ final class HintQueue {
         self.store = store
     }
 
-    /// Stores a hint as soon as the hints before it leave room. If too many bytes of hints wait already, `completion`
-    /// receives `.refused(.queueFull)` at once.
+    /// Queues a hint to be written to the disk; only a limited number of bytes of hints are written at a time. If the
+    /// queue is full, `completion` receives `.refused(.queueFull)` at once.
     func submit(_ hint: Hint, completion: @escaping (WriteResult) -> Void) {
         guard waiting.isEmpty || waitingBytes + hint.weightBytes <= HintLimits.waitingBytes else {
             return completion(.refused(.queueFull))

@@ -1,8 +1,8 @@
-/// One replay pass over the hints of one target, ordered by table id and key. It reads a page, sends it, removes the
-/// hints that the target acknowledged, and continues with the next page. The pass ends after the last hint, or after
-/// the first page in which a hint was not acknowledged.
+/// One attempt to deliver the hints stored for one member, in the order of table id and key. It reads a page of hints,
+/// sends them, removes those that the member acknowledged, and continues with the next page. It ends after the last
+/// hint, or after the first page in which a hint was not acknowledged.
 ///
-/// While clients are active, replay is paced so that it does not slow their requests down.
+/// While clients are active, the delivery is throttled so that it does not slow their requests down.
 final class HintReplay {
     private enum State {
         case waiting(until: UInt64)
@@ -25,7 +25,8 @@ final class HintReplay {
     private var pageBytes = 0
     private var after: RowPlace?
     private var missing = 0
-    /// The trace span of the page of hints that is being sent; `.none` when no hint of the page is traced.
+    /// The trace span that covers sending the current batch of hints. It is `.none` if no hint in the batch comes from
+    /// a traced write.
     private var pageWork = RequestTrace.none
     private var settlements: [HintSettlement] = []
     private var allTaken = true
@@ -93,8 +94,8 @@ final class HintReplay {
         arrived()
     }
 
-    /// Whether the target is still a replica of the key. After a change of the members it may hold other partitions, or
-    /// have left the cluster. Its hints are dropped then: the new replica has copied the write from the others.
+    /// Whether the member to which the hints are being delivered is still a replica of the key. If a membership change
+    /// has moved the key elsewhere, the hint is dropped: the new replica has copied the write from the other replicas.
     private func targetHolds(_ key: ItemKey) -> Bool {
         let roster = calls.roster
         let partition = KeyPlace(key: key, partitions: roster.record.partitions).partition
@@ -119,9 +120,9 @@ final class HintReplay {
                 if item.isTombstone { deletes += 1 } else { puts += 1 }
                 settle(hint, .delivered)
             case .success(.tableDeleted): settle(hint, .superseded)
-            // The target rejected the hint, either because it no longer accepts writes of that age, in order to purge
-            // tombstones, or because the call came too late. The hint stays until its hint window ends, and the replay
-            // pass continues with the next hints.
+            // The replica rejected the hinted write: either the request's deadline had passed, or the write is so old
+            // that a newer tombstone of its key may have been purged. The hint stays stored until it expires, and the
+            // replay continues with the next hint.
             case .success(.expired): break
             default: allTaken = false
             }

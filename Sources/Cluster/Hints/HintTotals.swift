@@ -9,7 +9,7 @@ package struct HintTotals: Equatable, Sendable {
     package private(set) var superseded: UInt64 = 0
     package private(set) var expired: UInt64 = 0
     package private(set) var pending: UInt64 = 0
-    /// The size in bytes of all pending hints of the target.
+    /// The total size in bytes of the hints that wait to be delivered to one member.
     package private(set) var pendingBytes: UInt64 = 0
     /// A time not later than the one at which the oldest pending hint was stored, in milliseconds since 1970. It shows
     /// how long hints have waited at most. 0 when no hint is pending, and in totals written by an earlier program
@@ -18,8 +18,9 @@ package struct HintTotals: Equatable, Sendable {
 
     package init() {}
 
-    /// Restores stored hint totals; nil if `stored` is not the sum of the hints delivered, superseded, expired and
-    /// pending, or if there is a size or time of pending hints although none is pending.
+    /// Creates the counters of the hints for one member from values read from disk. Returns nil if the values are
+    /// inconsistent: `stored` must equal `delivered + superseded + expired + pending`, and if `pending` is 0,
+    /// `pendingBytes` and `waitingSinceMilliseconds` must be 0 too.
     package init?(
         stored: UInt64, delivered: UInt64, superseded: UInt64, expired: UInt64, pending: UInt64, pendingBytes: UInt64,
         waitingSinceMilliseconds: UInt64 = 0
@@ -49,14 +50,16 @@ package struct HintTotals: Equatable, Sendable {
         if let replaced { remove(replaced, .superseded) }
     }
 
-    /// Sets the recorded time of the oldest pending hint to `wallMilliseconds`, the time of one pending hint, if that
-    /// is earlier. A hint that was stored later can have an earlier time, because a wall clock can be set back.
+    /// Keeps track of when the oldest pending hint was stored. `wallMilliseconds` is the time of one pending hint, and
+    /// the earliest time seen is kept. A hint that was stored later can have an earlier time, because a wall clock can
+    /// be set back.
     package mutating func waits(since wallMilliseconds: UInt64) {
         let known = waitingSinceMilliseconds == 0 ? .max : waitingSinceMilliseconds
         waitingSinceMilliseconds = min(known, max(wallMilliseconds, 1))
     }
 
-    /// Counts the removal of a hint by its reason. The hint must have been counted when it was stored.
+    /// Subtracts a removed hint from the pending hints, and counts it as delivered, superseded or expired. The hint
+    /// must have been added to these totals before.
     package mutating func remove(_ hint: Hint, _ fate: HintSettlement.Fate) {
         precondition(
             pending > 0 && pendingBytes >= UInt64(hint.weightBytes), "a hint was settled that was never stored")

@@ -62,7 +62,7 @@ final class HintedHandoff {
         }
     }
 
-    /// Whether a hint replay is waiting before its next page, in order not to slow clients down.
+    /// Whether the delivery of hints to some member is pausing between two batches, so as not to slow clients down.
     var isPaused: Bool { replays.values.contains(where: \.isPaused) }
 
     /// Starts to replay the hints for a member now. Returns false if no hint is pending for it or the member is dead.
@@ -72,7 +72,8 @@ final class HintedHandoff {
         return true
     }
 
-    /// The nodes that have left the cluster and for which hints are still stored. A replay pass drops these hints.
+    /// The nodes that have left the cluster and for which this node still stores hints. Hinted handoff deletes these
+    /// hints instead of delivering them.
     private var formerTargets: [MemberIndex] {
         let record = calls.roster.record
         guard record.next == nil else { return [] }

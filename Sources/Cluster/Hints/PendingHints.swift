@@ -1,11 +1,11 @@
-/// Whether hints for a member are about to be delivered. Anti-entropy waits for them, but not for hints that replay has
-/// failed to deliver several times.
+/// Tracks which members still have hints to receive from this node. Anti-entropy with such a member is postponed until
+/// the hints are delivered, or until their delivery has failed several times in a row.
 final class PendingHints {
     private let store: any ReplicaStore
-    /// For each member that answers, the number of replay passes in a row that delivered no hint to it. While hints for
-    /// the member are pending, anti-entropy with it waits until this number reaches `HintLimits.failedPasses`. A pass
-    /// that reached the last hint sets it to that value at once, so that anti-entropy does not wait for hints that the
-    /// member rejected.
+    /// The number of consecutive hint replays that delivered nothing, for each reachable member. Anti-entropy with a
+    /// member waits for its pending hints only until this count reaches `HintLimits.failedPasses`. A replay that has
+    /// tried every hint sets the count to that limit at once, so that hints which the member rejected do not delay
+    /// anti-entropy.
     private var failedPasses: [MemberIndex: Int] = [:]
 
     init(store: any ReplicaStore) {
@@ -16,18 +16,18 @@ final class PendingHints {
         (store.hintTotals[target]?.pending ?? 0) > 0 && failedPasses[target, default: 0] < HintLimits.failedPasses
     }
 
-    /// The member answers again and receives its hints next, so the count of its failed replay passes is reset.
+    /// Called when the member `target` is reachable again. Resets the count of failed attempts to deliver its hints.
     func didRecover(_ target: MemberIndex) { failedPasses[target] = nil }
 
-    /// Resets the count of failed replay passes for each member that does not answer, so that anti-entropy waits for
-    /// its hints again when it returns.
+    /// Resets the count of failed hint deliveries for each member that does not answer. When such a member returns,
+    /// hinted handoff gets a full set of attempts before anti-entropy with the member starts.
     func keepCounts(where answers: (MemberIndex) -> Bool) {
         failedPasses = failedPasses.filter { answers($0.key) }
     }
 
-    /// Counts the replay passes in a row that delivered no hint to a member. `replayed` holds the numbers of the pass
-    /// that has ended; nil if it reached the last hint without delivering or expiring any. The first passes to a member
-    /// that has just returned may fail, because the member does not know this node yet.
+    /// Counts the consecutive hint replays that delivered nothing to the member `target`. `replayed` tells how many
+    /// hints the latest replay delivered; nil if it reached the last hint without delivering or expiring any. The first
+    /// replays to a member that has just returned may fail, because the member does not know this node yet.
     func passEnded(_ target: MemberIndex, _ replayed: ClusterEvent.Replayed?) {
         guard let replayed, !replayed.isComplete else { return failedPasses[target] = HintLimits.failedPasses }
         let hasFailed = replayed.puts + replayed.deletes == 0
@@ -36,8 +36,8 @@ final class PendingHints {
 }
 
 extension MemberDependencies {
-    /// The current time by the two clocks that measure the age of a hint: cluster time, and the time for which this
-    /// node's store has been open in all its runs.
+    /// The current time by the two clocks that measure the age of a hint: the median of the members' wall clocks, and
+    /// this node's total uptime across restarts.
     var hintTime: HintTime {
         HintTime(wallMilliseconds: time.milliseconds, uptimeMilliseconds: store.uptimeMilliseconds)
     }

@@ -1,8 +1,8 @@
-/// The running state of a node once it is a member of a bootstrapped cluster: it exists only after bootstrap, while
-/// `ClusterNode`, which owns it, exists for the whole life of the process.
+/// The running state of a node as a member of a cluster. `ClusterNode`, which lives as long as the process, creates and
+/// owns this object once the cluster is bootstrapped.
 ///
-/// Callbacks refer to it as `unowned`. That is safe, because it is never replaced and is freed only after the event
-/// loop, which alone causes these callbacks, has been closed.
+/// Callbacks may safely capture this object as `unowned`: only the event loop runs them, and the object is never
+/// replaced and is freed only after the loop has been closed.
 final class ActiveMember {
     let roster: MemberRoster
     let replica: Replica
@@ -13,18 +13,18 @@ final class ActiveMember {
     private let timeouts: OperationTimeouts
     private let rowRepair: RowRepair
     private let agreement: ChangeAgreement
-    /// Fetches the rows of the partitions that this node will hold after the change of the members that is under way;
-    /// nil while no change is under way.
+    /// The task that copies the partitions which this node gains in the running membership change from their current
+    /// replicas; nil if no change is running.
     private var catchUp: CatchUp?
-    /// Collects the progress of the other members in the change of the members that is under way; nil while there is
-    /// none.
+    /// Polls the other members for how far they have copied their new partitions during a membership change; nil while
+    /// no change is under way.
     private(set) var progressPoll: CopyProgressPoll?
     private let release: PartitionRelease
     /// The last reported reason why a change of the members is not finished. It is kept so that the same reason is not
     /// reported twice in a row.
     private var notedProblem: String?
-    /// Returns whether all other members are known to work with the present cluster record. A node that gets new
-    /// partitions waits for that before it copies their rows.
+    /// Returns whether all other members are known to use the same cluster configuration as this node. A node that
+    /// gains partitions does not copy their rows until this is true.
     private let allHaveRecord: () -> Bool
     /// The store id of the data directory with which this node has completed a recovery after the loss of its disk, so
     /// that it does not recover again; nil if it has completed none.
@@ -38,8 +38,8 @@ final class ActiveMember {
     private let links: PeerLinks
     private let router: PeerRouter
 
-    /// Creates the running state of a member. `accepted` is the stored row with the next cluster record that this node
-    /// has accepted, if there is one.
+    /// Creates the components that a node runs while it is a cluster member, such as its replica. `accepted` holds the
+    /// stored bytes of a proposed next cluster configuration that this node has accepted, if there is one.
     init(
         _ record: ClusterRecord, accepted: [UInt8]?, membership: Membership, dependencies: MemberDependencies,
         allHaveRecord: @escaping () -> Bool
@@ -87,7 +87,7 @@ final class ActiveMember {
 
     var record: ClusterRecord { roster.record }
 
-    /// The total size of the calls that wait to be sent to other nodes, in bytes, for the metrics.
+    /// The total size in bytes of the requests that are queued for sending to other nodes. It is reported as a metric.
     var waitingBytes: Int { links.waitingBytes }
 }
 
@@ -127,7 +127,8 @@ extension ActiveMember {
 
     var operationsRunning: Int { scheduler.operationsRunning }
 
-    /// Called when a member answers again: its hints are sent first, and anti-entropy with it starts afterwards.
+    /// Called when an unreachable member responds again. This node first delivers the hints that it holds for the
+    /// member, and then starts anti-entropy with the member.
     func didRecover(_ nodeID: NodeID) {
         guard let member = roster.index(of: nodeID) else { return }
         pendingHints.didRecover(member)
@@ -137,8 +138,8 @@ extension ActiveMember {
 
 // Adding and removing members of the cluster: the steps that this node carries out.
 extension ActiveMember {
-    /// Makes this node work with the next cluster record, after a change of the members. Operations that are running
-    /// begin again with the new members.
+    /// Switches this node to a new cluster configuration after a membership change. Running operations restart with the
+    /// new members.
     func replaceRecord(by record: ClusterRecord) {
         roster.replaceRecord(by: record)
         links.membersChanged()
@@ -165,9 +166,8 @@ extension ActiveMember {
         progressPoll = CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 
-    /// Gives `ChangeAgreement`, which agrees with the other members on the next cluster record, two functions:
-    /// `candidate` returns the description of a node that wants to join, and `onAgreed` brings the agreed record into
-    /// force.
+    /// Sets the two callbacks that the consensus on membership changes needs. `candidate` looks up a node that asks to
+    /// join. `onAgreed` switches this node to the cluster configuration on which the members have agreed.
     func connectAgreement(
         candidate: @escaping (NodeID) -> NodeDescription?, onAgreed: @escaping (ClusterRecord) -> Void
     ) {
@@ -178,7 +178,8 @@ extension ActiveMember {
     /// How far this node has copied the partitions that it gets by the change of the members that is under way.
     var copyProgress: CopyProgress { catchUp?.progress ?? CopyProgress() }
 
-    /// Whether this node has copied everything that it needs for the change of the members to end.
+    /// Whether this node has copied all partitions that the running membership change assigns to it. The change cannot
+    /// finish before that.
     var isReadyForChange: Bool { catchUp?.problem == nil }
 
     /// Whether this node has paused the copying of partitions, because it may copy only a limited number of bytes per
@@ -189,8 +190,8 @@ extension ActiveMember {
     /// to hold it up.
     var changeProblem: String? { agreement.problem ?? catchUp?.problem }
 
-    /// Sends a request for a change of the members to the member that proposes cluster records. `completion` receives
-    /// nil when the change has begun, and otherwise the reason why not.
+    /// Sends a request for a membership change to the one member that coordinates such changes. `completion` receives
+    /// nil if the change has begun, and otherwise an error message.
     func request(_ change: MemberChange, completion: @escaping (_ refusal: String?) -> Void) {
         let proposer = record.proposer(without: roster.failedMember(removedBy: change))
         let name = record.members[proposer].nodeID
@@ -212,8 +213,9 @@ extension ActiveMember {
 
 // Recovery of this node after the loss or rollback of its disk.
 extension ActiveMember {
-    /// Starts recovery, or restarts it from the beginning, because this node's store is not the one that other members
-    /// expect. `afterRollback` is true if the disk returned to an earlier state, and false if it is new and empty.
+    /// Starts restoring this node's data from the other replicas after its disk has lost writes. A recovery that is
+    /// already running starts over. `afterRollback` is true if the disk returned to an earlier state, and false if it
+    /// is new and empty.
     func recover(afterRollback: Bool) {
         guard roster.selfIndex != nil else { return }
         membership.setOwn(isRecovering: true)
@@ -225,8 +227,9 @@ extension ActiveMember {
             onComplete: { [unowned self] in self.finishRecovery($0) })
     }
 
-    /// Starts recovery if this node's store is not the one that the cluster record lists and was not recovered yet. A
-    /// node that is only about to join needs none: it holds no partition yet, and copies everything before it does.
+    /// Starts to copy this node's data back from other replicas if its disk was replaced or rolled back, unless that
+    /// recovery is running or complete. A node that is still joining the cluster needs no recovery, because joining
+    /// copies all its partitions anyway.
     func recoverIfReplaced(afterRollback: Bool) {
         guard policy.recovery == nil, membership.ownIsReplacement, recoveredStore != membership.own.storeID,
             let own = roster.selfIndex, record.current.members.contains(own)
@@ -234,12 +237,13 @@ extension ActiveMember {
         recover(afterRollback: afterRollback)
     }
 
-    /// Ends the recovery after storing durably that it is complete, so that it does not start again after a restart.
+    /// Ends this node's recovery from a lost or rolled-back disk. The completion is first written to disk, so that a
+    /// restart does not repeat the recovery.
     private func finishRecovery(_ finished: Recovery) {
         let store = membership.own.storeID
         dependencies.store.submit(.recovery, RecoveryRow.complete(store)) { [self] result in
-            // While the end of this recovery was being stored, another recovery may have started. Then the node goes on
-            // recovering.
+            // The node may have had to restart the recovery of its lost data while "recovery complete" was being
+            // written to disk. In that case the node must stay in the recovering state.
             guard policy.recovery === finished else { return }
             guard result == .committed else { return recover(afterRollback: finished.isAfterRollback) }
             policy.recovery = nil
@@ -255,8 +259,8 @@ extension ActiveMember {
         return ClusterNode.RecoveryStatus(explanation: recovery.problem, wholePartitions: done, partitions: all)
     }
 
-    /// Ends the running recovery and the repair of damaged rows at an operator's request, although data may be lost.
-    /// Returns false if neither is running.
+    /// Stops restoring this node's data from other replicas after a disk loss or disk damage. An operator requests this
+    /// and accepts that data not yet restored may be lost. Returns false if nothing is being restored.
     func acceptDataLoss() -> Bool {
         let hadDamage = rowRepair.acceptLoss()
         guard let recovery = policy.recovery, recovery.phase != .complete else { return hadDamage }
@@ -267,10 +271,11 @@ extension ActiveMember {
     var knowsCatalog: Bool { policy.knowsCatalog }
 }
 
-// Answers and counts the calls that other nodes send in batches.
+// Answers the batches of requests that other nodes send to this node, and counts the requests for the metrics.
 extension ActiveMember {
-    /// Answers the calls of a batch from another member. Requires: this node has checked that the message is meant for
-    /// it and comes from a member.
+    /// Executes the requests that another member has sent in one message, and passes the encoded answers to
+    /// `completion`. Requires: the caller has checked that the message is addressed to this node and comes from a
+    /// member.
     func answer(_ batch: CallBatch, completion: @escaping ([UInt8]) -> Void) {
         guard let sender = roster.index(of: batch.envelope.sender) else {
             preconditionFailure("a batch was accepted from a node that is no member")
@@ -335,15 +340,16 @@ extension ActiveMember {
 }
 
 extension PeerCall {
-    /// The kind of operation and the table under which a call from another node is counted in the metrics; a request
-    /// for a version counts as a get. Nil for calls that concern no single item, and for repairs that serve no client.
+    /// The operation and the table with which the metrics label this request from another node. Reading only an item's
+    /// version counts as a get. Nil if the request is not counted: it is a background repair, or not a get, put or
+    /// delete of one item.
     fileprivate var counted: (ReceivedOperation.Kind, TableState)? {
         switch operation {
         case .get(let table, _), .version(let table, _): return (.get, table)
         case .put(let table, _, let item): return (item.isTombstone ? .delete : .put, table)
         case .repair(let table, _, let item):
-            // Only repairs that serve a client's operation have a trace. Repairs by anti-entropy have none, and the
-            // metrics of operations do not count them.
+            // The operation metrics count a repair write only if a client request caused it. Repair writes from
+            // anti-entropy are recognised by having no trace context.
             guard trace != .none else { return nil }
             return (item.isTombstone ? .delete : .put, table)
         case .readTable, .writeTable, .page, .sums, .readCatalog, .compare, .leaves, .list, .promise, .purge, .fence,
@@ -354,9 +360,9 @@ extension PeerCall {
 }
 
 extension CallBatch {
-    /// Returns the successive calls from position `start` on that put items into one table, so that they can be
-    /// executed together; nil if there are fewer than two. They end before a call whose trace is recorded, because it
-    /// needs a span of its own.
+    /// Returns the consecutive puts into one table that begin at index `start` of this batch, so that they can be
+    /// executed together. Returns nil if there are fewer than two. The sequence stops before a traced put, because that
+    /// put needs a span of its own.
     fileprivate func puts(from start: Int) -> (TableState, [ReplicaWrite])? {
         guard case .put(let table, _, _) = calls[start].operation else { return nil }
         var writes: [ReplicaWrite] = []

@@ -3,8 +3,8 @@
 final class ClientActivity {
     private let scheduler: OperationScheduler
     private let clock: any TimeSource
-    /// The monotonic time in milliseconds at which another node last sent a call that serves one of its clients.
-    /// Background repair slows down for a short time afterwards.
+    /// The monotonic time in milliseconds at which this replica last received a request from another node on behalf of
+    /// a client. Background repair slows down for a short time afterwards.
     private var servedAt: UInt64?
 
     init(scheduler: OperationScheduler, clock: any TimeSource) {

@@ -1,5 +1,5 @@
-// The status of recovery, hinted handoff, anti-entropy, purge and cluster time for operators and metrics, and the
-// commands that operators may give.
+// Reports the status of this node's disk recovery, hinted handoff, anti-entropy, tombstone purges and clock
+// synchronization to operators and metrics. Also has the related operator commands, such as accepting data loss.
 
 extension ClusterNode {
     /// How many fences (promises to refuse older writes of a key) this node's replica holds for conditional writes, and
@@ -20,8 +20,8 @@ extension ClusterNode {
         /// The number of rows that differed in the last anti-entropy session with this member, without rows written
         /// just before the session.
         package let keys: Int
-        /// The age of the oldest row that differed in the last anti-entropy session with this member, by cluster time,
-        /// in milliseconds.
+        /// The age in milliseconds of the oldest row that differed between this node and the member in their last
+        /// anti-entropy session. The age is measured by the median of the members' wall clocks.
         package let oldestMilliseconds: UInt64
     }
 
@@ -30,10 +30,11 @@ extension ClusterNode {
         package let totals: HintTotals
     }
 
-    /// The progress of the disk recovery; nil if none is running.
+    /// The progress of restoring this node's data from other replicas after its disk was lost or rolled back; nil if no
+    /// such recovery is running.
     package var recovery: RecoveryStatus? { active?.recoveryStatus }
 
-    /// Whether this node still waits for a peer to confirm that its disk was not rolled back.
+    /// Whether this node still waits for a peer to confirm that this node's disk was not rolled back to an older state.
     package var isUnconfirmed: Bool { active.map { !$0.roster.ownIsConfirmed } ?? false }
 
     /// Whether this node's table catalog is complete, so that a table that is missing from it does not exist. False
@@ -41,8 +42,8 @@ extension ClusterNode {
     /// that the disk was not rolled back.
     package var knowsCatalog: Bool { active?.knowsCatalog ?? false }
 
-    /// Why this node rejects writes of clients while it waits to learn cluster time, as text for operators; nil while
-    /// it does not wait for that.
+    /// The reason, as text for operators, why this node rejects client writes until it has measured the other members'
+    /// clocks. It needs their median to timestamp writes. Nil if the node is not waiting for these clocks.
     package var clockProblem: String? { active?.roster.clockProblem }
 
     package var clusterTime: ClusterTimeStatus { dependencies.time.status }
@@ -58,7 +59,8 @@ extension ClusterNode {
         }
     }
 
-    /// The hint totals of each other member, whether or not a hint was ever stored for it.
+    /// Statistics of the hints that this node stores for each other member, such as how many are pending. A member that
+    /// never had a hint is listed with zeros.
     package var hints: [HintStatus] {
         guard let active else { return [] }
         let totals = dependencies.store.hintTotals
@@ -91,7 +93,7 @@ extension ClusterNode {
         return member == roster.selfIndex ? nil : member
     }
 
-    /// The reasons why old tombstones cannot be purged, by partition, for the partitions whose primary is this node.
+    /// The reason why old tombstones cannot be purged, for each blocked partition whose purges this node coordinates.
     package var blockedPurges: [PartitionID: String] { active?.purger.blocked ?? [:] }
 
     /// Advice for the operator of a cluster in which so many disks have lost writes that the nodes cannot recover from

@@ -1,10 +1,10 @@
-/// One node of a cluster without its sockets and its disk. The rest of the program uses the cluster through this class,
-/// from the start of the process on. It exchanges heartbeats, bootstraps the cluster, and afterwards passes requests to
-/// `ActiveMember`, the part that exists only in a bootstrapped cluster. Clocks, random numbers, network and disk come
-/// from `MemberDependencies`, so that a simulation can provide all four.
+/// The cluster logic of one node, and the interface through which the rest of the program uses the cluster. It
+/// exchanges heartbeats, bootstraps the cluster, and afterwards passes requests to `ActiveMember`, the part that exists
+/// only in a bootstrapped cluster. Clocks, random numbers, network and disk come from `MemberDependencies`, so that a
+/// simulation can replace all four.
 ///
-/// Bound to the loop. Each completion is called on the loop, once, never before the method that received it has
-/// returned, and at the latest when the operation timeout has passed.
+/// Use this class only on the event loop's thread. Each completion handler is called once on that thread, after the
+/// method that received it has returned, and at the latest when the operation times out.
 package final class ClusterNode {
     /// The time in milliseconds between two calls of `tick`, which does the node's periodic work, while operations run
     /// or a repair pauses to leave time for clients. At other times, a tenth of the heartbeat interval is enough.
@@ -15,14 +15,15 @@ package final class ClusterNode {
     private let bootstrap: Bootstrap
     private let gossip: Gossip
     private var isReplacingStore = false
-    /// The running state of this node as a member; nil until the cluster is bootstrapped.
+    /// The components that run only while this node is a cluster member, such as its coordinator and its replica; nil
+    /// until the cluster is bootstrapped.
     private(set) var active: ActiveMember?
     /// Whether this node was removed from the cluster. Then it serves no clients any more.
     package private(set) var hasLeft = false
 
-    /// Creates the cluster part of a node that is starting. `rows` is the cluster metadata in the node's store.
-    /// `contradiction` compares a cluster record with the settings of the node: it returns a sentence with both values
-    /// if they differ, and nil otherwise. Throws if the cluster record in the store differs from the settings.
+    /// Creates the cluster part of a node that is starting. `rows` is the cluster metadata from the node's disk.
+    /// `contradiction` compares the configuration that all members share with this node's own settings, and returns an
+    /// error message if they differ. Throws if the configuration on the disk is unreadable or fails this check.
     package init(
         _ dependencies: MemberDependencies, description: NodeDescription, rows: [ClusterRow: [UInt8]],
         contradiction: @escaping (ClusterRecord) -> String? = { _ in nil }
@@ -42,8 +43,8 @@ package final class ClusterNode {
         gossip = Gossip(dependencies, membership: membership, bootstrap: bootstrap)
         dependencies.time.restore(rows[.time])
         let observer = dependencies.observer
-        // The parts of the cluster node call back without keeping it in memory. That is safe: only the event loop makes
-        // them work, and the node is freed after the loop has been closed.
+        // These callbacks may safely capture the node as `unowned`: only the event loop runs them, and the node is
+        // freed after the loop has been closed.
         membership.onChange = { [unowned self] in
             observer.memberChanged($0, to: $1)
             if $1 == .alive { self.active?.didRecover($0) }
@@ -67,9 +68,9 @@ package final class ClusterNode {
         }.sorted { $0.description.nodeID < $1.description.nodeID }
     }
 
-    /// Makes this node an active member of the bootstrapped cluster. `recovery` is the stored row about the recovery of
-    /// this node's disk, which matters only if the cluster record lists another store id for this node. `accepted` is
-    /// the stored row with the next cluster record that this node has accepted.
+    /// Makes this node an active member of the bootstrapped cluster. Two arguments are rows from this node's disk:
+    /// `recovery` tells whether a recovery from a lost or rolled-back disk has finished, and `accepted` holds a
+    /// proposed next cluster configuration that this node has accepted.
     private func activate(_ record: ClusterRecord, isNew: Bool, recovery: [UInt8]?, accepted: [UInt8]?) {
         precondition(active == nil, "a cluster was bootstrapped twice")
         guard record.member(dependencies.settings.nodeID) != nil else {
@@ -91,9 +92,9 @@ package final class ClusterNode {
         dependencies.observer.bootstrapped(record)
     }
 
-    /// Makes this node work with the next cluster record, which is stored on its disk and which all members have
-    /// accepted. If the record no longer lists this node, it has left the cluster. It then still answers the other
-    /// members according to the previous record, because some of them may not have the new one yet.
+    /// Switches this node to a new cluster configuration, which all members have accepted and this node has stored on
+    /// disk. If the configuration no longer lists this node, the node has left the cluster. It then still answers the
+    /// members according to the previous configuration, because some of them may not have the new one yet.
     private func replaceRecord(by record: ClusterRecord) {
         guard let active, record.member(dependencies.settings.nodeID) != nil else {
             hasLeft = true
@@ -102,8 +103,8 @@ package final class ClusterNode {
         }
         membership.replaceRecord(by: record)
         dependencies.time.adopt(record, isDead: membership.isDead)
-        // The observer, which counts and logs events, must know the new members before the running operations begin
-        // again and report events about them.
+        // The observer, which counts and logs events, must get the new member list first. `active.replaceRecord`
+        // restarts the running operations, which may then report events about new members.
         dependencies.observer.noted(.changed(record))
         active.replaceRecord(by: record)
         active.recoverIfReplaced(afterRollback: false)
@@ -117,8 +118,9 @@ package final class ClusterNode {
         }
     }
 
-    /// Another member has recorded a later state of this node's disk: the disk was rolled back. This node stops voting
-    /// at once, takes a new store id, and recovers as if its disk were new.
+    /// Handles a rollback of this node's disk to an earlier copy, detected because the disk is older than what this
+    /// node once reported to `member`. This node stops counting in read quorums at once, gives its data directory a new
+    /// id, and restores its data from other replicas.
     private func replaceStore(contradictedBy member: NodeID) {
         guard let active, !isReplacingStore else { return }
         isReplacingStore = true
@@ -129,13 +131,15 @@ package final class ClusterNode {
             .storeReplaced(
                 "\(member) has recorded a later state of this node's disk: it was rolled back; "
                     + Recovery.adviceForRestoredCopies))
-        // The store commits first that the disk was rolled back, and then the new store id. If the first were missing
-        // after a restart, the node would recover as if its disk were empty.
+        // A data directory that was rolled back to an older copy gets a new id. The row that records the rollback is
+        // stored first. A node that restarted with the new id but without that row would mistake its outdated disk for
+        // a new, empty one.
         dependencies.store.submit(.recovery, RecoveryRow.rolledBack(store)) { _ in }
         dependencies.store.submit(storeID: store) { [self] result in
             isReplacingStore = false
-            // If the new store id could not be stored, the next heartbeat that reports a later state of this node's
-            // disk starts another attempt.
+            // A data directory that was rolled back to an earlier state needs a new id, so that peers treat it as a
+            // replaced disk. If storing the id fails, this node tries again when the next heartbeat reveals the
+            // rollback.
             guard result == .committed else { return }
             membership.setOwn(storeID: store, isRecovering: true)
             active.recover(afterRollback: true)
@@ -150,9 +154,9 @@ package final class ClusterNode {
         endIteration()
     }
 
-    /// Passes on the results of operations that ended at once: a caller receives them only after the method that began
-    /// the operation has returned. Also sends the calls that were gathered for other nodes, in batches. Must be called
-    /// at the end of every loop iteration.
+    /// Must be called at the end of every event loop iteration. Sends the queued requests to other nodes, in batches.
+    /// Also runs the completion handlers of operations that finished synchronously. These handlers are deferred so that
+    /// none runs before the method that started its operation has returned.
     package func endIteration() {
         active?.endIteration()
     }
@@ -179,8 +183,9 @@ extension ClusterNode {
         coordinator.delete(key, in: table, consistency, trace: trace, completion: completion)
     }
 
-    /// Writes several items as separate puts, and passes the answer to each, by its position, to `completion`. It costs
-    /// far less than single puts if they are eventual and this node holds the items itself. Requires: all keys differ.
+    /// Writes several items, not atomically. Calls `completion` for each item with its index in `items` and its result.
+    /// This is far cheaper than separate puts if the consistency level is `eventual` and this node is a replica of the
+    /// items. Requires: all keys differ.
     package func put(
         _ items: [(key: ItemKey, value: [UInt8])], table: TableState, consistency: Consistency, trace: RequestTrace,
         completion: @escaping (Int, Coordinator.WriteAnswer) -> Void
@@ -233,7 +238,7 @@ extension ClusterNode {
     }
 }
 
-// Receives the heartbeats and the batches of calls that other nodes send.
+// Handles messages from other nodes: heartbeats, and batches of requests such as replica reads and writes.
 extension ClusterNode {
     /// Answers a message of another node, or rejects it. `isSender` tells whether the message may come from the node
     /// that it names as its sender. `completion` may be called before this method returns.
@@ -261,8 +266,8 @@ extension ClusterNode {
         guard let active else {
             return reject("the cluster is not bootstrapped on \(dependencies.settings.nodeID) yet", completion)
         }
-        // A node that works with another cluster record gets an empty answer: none of its calls was executed. It sends
-        // them again when both nodes have the newer record.
+        // If the sender has a different cluster configuration, none of the requests in its message is executed, and the
+        // answer is empty. The sender repeats the requests when both nodes have the newer configuration.
         if active.roster.isOfOtherRecord(batch.envelope) {
             return completion(
                 .success(AnswerBatch(active.roster.envelope(to: batch.envelope.sender), answers: []).encoded))
@@ -287,12 +292,12 @@ extension ClusterNode {
 
 // The state of this node and of its cluster, which /readyz, the metrics and the status page show.
 extension ClusterNode {
-    /// The cluster record; nil until the cluster is bootstrapped, and after this node has left it. No client is served
-    /// while it is nil.
+    /// The cluster's members and replication settings; nil until the cluster is bootstrapped, and after this node has
+    /// left the cluster. No client is served while the value is nil.
     package var record: ClusterRecord? { hasLeft ? nil : active?.record }
 
-    /// Whether this node belongs to a cluster whose bootstrap is complete, and has not left it. A test of `record`
-    /// would take longer, because it copies the whole cluster record.
+    /// Whether this node belongs to a bootstrapped cluster and has not left it. This is faster than `record != nil`,
+    /// which copies the whole cluster configuration.
     package var isBootstrapped: Bool { !hasLeft && active != nil }
 
     /// The reasons why this node serves no clients, in sentences; empty while it serves them.
@@ -308,7 +313,7 @@ extension ClusterNode {
     /// The reasons why other nodes and this one do not accept each other's heartbeats, one sentence for each node.
     package var rejections: [String] { gossip.rejections }
 
-    /// Whether this node recovers from the loss of its disk: it stores writes and does not vote in reads.
+    /// Whether this node is recovering a lost disk: it stores writes, but does not count in read quorums.
     package var isRecovering: Bool { membership.own.isRecovering }
 
     package var members: [MemberStatus] {
@@ -317,8 +322,8 @@ extension ClusterNode {
 
     package var catalog: Catalog { dependencies.tables.catalog }
 
-    /// Adopts the table states that were read from the store after it was reopened, because a table change that was
-    /// reported as failed with an unknown outcome may have become durable.
+    /// Merges `states`, the list of tables read from disk after RocksDB was reopened, into the in-memory table catalog.
+    /// The two may differ: the creation or deletion of a table can reach the disk although its write reported an error.
     package func adopt(_ states: [TableState]) {
         for state in states { dependencies.tables.merge(state) }
     }
@@ -337,15 +342,15 @@ extension ClusterNode {
 
     package var operationsRunning: Int { active?.operationsRunning ?? 0 }
 
-    /// Whether `tick`, which does the node's periodic work, must be called every few milliseconds, because operations
-    /// run or a repair pauses to leave time for clients.
+    /// Whether `tick`, which does the node's periodic work, must be called every few milliseconds. This is needed to
+    /// time out running reads and writes, and to resume throttled background work, such as anti-entropy, on time.
     package var wantsFastTicks: Bool {
         guard let active else { return false }
         return operationsRunning > 0 || active.handoff.isPaused || active.antiEntropy.isPaused || active.isCopyingPaused
             || active.replica.fences.holdOff.hasWaiting
     }
 
-    /// The total size of the calls that wait to be sent to other nodes, in bytes, for the metrics.
+    /// The total size in bytes of the requests that wait to be sent to other nodes. It is reported as a metric.
     package var waitingBytes: Int { active?.waitingBytes ?? 0 }
 
     /// The change of the members that is under way, as this node sees it; nil if there is none.
@@ -360,18 +365,18 @@ extension ClusterNode {
                 .map { (record.members[$0.key].nodeID, $0.value) })
     }
 
-    /// Asks the cluster to add or remove a member, or to cancel such a change. `completion` receives nil when the
-    /// request is accepted: the cluster then carries it out by itself, and `record` shows when that has ended.
-    /// Otherwise `completion` receives the reason for the refusal. It is called after this method has returned.
-    /// Requires: the cluster is bootstrapped.
+    /// Asks the cluster to add or remove a member, or to cancel such a change. The cluster must be bootstrapped.
+    /// `completion` is called after this method has returned, with the reason for a refusal, or with nil if the request
+    /// is accepted. An accepted change continues in the background. The cluster configuration in the property `record`
+    /// shows whether it has finished.
     package func request(_ change: MemberChange, completion: @escaping (_ refusal: String?) -> Void) {
         guard let active else { preconditionFailure("the members were changed before the cluster was bootstrapped") }
         active.request(change, completion: completion)
     }
 
-    /// Aborts the bootstrap on this node: durably drops the cluster record that this node has accepted, if it is not in
-    /// force yet, so that bootstrap starts over. `completion` receives nil when that is done, and otherwise the reason
-    /// why not. It may be called before this method returns.
+    /// Makes this node start over with forming a new cluster: durably discards the initial cluster configuration that
+    /// it has accepted, unless that is already in effect. `completion` receives nil on success and otherwise the reason
+    /// for the failure. `completion` may be called before this method returns.
     package func abortBootstrap(completion: @escaping (AbortBootstrapRefusal?) -> Void) {
         bootstrap.abort(completion: completion)
     }

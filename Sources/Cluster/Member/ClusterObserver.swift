@@ -1,8 +1,8 @@
 /// Receives the events of a node's cluster code, to count and log them. Called on the loop in the middle of an
 /// operation, so an observer must not call methods of the node.
 package protocol ClusterObserver: AnyObject {
-    /// Called for each other member to which a write should go, with the result there: whether that member acknowledged
-    /// the write. Writes that were sent together and have the same result are reported once, with their number.
+    /// Reports whether another replica has acknowledged a write that this node coordinates. Called once per replica.
+    /// Writes that were sent together and have the same result are reported in one call, with their count.
     func sent(_ write: SentWrite)
     /// Called after each read of a key at another member, with its duration and whether it succeeded.
     func readRemotely(_ read: RemoteRead)
@@ -10,7 +10,8 @@ package protocol ClusterObserver: AnyObject {
     func received(_ operation: ReceivedOperation)
     func tableChanged(_ state: TableState)
     func memberChanged(_ member: NodeID, to state: MemberState)
-    /// Called when this node has become an active member, by bootstrap or by the cluster record in its store.
+    /// Called when this node begins to work as a cluster member: after the cluster's bootstrap, or after a restart when
+    /// the node has loaded the cluster configuration from its disk.
     func bootstrapped(_ record: ClusterRecord)
     func noted(_ event: ClusterEvent)
 }
@@ -25,7 +26,7 @@ package struct SentWrite: Sendable {
     package let isDelete: Bool
     package let target: MemberIndex
     package let result: SendResult
-    /// The time from queueing the write for its target to the target's answer; nil when the write was not sent.
+    /// The time from queueing a write for another replica until that replica answered; nil if the write was not sent.
     package let nanoseconds: UInt64?
     package let table: TableState
     package let trace: RequestTrace
@@ -52,15 +53,16 @@ package struct ReceivedOperation: Sendable {
     package let nanoseconds: UInt64
     package let trace: RequestTrace
     package let sender: NodeID
-    /// The number of operations that this event reports: they were received together and had the same result.
+    /// The number of replica operations that this value stands for. Operations that arrived together from another node
+    /// and had the same result are reported as one value.
     package var count = 1
 }
 
 /// A write that one replica did not acknowledge.
 package struct MissedWrite: Equatable, Sendable {
     package let target: MemberIndex
-    /// How the write failed: `nodeDown` if it was not sent because the target is dead, `failure` if it was sent and not
-    /// acknowledged.
+    /// The reason why the replica missed the write: `nodeDown` if the write was not sent because the replica is dead,
+    /// `failure` if it was sent and not acknowledged.
     package let result: SendResult
     package let isDelete: Bool
     package let table: TableState
@@ -94,8 +96,8 @@ package enum ClusterEvent: Equatable, Sendable {
     case compared(with: MemberIndex, Comparison)
     /// Reports that a replica missed a write, and whether a hint for that write was stored.
     case missed(MissedWrite, HintFate)
-    /// Reports that a replay pass through the hints of a target has ended. It is incomplete if the target did not
-    /// accept a hint.
+    /// Reports that an attempt to deliver the stored hints to one member has ended. The attempt counts as incomplete if
+    /// the member did not accept one of the hints.
     case replayed(Replayed)
     /// Reports a read repair: a read found a replica with an old version and sent it the newest one.
     case readRepair(succeeded: Bool)
@@ -103,22 +105,24 @@ package enum ClusterEvent: Equatable, Sendable {
     case purged(partition: PartitionID, tombstones: Int)
     /// Reports that this node has removed the rows of a partition that it no longer holds.
     case released(partition: PartitionID, rows: Int)
-    /// Reports why the change of the members that is under way is not finished.
+    /// Reports why the current addition or removal of a cluster member cannot finish yet.
     case changeWaits(String)
-    /// Reports that old tombstones of a partition cannot be purged, when the reason for that has changed.
+    /// Reports why the old tombstones of a partition cannot be purged. The event is not repeated while the reason stays
+    /// the same.
     case purgeBlocked(partition: PartitionID, String)
-    /// Reports that this node has given its store a new id, because its disk was rolled back.
+    /// Reports that this node's disk was rolled back to an earlier state. The node has given its data directory a new
+    /// id, which shows the other members that it has lost writes.
     case storeReplaced(String)
     /// Reports that a damaged row of this node's disk was restored from other replicas.
     case restoredRow
-    /// Reports that this node has recovered from the loss of its disk, and votes again.
+    /// Reports that this node has recovered from the loss of its disk, and counts in read quorums again.
     case recovered
-    /// Reports that the wall clock of a member has come to differ from cluster time by more than the allowed skew.
+    /// Reports that a member's wall clock now differs from the cluster's common time by more than the allowed skew.
     case clockSkewed(NodeID, aheadMilliseconds: Int64)
-    /// Reports that a change of the members has replaced the cluster record.
+    /// Reports the new cluster configuration that a membership change has produced.
     case changed(ClusterRecord)
-    /// Reports that cluster time has become uncertain: it agrees with the known wall clocks of only half of the
-    /// members, or fewer.
+    /// Reports that the time that this node uses for write timestamps may be wrong: no more than half of the members
+    /// are known to have a wall clock that agrees with it.
     case clocksDisagree(agreeing: Int, members: Int)
 
     package struct Comparison: Equatable, Sendable {
@@ -142,7 +146,7 @@ package enum ClusterEvent: Equatable, Sendable {
     }
 
     package enum HintLoss: String, CaseIterable, Sendable {
-        /// The hint was not stored, because it would exceed the hint budget.
+        /// The hint was not stored, because the total size of this node's hints would have exceeded its limit.
         case budget = "limit"
         case disk
         case queue

@@ -1,5 +1,5 @@
-/// Collects results that arrive in any order, such as the answers to the calls of one batch, and calls `completion`
-/// with all of them when the last has arrived.
+/// Collects a fixed number of results that arrive in any order, such as the responses to a batch of requests. Calls
+/// `completion` with all results when the last one has arrived.
 final class Gathering<Element> {
     private var results: [Element?]
     private var missing: Int

@@ -10,7 +10,7 @@ package struct MemberDependencies {
     package let tracer: any ClusterTracer
     /// This node's table catalog. It stores each change of a table on the node's disk.
     let tables: DurableCatalog
-    /// Cluster time, by which this node orders writes and measures their ages.
+    /// The median of the members' wall clocks. This node uses it to timestamp writes and to measure their ages.
     let time: ClusterTime
 
     /// Collects what a node's cluster code needs from the rest of the program, such as its disk, the network and the

@@ -1,5 +1,5 @@
-/// Decides what this node's replica may do: a node that recovers from the loss of its disk does not vote in reads, and
-/// takes no writes until it knows the catalog of tables.
+/// Decides what this node's replica may do. A node that is recovering a lost disk does not count in read quorums, and
+/// takes no writes until it knows which tables exist.
 final class MemberPolicy: ReplicaPolicy {
     private let roster: MemberRoster
     private let pendingHints: PendingHints

@@ -1,5 +1,5 @@
-/// The members that the cluster record lists, with the liveness, store id and address of each, as `Membership` knows
-/// them. Liveness and store ids are copied from there whenever they may have changed.
+/// The members in the cluster configuration, each with its liveness, its address and the id of its data directory.
+/// Liveness and ids are cached from `Membership`, and are refreshed whenever they may have changed.
 final class MemberRoster: Roster {
     private(set) var record: ClusterRecord
     private(set) var selfIndex: MemberIndex?
@@ -11,8 +11,8 @@ final class MemberRoster: Roster {
     /// The placement of the partitions after the change of the members that is under way; nil while there is none.
     private var nextLists: PreferenceLists?
     private var indexes: [NodeID: MemberIndex] = [:]
-    /// The liveness of each member (alive or dead, for example), copied from `Membership` so that every operation finds
-    /// it quickly. The copy is renewed when the liveness or the store of a member may have changed.
+    /// The liveness of each member (alive or dead, for example), cached from `Membership` for fast lookups. The cache
+    /// is refreshed whenever a member's liveness may have changed or its disk may have been replaced.
     private var livenesses: [Liveness] = []
     private var stores: [StoreID] = []
     private var replacements: [Envelope.Replacement] = []
@@ -29,8 +29,8 @@ final class MemberRoster: Roster {
         readRecord()
     }
 
-    /// Replaces the cluster record by the next one, after a change of the members, and computes the placement of the
-    /// partitions anew.
+    /// Switches to the new cluster configuration `record` when the membership changes, and recomputes which members
+    /// hold each partition.
     func replaceRecord(by record: ClusterRecord) {
         self.record = record
         recordHash = record.hash
@@ -111,15 +111,16 @@ extension MemberRoster {
             storeID: own.storeID, bootNonce: own.bootNonce, replacements: replacements)
     }
 
-    /// Whether a message comes from a node of this cluster that works with another cluster record, because the members
-    /// are changing and one of the two nodes has not received the newer record yet.
+    /// Whether a message comes from a node of this cluster that uses a different cluster configuration. This happens
+    /// during a membership change, while either the sender or this node has not yet received the new configuration.
     func isOfOtherRecord(_ envelope: Envelope) -> Bool {
         envelope.clusterID == record.clusterID && envelope.recordHash != recordHash
             && envelope.target == membership.own.nodeID
     }
 
-    /// The reason to reject a message from another node, judged by its envelope. Nil if the message is meant for this
-    /// node and comes from the known process of a member.
+    /// Returns the reason to reject a message from another node, judged by its header. Returns nil if the message is
+    /// addressed to this node, and its sender is a member that has the same cluster configuration and has not restarted
+    /// since its last accepted heartbeat.
     func rejectionReason(_ envelope: Envelope) -> String? {
         guard envelope.clusterID == record.clusterID, envelope.recordHash == recordHash else {
             return "\(envelope.sender) belongs to another cluster (\(envelope.clusterID)) than "
@@ -131,19 +132,21 @@ extension MemberRoster {
         return membership.rejectionReason(envelope)
     }
 
-    /// Whether an answer comes from the member that was called and from its current store, judged by the header of the
-    /// message (`Envelope`). If so, records which store ids of members have been replaced, as the header reports.
+    /// Whether the header of a response shows that it comes from `member`, and not from a data directory of that member
+    /// that has since been replaced. If so, also records which members the header reports as having a new data
+    /// directory.
     func accepts(_ envelope: Envelope, from member: MemberIndex) -> Bool {
         guard envelope.sender == nodeID(of: member), rejectionReason(envelope) == nil else { return false }
-        // An answer from a store that has been replaced does not count. [Otherwise: B reports that A's disk was
-        // replaced, and a late acknowledgement of A still counts, although A has lost the write.]
+        // An answer is rejected if the sender's disk has been replaced since it was sent. [Otherwise: node A
+        // acknowledges a write and loses its disk. The acknowledgement arrives late and counts towards the quorum,
+        // although A no longer has the write.]
         guard envelope.storeID == storeID(of: member) else { return false }
         learn(envelope.replacements)
         return true
     }
 
-    /// Records the store ids that another member reports as replaced. Reports about nodes that the cluster record does
-    /// not list are ignored.
+    /// Records a peer's report of members whose data directory was replaced, each with the random id of its new
+    /// directory (store id). Reports about nodes that are not in the member list are ignored.
     func learn(_ replacements: [Envelope.Replacement]) {
         for replacement in replacements where replacement.member.rawValue < record.members.count {
             membership.learn(of: record.members[replacement.member], storeID: replacement.storeID)
@@ -153,12 +156,13 @@ extension MemberRoster {
 
 // Signs of life.
 extension MemberRoster {
-    /// Records that the member has answered a batch of calls, which shows that it is alive.
+    /// Tells the failure detector that the member is alive, because it has answered a batch of requests.
     func answered(_ member: MemberIndex) {
         membership.answered(nodeID(of: member), nowMilliseconds: clock.monotonicMilliseconds)
     }
 
-    /// Records that the member did not answer a batch of calls. A refused connection makes it suspect at once.
+    /// Handles a failed message to the member. If the connection was refused, the member is suspected of being down at
+    /// once. Other failures are ignored here.
     func failed(_ member: MemberIndex, _ failure: PeerFailure) {
         if failure == .refused { membership.refusedConnection(nodeID(of: member)) }
     }

@@ -15,8 +15,8 @@ package struct MemberSettings: Sendable {
     package var gcGraceMilliseconds: UInt64
     package var hintWindowMilliseconds: UInt64
     package var operationTimeoutMilliseconds: UInt64 = 5_000
-    /// The operation timeout that this node assumes for every member that has not reported another one. Only tests
-    /// change it.
+    /// The timeout for client operations that this node assumes for members that have not announced theirs. It is used
+    /// to compute how long their running operations can last. Only tests change it.
     package var usualOperationTimeoutMilliseconds: UInt64 = 5_000
     package var replicaTimeoutMilliseconds: UInt64 = 2_000
     package var heartbeatIntervalMilliseconds: UInt64 = 1_000
@@ -31,8 +31,9 @@ package struct MemberSettings: Sendable {
     package var copiedBytesPerSecond = 0
     /// The time between two anti-entropy sessions.
     package var antiEntropyIntervalMilliseconds: UInt64 = 10_000
-    /// The size of the table in which this node notes its writes of the last two seconds, so that anti-entropy skips
-    /// rows that are still on their way to other replicas. A power of two, about the number of writes in two seconds.
+    /// The number of slots in the hash table of this node's writes of the last two seconds. Anti-entropy skips these
+    /// writes, because they may still be on their way to other replicas. The number must be a power of two, and should
+    /// be about the number of writes in two seconds.
     package var recentWriteSlots = 1 << 17
     package var catalogLimits = CatalogLimits()
     package var writeLimits = WriteLimits()

@@ -1,5 +1,5 @@
-/// Known mistakes that `make mutants` compiles into the program, to test that the simulation detects them. Each is one
-/// line beside the decision that it makes wrong; in all other builds that line has no effect.
+/// Deliberate bugs, such as a skipped disk sync, that `make mutants` enables to test that the simulation detects them.
+/// Each bug is one line next to the code that it breaks. In all other builds that line has no effect.
 package enum PlantedFault: String, CaseIterable, Sendable {
     case skipSync = "skip-sync"
     case ackBeforeW = "ack-before-w"

@@ -33,6 +33,7 @@ struct FailureDetector {
         return silent >= timeoutMilliseconds && state == .alive ? .suspect : state
     }
 
-    /// Whether the failure detector has run for long enough to count a member as dead that has never responded.
+    /// Whether the failure detector has run for twice its timeout. From then on, members that have never responded
+    /// count as dead.
     var hasWaitedForAll: Bool { now - startedAt >= 2 * timeoutMilliseconds }
 }

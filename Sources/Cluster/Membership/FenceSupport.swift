@@ -1,13 +1,13 @@
-/// Tells whether all members can take part in conditional writes. Members that run an earlier version of the program
-/// cannot: they would count a write as acknowledged that a newer conditional write has skipped. So each member reports
-/// to all others that it can take part, and no node makes conditional writes before all members have done so.
+/// Tells whether all members support conditional writes. No node makes one before every member has announced its
+/// support. A member with an earlier program version could report a put as successful although a concurrent conditional
+/// write overwrites that put without having read it.
 ///
-/// A member cannot lose the ability and keep its disk, because earlier versions of the program refuse to open the data
-/// directory.
+/// An announcement stays valid as long as the member keeps its disk. The member cannot be downgraded, because earlier
+/// program versions refuse to open its data directory.
 final class FenceSupport {
     enum Problem {
-        /// Conditional writes are impossible until a member is started with other settings: it does not sync every
-        /// write to its disk.
+        /// A member is configured not to sync every write to its disk. Conditional writes require that sync, so they
+        /// are impossible until the member is restarted with the sync option `always`.
         case permanent(String)
         /// Conditional writes are impossible for now: a member has not reported yet that it can take part in them.
         case temporary(String)
@@ -20,8 +20,8 @@ final class FenceSupport {
     }
 
     private static let intervalMilliseconds: UInt64 = 1_000
-    /// The number that a member publishes to the others if its version of the program has conditional writes, but it
-    /// does not sync every write to its disk, so that it cannot take part in them.
+    /// Each member publishes a number that tells its peers whether it supports conditional writes. This value means
+    /// that it does not, because it is configured not to sync every write to its disk.
     private static let withoutSync: UInt64 = 0
 
     private let roster: any Roster
@@ -48,27 +48,27 @@ final class FenceSupport {
             settings.syncsEveryWrite ? Self.mark(of: roster.storeID(of: own)) : Self.withoutSync, of: settings.nodeID)
     }
 
-    /// The number by which a member tells the others that it can take part in conditional writes. It is derived from
-    /// the store id. So if the member starts again with an empty data directory and an earlier version of the program,
-    /// which has no conditional writes, the number no longer matches its store id.
+    /// The value by which a member announces that it supports conditional writes. It is derived from the id of the
+    /// member's data directory. So the announcement becomes invalid if the member restarts with an empty directory,
+    /// perhaps with an earlier program version that lacks the support.
     static func mark(of store: StoreID) -> UInt64 { store.low & PublishedNumber.maximum | 1 }
 
     /// Why the cluster cannot make conditional writes now; nil if it can.
     ///
-    /// Each member reports in its heartbeats whether it can take part in conditional writes. For a node that is joining
-    /// the cluster, conditional writes do not wait until this report has arrived, because every version of the program
-    /// that can join a running cluster supports them. Only the end of the change of the members waits for it.
+    /// Each member must have reported in a heartbeat that it supports conditional writes. A joining node is assumed to
+    /// support them until its report arrives, because every release that can join a running cluster does. The join
+    /// itself does not complete without the report.
     var problem: Problem? {
-        // Conditional writes need the support of all members only to exclude concurrent writes of other nodes. A node
-        // that is alone can always make them.
+        // A cluster of one node can always make conditional writes. The checks below concern only the protocol that
+        // keeps other nodes from writing the same key at the same time.
         guard roster.record.memberIndexes.count > 1 else { return nil }
         guard settings.syncsEveryWrite else { return Self.problemWithoutSync(settings.nodeID) }
         if let problem = problem(of: roster.record.current.members) { return problem }
         return if case .permanent(let text)? = problemOfJoiningNodes { .permanent(text) } else { nil }
     }
 
-    /// A sentence about a node that is joining the cluster and has not reported yet whether it can take part in
-    /// conditional writes; nil if there is no such node. Until it has, the change of the members does not end.
+    /// A message for operators that names a joining node which has not yet reported whether it supports conditional
+    /// writes; nil if there is no such node. The membership change cannot finish without that report.
     var missingReport: String? {
         if case .temporary(let text)? = problemOfJoiningNodes { text } else { nil }
     }
@@ -95,7 +95,7 @@ final class FenceSupport {
         .permanent("\(node) runs with --sync interval, and conditional writes need every write synced")
     }
 
-    /// Whether the member runs a version of the program that has conditional writes, so that it can be asked about
-    /// unfinished ones.
+    /// Whether the member is known to run a release that supports conditional writes. Only such a member can be asked
+    /// whether it has conditional writes pending.
     func isKnown(of member: MemberIndex) -> Bool { published[roster.record.members[member].nodeID] != nil }
 }

@@ -8,7 +8,8 @@ package enum MemberState: String, CaseIterable, Sendable {
 /// One member as this node sees it, for operators and the HTTP API.
 package struct MemberStatus: Sendable {
     package let nodeID: NodeID
-    /// The host and port of the member; nil if this node knows the member only from the cluster record.
+    /// The host and port of the member; nil if this node knows the member only from the cluster's member list, which
+    /// has no addresses.
     package let address: String?
     package let state: MemberState
     /// Milliseconds since the last answer of the member; nil if there was none, zero for this node itself.

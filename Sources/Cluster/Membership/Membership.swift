@@ -1,22 +1,24 @@
-/// The known nodes: their addresses, stores and liveness. `FailureDetector` decides which of them are alive; a node
-/// that refuses a connection is suspect at once. Times are those of the monotonic clock.
+/// Tracks the address, data directory id and liveness of every node that this node knows. `FailureDetector` decides
+/// which nodes are alive, but a node that refuses a connection becomes suspect at once. All timestamps in this class
+/// come from the monotonic clock.
 final class Membership {
     private struct Peer {
         var persisted: PersistedMember
         var metAt: UInt64
         var answeredAt: UInt64?
-        /// The random id (boot nonce) of the process that gave the peer's latest response. It can differ from the boot
-        /// nonce that this node has recorded for the peer: a peer that restarted on an earlier copy of its disk
-        /// responds, but its description of itself is not recorded.
+        /// The boot nonce in the peer's latest response: a random id that the peer draws at each start. It can differ
+        /// from the nonce in `persisted`, because `persisted` is not updated when the peer restarts on an outdated copy
+        /// of its disk.
         var answeredBy: UInt64?
         var state = MemberState.suspect
-        /// Whether the peer's disk was rolled back and the peer has not reported that yet.
+        /// Whether this node has detected that the peer's disk was rolled back to an older state, while the peer's own
+        /// heartbeats do not report the rollback yet.
         var hasRolledBack = false
-        /// The new store id of the member, if a third node reported that the store known here was replaced; otherwise
-        /// nil.
+        /// The new id of the peer's data directory, if another node has reported that the peer's disk was replaced;
+        /// otherwise nil.
         var replacedBy: StoreID?
-        /// The state of the peer that this node's disk holds, or that is being written to it now. It is kept so that no
-        /// state is written twice; nil if none was ever written.
+        /// The information about the peer, such as its address, that this node last saved or is now saving to the local
+        /// disk; nil if none was saved. It is kept so that unchanged information is not saved again.
         var written: PersistedMember?
 
         var description: NodeDescription { persisted.description }
@@ -34,8 +36,8 @@ final class Membership {
         case accepted
         /// The node is rejected, with the reason: another node has the same id, or too many nodes are known.
         case conflict(String)
-        /// The heartbeat shows that the node's disk was replaced or rolled back: this node knows a later state of that
-        /// disk, which the value contains.
+        /// The heartbeat shows that its sender's disk was replaced or rolled back, because this node has already seen a
+        /// later state of that disk. The associated value describes that later state.
         case contradicted(NodeDescription)
     }
 
@@ -43,18 +45,20 @@ final class Membership {
     private var detector: FailureDetector
     private var peers: [NodeID: Peer] = [:]
     private var record: ClusterRecord?
-    /// Whether this node's disk is known not to have been rolled back: a peer has confirmed it, or there is no peer
-    /// that could know.
+    /// Whether this node's disk has passed the check for a rollback to an older copy. A peer checks the disk against
+    /// the sequence number that it last saw from this node. The check is skipped if there is no peer that could make
+    /// it.
     private var isConfirmed = false
-    /// A counter that increases whenever the liveness or store id of a member may have changed. Code that keeps copies
-    /// of them compares it to see whether to renew the copies.
+    /// A counter that increases whenever a member may have changed its liveness or replaced its data directory. Code
+    /// that caches this information refreshes its cache when the counter has changed.
     private(set) var changes = 0
     var onChange: ((_ nodeID: NodeID, _ state: MemberState) -> Void)?
-    /// Called to store the state of another member durably on this node's disk, so that it is known after a restart.
+    /// Called to store another member's address and the last known state of its disk durably on this node. After a
+    /// restart, this node can then still detect that the member's disk was lost or rolled back.
     var onPersist: ((PersistedMember) -> Void)?
 
-    /// Creates the list of the nodes that a starting node knows. `members` are the states of the other members that
-    /// were read from its store.
+    /// Creates this node's view of the cluster membership at startup. `members` is the information about the other
+    /// members, such as their addresses, that this node saved on its disk before the restart.
     init(
         own: NodeDescription, persisted members: [PersistedMember] = [], failureTimeoutMilliseconds: UInt64,
         nowMilliseconds: UInt64
@@ -67,22 +71,23 @@ final class Membership {
         }
     }
 
-    /// Adopts the cluster record and forgets all nodes that it does not list. `isNew` tells that the cluster was
-    /// bootstrapped just now, so that no member can know a later state of this node's disk.
+    /// Adopts the cluster configuration and drops all known nodes that it does not list. `isNew` means that the cluster
+    /// was bootstrapped just now. This node then need not wait for a peer to confirm that its disk was not rolled back.
     func adopt(_ record: ClusterRecord, isNew: Bool) {
         self.record = record
         isConfirmed = isNew || record.memberIndexes.count == 1
         dropOthers()
     }
 
-    /// Adopts the next cluster record after a change of the members, and forgets all nodes that it does not list.
+    /// Switches to the new cluster configuration `record` after a membership change, and drops the state kept for nodes
+    /// that it does not list.
     func replaceRecord(by record: ClusterRecord) {
         self.record = record
         if record.memberIndexes.count == 1 { isConfirmed = true }
         dropOthers()
     }
 
-    /// Forgets all nodes that the cluster record does not list.
+    /// Removes from the list of known peers every node that is not a member in the cluster configuration.
     private func dropOthers() {
         for id in peers.keys.sorted() where member(id) == nil { peers[id] = nil }
         changes += 1
@@ -124,10 +129,11 @@ final class Membership {
     }
 }
 
-// Tracks the store ids of members, and checks whether a message comes from the known store and process of its sender.
+// Tracks the id of each member's data directory, to detect replaced disks. Checks whether the sender of a message has
+// restarted or changed its data directory since its previous messages.
 extension Membership {
-    /// Whether this node's store has another id than the cluster record lists: its disk was replaced or rolled back
-    /// since the bootstrap.
+    /// Whether this node's disk was replaced or rolled back since the bootstrap. Either event gives the data directory
+    /// a new id, which differs from the id in the cluster configuration.
     var ownIsReplacement: Bool { isReplacement(own) }
 
     /// Whether this node's disk is known not to have been rolled back.
@@ -141,8 +147,8 @@ extension Membership {
         changes += 1
     }
 
-    /// The store id of a member's present data directory, as far as this node knows. Answers from a replaced disk are
-    /// recognised by it.
+    /// Returns the id of the member's current data directory, as far as this node knows. A replaced disk gets a new id,
+    /// so answers that came from the old disk can be recognised.
     func storeID(of member: ClusterRecord.Member) -> StoreID {
         if member.nodeID == own.nodeID { return own.storeID }
         guard let peer = peers[member.nodeID] else { return member.storeID }
@@ -159,9 +165,9 @@ extension Membership {
         changes += 1
     }
 
-    /// Why a message is rejected: its sender is no member, or serves from a store or process that is not known here. A
-    /// new process becomes known by its heartbeats only, because they show whether its disk was rolled back or
-    /// replaced. If other messages were enough, a process with such a disk could pass for the known one.
+    /// Returns the reason to reject a message, or nil to accept it. A message is rejected if its sender is not a
+    /// member, or has restarted or changed its data directory since its last accepted heartbeat. Such a member must
+    /// send a heartbeat first, because only heartbeats show whether its disk was rolled back or replaced.
     func rejectionReason(_ envelope: Envelope) -> String? {
         guard let member = member(envelope.sender) else { return "\(envelope.sender) is no member of this cluster" }
         let known = peers[envelope.sender]?.description
@@ -177,7 +183,8 @@ extension Membership {
 
 // Descriptions of nodes.
 extension Membership {
-    /// Updates what is known about a node from a description by the node itself (`isDirect`) or by another node.
+    /// Merges received information about a node, such as its address, into this node's list of peers. `isDirect` is
+    /// true if the information comes from that node itself, and false if another node passed it on.
     @discardableResult
     func apply(_ description: NodeDescription, isDirect: Bool = false, nowMilliseconds: UInt64) -> ApplyResult {
         if description.nodeID == own.nodeID {
@@ -231,8 +238,8 @@ extension Membership {
             adopt(new, of: peer)
             return .accepted
         }
-        // Another node's description of a member may be out of date, so only the member's own description shows that
-        // its disk was rolled back.
+        // The received status of the member conflicts with the one known here. That proves a rollback of its disk only
+        // if the member sent the status itself, because a status relayed by another node may just be stale.
         return isDirect && record != nil ? .contradicted(held) : .accepted
     }
 
@@ -256,10 +263,10 @@ extension Membership {
             + "every node needs a --node-id of its own"
     }
 
-    /// Describes the conflict when a second process uses the node id of a known process that still answers; nil if the
-    /// known process has not answered within the failure timeout. Only answers of the known process itself count.
-    /// [Otherwise: a node restarts on an earlier copy of its disk, and its answers are taken for those of its previous
-    /// process. It is rejected as a duplicate forever, and never learns that its disk was rolled back.]
+    /// Returns an error text if two running processes use one node id: `other`, and the process recorded in `peer`.
+    /// Returns nil if the recorded process has not answered within the failure timeout. Answers from other processes
+    /// with that id do not count. [Otherwise: a node restarts on an older copy of its disk, and its answers make its
+    /// previous process seem alive. The node is rejected as a duplicate forever, and never detects the rollback.]
     private func conflict(_ other: NodeDescription, with peer: Peer, nowMilliseconds: UInt64) -> String? {
         let known = peer.description
         guard peer.state == .alive, let answeredAt = peer.answeredAt, peer.answeredBy == known.bootNonce,
@@ -274,22 +281,23 @@ extension Membership {
             + "needs a --node-id of its own"
     }
 
-    /// Has the state of a member stored on this node's disk, unless the disk holds that state already. After a restart
-    /// it shows whether the member's disk was rolled back.
+    /// Saves a member's address and the last known state of its disk, if they have changed since the last save. After a
+    /// restart, this node can then still detect that the member's disk was rolled back.
     private func persist(_ nodeID: NodeID) {
         guard let peer = peers[nodeID], member(nodeID) != nil, peer.written != peer.persisted else { return }
         peers[nodeID]?.written = peer.persisted
         onPersist?(peer.persisted)
     }
 
-    /// Records that the state of another member could not be stored on this node's disk. `tick` tries again.
+    /// Records that this node failed to save its information about another member to disk, so that the next periodic
+    /// call of `tick` tries again.
     func notPersisted(_ nodeID: NodeID) { peers[nodeID]?.written = nil }
 }
 
 // Records which members respond to this node, and derives from it which of them are alive.
 extension Membership {
-    /// Records that a node has answered a message of this node, and so is alive. `process` is the random id (boot
-    /// nonce) of the process that answered; nil for the known process.
+    /// Records that a node has answered a message of this node, and so is alive. `process` is the random id that the
+    /// answering process chose at startup. If it is nil, the id last recorded for that node is assumed.
     func answered(_ nodeID: NodeID, by process: UInt64? = nil, nowMilliseconds: UInt64) {
         guard var peer = peers[nodeID] else { return }
         peer.answeredAt = nowMilliseconds
@@ -298,8 +306,8 @@ extension Membership {
         if peer.state != .alive { change(nodeID, to: .alive) }
     }
 
-    /// Records that a member knows no later state of this node's disk, which confirms that the disk was not rolled
-    /// back.
+    /// Records that this node's disk was not rolled back to an older copy. Another member has confirmed this: it has
+    /// never seen the disk in a newer state than the present one.
     func confirmed() {
         guard !isConfirmed else { return }
         isConfirmed = true
@@ -319,15 +327,15 @@ extension Membership {
         for (id, peer) in peers.sorted(by: { $0.key < $1.key }) {
             let state = detector.state(after: peer.state, lastResponseMilliseconds: peer.lastResponse)
             if state != peer.state { change(id, to: state) }
-            // Until the cluster is bootstrapped, a dead node is forgotten. Later, all members of the cluster record
-            // stay known.
+            // Before the cluster is bootstrapped, dead nodes are removed from `peers`. Afterwards, members of the
+            // cluster stay in `peers` even when they are dead.
             if state == .dead, record == nil { peers[id] = nil }
             persist(id)
         }
-        // When all peers have been dead since the start, this node assumes that its disk was not rolled back: no peer
-        // is there to know a later state of it. That is safe where R > 1, because reads need another replica, which
-        // rejects a process that it does not know. With R = 1 the assumption is not made, because this node alone is a
-        // read quorum, and might only be cut off from its peers.
+        // Before it answers reads, a starting node waits for a peer to confirm that its disk was not rolled back. If
+        // all peers are dead, the node stops waiting. That is safe if R > 1: a strong read needs a second replica, and
+        // replicas reject a restarted node until they have checked its heartbeat for a rollback. With R = 1 the node
+        // keeps waiting: it might only be cut off from its peers, and would answer reads alone.
         guard let record, record.quorums.read > 1, detector.hasWaitedForAll else { return }
         if peers.values.allSatisfy({ $0.state == .dead }) { confirmed() }
     }
@@ -341,8 +349,8 @@ extension Membership {
 
 // The status of each member, for operators and the HTTP API.
 extension Membership {
-    /// The status of each member that the cluster record lists; before the bootstrap, of all known nodes, ordered by
-    /// id.
+    /// Returns the status of each cluster member. Before the cluster is bootstrapped, returns that of every known node,
+    /// ordered by node id.
     func statuses(nowMilliseconds: UInt64, time: ClusterTime) -> [MemberStatus] {
         let ids = record?.nodeIDs ?? (Array(peers.keys) + [own.nodeID]).sorted()
         return ids.map { id in

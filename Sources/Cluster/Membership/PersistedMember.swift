@@ -1,11 +1,12 @@
 internal import Base
 
-/// The stored knowledge of one node about another member: its address and the latest known state of its disk. After a
-/// restart this shows whether the other member's disk was lost or rolled back.
+/// The data that a node saves about another member, such as its address and the id and counters that it last reported
+/// for its data directory. With it, the node can detect even after a restart that the member's disk was lost or rolled
+/// back.
 struct PersistedMember: Equatable, Sendable {
     var description: NodeDescription
-    /// The store ids that the member had before and has replaced, oldest first. A process that serves from one of them
-    /// is rejected.
+    /// The former ids of the member's data directory, oldest first. The id changes when the disk is replaced or rolled
+    /// back. A node that reports one of these ids has outdated data and is rejected.
     var retired: [StoreID] = []
 
     mutating func retire(_ store: StoreID) {
@@ -16,7 +17,8 @@ struct PersistedMember: Equatable, Sendable {
 }
 
 // The encoding of what a node stores about another member (`PersistedMember`), field sizes in bytes: format (1), the
-// member's description of itself as in a heartbeat, number of replaced stores (1), then the store id of each (16).
+// member's description of itself as in a heartbeat, number of data directories that the member used before its current
+// one (1), then the id of each such directory (16).
 extension PersistedMember {
     private static let format: UInt8 = 1
 
@@ -60,11 +62,11 @@ extension ClusterNode {
     }
 }
 
-/// The row that a node stores when its data directory has another store id than the cluster record lists. It tells
-/// either that the node has recovered with this new store, or that its disk was rolled back and recovery is not
-/// complete.
+/// The row in which a node stores the status of its recovery after its disk was replaced or rolled back. Both events
+/// give the data directory a new random id, the store id. Status 1 means that the node has recovered with that
+/// directory. Status 2 means that the disk was rolled back and recovery is not complete.
 ///
-/// Encoding, field sizes in bytes: meaning (1), store id (16).
+/// Encoding, field sizes in bytes: status (1), store id (16).
 enum RecoveryRow {
     static func complete(_ store: StoreID) -> [UInt8] { encoded(1, store) }
 

@@ -1,15 +1,15 @@
 internal import Base
 
-/// A number that each member makes known to all others, such as its operation timeout. Heartbeats of earlier versions
-/// have no field for it, so it travels in the table catalog, as the creation time of a deleted table with a reserved
-/// name. Every member stores it durably.
+/// A number that each member announces to all others, such as its operation timeout. The heartbeat format of older
+/// releases has no field for it. So the number is written to the table catalog, which all members replicate and store
+/// on disk: a dummy table with a reserved name, marked as deleted, holds the number in its creation time field.
 final class PublishedNumber {
     static let maximum = WireLimits.wallMilliseconds
 
     private let name: String
     private let tables: DurableCatalog
-    /// For each member, the reserved table name under which the table catalog holds the number that the member
-    /// publishes.
+    /// A cache of the reserved table name under which each member publishes a number, such as its operation timeout.
+    /// The number is stored as a pseudo-table in the list of tables, because that list is replicated to all members.
     private var tableNames: [NodeID: TableName] = [:]
 
     init(_ name: String, tables: DurableCatalog) {
@@ -24,14 +24,14 @@ final class PublishedNumber {
         return tableName
     }
 
-    /// The value of this number on the given member, for example how long its operations may take; nil if this node has
-    /// received none.
+    /// The value that the given member has published to all members for this setting, such as its operation timeout;
+    /// nil if this node has not received the value.
     subscript(_ nodeID: NodeID) -> UInt64? { tables.catalog.state(of: tableName(of: nodeID))?.createdAtMilliseconds }
 
-    /// Publishes a number of this node, such as its operation timeout, to all members, in place of the one that it
-    /// published before. Does nothing if the table catalog holds the number already. The caller repeats the call now
-    /// and then, because storing may fail, and because after the loss of this node's disk other members may still hold
-    /// an older number.
+    /// Shares a numeric value, such as this node's operation timeout, with all members by storing it in the replicated
+    /// table catalog, where it replaces the previous value. Does nothing if the value is unchanged. Call this
+    /// periodically: storing may fail, and after the loss of this node's disk other members may still hold an older
+    /// value.
     func publish(_ number: UInt64, of nodeID: NodeID) {
         let name = tableName(of: nodeID)
         let known = tables.catalog.state(of: name)

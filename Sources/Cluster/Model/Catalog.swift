@@ -23,16 +23,16 @@ package struct Catalog: Sendable {
         case reservedName
     }
 
-    /// The number of names in the catalog that stand for no table. They carry other facts from member to member, such
-    /// as the number of the current period.
+    /// The number of entries in the table catalog that are not tables. Such entries have reserved names, and spread
+    /// other values among the members, such as each member's operation timeout.
     private var reservedCount = 0
 
-    /// The number of names in the catalog, those of deleted tables included.
+    /// The number of names in the table catalog, including the names of deleted tables that it still lists.
     package var nameCount: Int { states.count }
 
-    /// Prepares the creation of the table `name`: returns the state of the table that is to be stored. `reported` is
-    /// the latest state of the table that other members know, nil if they know none. The catalog itself does not
-    /// change: the caller makes the returned state durable first and adds it then.
+    /// Returns the metadata for a new table `name`, without changing the catalog. The caller stores the metadata
+    /// durably and then adds it to the catalog. `reported` is the newest metadata that other members have for a table
+    /// of that name, which may be a deleted one; nil if they have none.
     package func creating(
         _ name: TableName, after reported: TableState? = nil, maximumNames: Int = .max, nowMilliseconds: UInt64
     ) throws(CreateError) -> TableState {
@@ -61,8 +61,8 @@ package struct Catalog: Sendable {
         return reported.map { $0.supersedes(known) ? $0 : known } ?? known
     }
 
-    /// Adds the state of a table to the catalog, unless the catalog already has the same or a later state of that
-    /// table. Returns whether the catalog changed.
+    /// Stores the creation or deletion of a table in the catalog of tables, unless the catalog already has it or a
+    /// later one for that table name. Returns whether the catalog changed.
     @discardableResult
     package mutating func merge(_ state: TableState) -> Bool {
         if let known = states[state.name] {
@@ -79,7 +79,7 @@ package struct Catalog: Sendable {
     }
 
     enum MergeResult: Equatable {
-        /// The received state of a table is not new: the catalog has the same or a later one.
+        /// The catalog already contains this creation or deletion of a table, or a later one for the same table name.
         case known
         case newer
         /// The received state of a table cannot be added to the catalog, because another existing table has the same
@@ -87,14 +87,15 @@ package struct Catalog: Sendable {
         case collides(with: TableName)
     }
 
-    /// Compares `state`, the state of a table, with the catalog, which does not change. The result tells whether
-    /// `state` is new, already known, or in conflict with another table.
+    /// Returns the result that merging a table's creation or deletion, `state`, into the catalog would have, without
+    /// merging it. Either `state` is newer than the catalog, or it adds nothing, or its id collides with that of
+    /// another table.
     func mergeResult(of state: TableState) -> MergeResult {
         if let known = states[state.name] {
             if !state.supersedes(known) { return .known }
         } else if isOldDeletion(state) {
-            // The deletion is so old that this node has forgotten the table, while another member still reports it. It
-            // is not added again.
+            // Another member reports a table deletion so old that this node has already dropped it from its catalog.
+            // The deletion is not added again.
             return .known
         }
         if !state.isDeleted, let other = liveByID[state.id], other.name != state.name {
@@ -105,14 +106,15 @@ package struct Catalog: Sendable {
 
     enum GenerationStatus: Equatable {
         case live
-        /// This generation of the table is deleted: its deletion is known, or a later generation of the same name
-        /// exists.
+        /// The table is deleted: either its deletion is known, or a newer table of the same name has been created
+        /// since.
         case deleted
         case unknown
     }
 
-    /// Tells whether one generation of a table exists, is deleted, or is unknown to this node. A generation above the
-    /// latest one in the catalog is unknown, even if the latest one is deleted.
+    /// Tells whether `table` exists, is deleted, or is unknown to this node. A table that is created again under an old
+    /// name gets a higher generation number. Such a table is unknown, not deleted, while this node's catalog has only
+    /// the deletion of an earlier generation.
     func status(of table: TableState) -> GenerationStatus {
         guard let known = states[table.name], known.generation >= table.generation else {
             return table.isDeleted ? .deleted : .unknown
@@ -123,11 +125,11 @@ package struct Catalog: Sendable {
 
     package func state(of name: TableName) -> TableState? { states[name] }
 
-    /// The states of all tables in name order, to be sent to other members.
+    /// The metadata of all tables, including deleted ones, sorted by name, to be sent to other members.
     package var allStates: [TableState] { states.values.sorted { $0.name < $1.name } }
 
-    /// A digest of all table states, except old deletions, that does not depend on their order. Two members with equal
-    /// digests have the same tables, and know the same deletions that are not old.
+    /// An order-independent hash of the table catalog, which members compare to see whether their catalogs agree. It
+    /// covers existing tables and the tombstones of deleted tables, except tombstones that are old enough to be purged.
     package private(set) var digest: UInt64 = 0
 
     package func live(_ name: TableName) -> TableState? {
@@ -144,44 +146,45 @@ package struct Catalog: Sendable {
     }
 }
 
-// Forgetting deleted tables. The catalog counts their age in periods of equal length. The current period is in the
-// catalog itself: it is stored as the generation (the number that tells tables of one name apart) of a deleted table
-// with a reserved name. So members with equal catalogs take the same deletions for old. The first member of the cluster
-// record begins each period, when its store was open for long enough since the last one; no clock that can be set has a
-// part in it. [Suppose that clocks decided. Most of them are a year ahead for an hour, and so is the current period
-// from then on. When the clocks are right again, a table is deleted. Its deletion counts as a year old and is forgotten
-// at once, and a late write brings the table back.]
+// Removes the tombstones of deleted tables from the table catalog once they are old.
 //
-// An old deletion is forgotten when no member has the table any more, which their digests show. From then on the name
-// is unknown, as if it had never been used, with one difference: a new table gets a generation above that of every
-// forgotten one. [A name is forgotten on A and not yet on B. A table with this name is created. If its generation were
-// 1, B's older deletion would delete it on all members.]
+// Age is measured by a counter that one member raises at fixed intervals. The counter is stored in the catalog, so
+// members with equal catalogs agree on which tombstones are old. The intervals are measured by uptime, never by a wall
+// clock. [Otherwise: most clocks are briefly a year ahead, and the counter stays a year ahead. A later tombstone looks
+// a year old and is removed at once, and a late write brings the table back.]
+//
+// An old tombstone is removed when the members' catalog digests show that no member still has the table. Tables that
+// reuse a name are told apart by a generation number. A new table gets a generation above that of every removed
+// tombstone. [Otherwise: node A has removed a tombstone, and B has not. The table is created again with generation 1,
+// and B's old tombstone deletes it everywhere.]
 extension Catalog {
     private static let periodName = TableName(reserved: "period")
-    /// The lowest generation (the number that tells tables of one name apart) of a table whose name the catalog may
-    /// forget after the table is deleted. Tables with lower generations were created before any table was deleted, or
-    /// by an earlier version of the program. Their names are kept forever, because nodes of that version include them
-    /// in their digests.
+    /// A deleted table may be removed from the catalog only if its generation is at least this value. (The generation
+    /// rises when a table name is reused.) Lower generations belong to tables created before the cluster's first table
+    /// deletion, or by an older release. These stay in the catalog forever, so that its hash matches the hash on nodes
+    /// that run the older release.
     private static let lowestForgottenGeneration: UInt64 = 1 << 16
 
-    /// The number of the current period (the unit of time in which the age of table deletions is counted), as the first
-    /// member has announced it in the catalog. 0 before the first period, which begins after a table was deleted.
+    /// A coarse clock that decides when a deleted table is old enough to be removed from the table catalog. One member
+    /// raises this counter at fixed intervals, and it is replicated with the catalog. It is 0 until a table has been
+    /// deleted.
     private var period: UInt64 { states[Self.periodName]?.generation ?? 0 }
 
-    /// The time that is recorded for a table that is deleted now: the number of the current period times its length.
-    /// The catalog counts the age of deletions in such periods. Nil until the first period has begun.
+    /// The deletion time to store for a table that is deleted now, in milliseconds. Wall clocks may be wrong, so the
+    /// cluster keeps a counter that advances once per fixed period. The result is that counter times the length of a
+    /// period; nil until the counter has started.
     private var periodStartMilliseconds: UInt64? {
         guard period > 0, !PlantedFault.periodsByClock.isPlanted else { return nil }
         return min(period, WireLimits.wallMilliseconds / limits.periodMilliseconds) * limits.periodMilliseconds
     }
 
-    /// The catalog entry by which the first member begins the next period, the unit of time in which the age of table
-    /// deletions is counted. Nil while the current period lasts, and until a table is deleted. `uptime` is how long the
-    /// store of this node has been open in all its runs, and `uptimeAtStart` is its value when this process began.
-    /// `nowMilliseconds`, by cluster time, decides only the number of the first period.
+    /// The table catalog measures the age of table deletions with a clock that advances once per period (about 70
+    /// minutes). Returns the catalog update that advances this clock, or nil if the current period is not over or no
+    /// table was deleted yet. `nowMilliseconds` only determines the clock's first value.
     ///
-    /// The entry also records the uptime at which its period began. If the uptime is lower now, the store was replaced,
-    /// or has lost its latest uptime in a crash. Then the period counts as begun when this process started.
+    /// Periods are measured in `uptime`: the total time for which this node's store has been open, across restarts. A
+    /// crash or a disk replacement can set `uptime` back to before the current period began. The period is then
+    /// measured from `uptimeAtStart`, the uptime when this process started.
     func nextPeriod(nowMilliseconds: UInt64, uptime: UInt64, uptimeAtStart: UInt64) -> TableState? {
         guard states.count > liveByID.count else { return nil }
         var next = max(nowMilliseconds / limits.periodMilliseconds, Self.lowestForgottenGeneration)
@@ -195,16 +198,18 @@ extension Catalog {
         return TableState(name: Self.periodName, generation: next, isDeleted: true, createdAtMilliseconds: uptime)
     }
 
-    /// The lowest generation (the number that tells tables of one name apart) for a name that is not in the catalog:
-    /// above those of all forgotten tables. It follows the catalog's count of time periods, but only in large steps.
-    /// [Otherwise: two members create one table at the same time, and only one of them knows that a new period has
-    /// begun. They choose different generations, and so create different tables.]
+    /// The lowest generation for a new table whose name is not in the catalog. A generation is a number that tells a
+    /// table from deleted tables of the same name. The catalog discards old deletions, so this minimum grows with time
+    /// to stay above their generations. It grows in rare, large steps, so that members nearly always agree on it.
+    /// [Otherwise: two members that create the same table at once choose different generations, and so create different
+    /// tables.]
     private var lowestNewGeneration: UInt64 {
         if PlantedFault.nameForgottenWithoutFloor.isPlanted, period > 0 { return Self.lowestForgottenGeneration }
         return period - period % max(limits.periodsKept / 2, 1)
     }
 
-    /// Whether the table was created so long ago that its deletion, if there was one, may have been forgotten.
+    /// Whether the table was created so long ago that it could have been deleted since, and the tombstone of the table
+    /// purged from the catalog.
     func isOld(_ table: TableState) -> Bool {
         table.generation >= Self.lowestForgottenGeneration && table.generation + limits.periodsKept <= period
     }
@@ -214,18 +219,20 @@ extension Catalog {
             && state.createdAtMilliseconds / limits.periodMilliseconds + limits.periodsKept <= period
     }
 
-    /// Whether this node may have forgotten that the table was deleted: the table is old, and its name is not in the
-    /// catalog.
+    /// Whether the table may have been deleted although this node's table catalog does not list its name. The catalog
+    /// discards old deletions, so this is possible for a table that was created long ago.
     func mayHaveForgotten(_ table: TableState) -> Bool {
         states[table.name] == nil && !table.isDeleted && isOld(table)
     }
 
-    /// Deleted tables that the catalog may forget, up to the number that is forgotten at once.
+    /// The tombstones of deleted tables that are old enough to be removed from the catalog of tables. At most
+    /// `namesForgottenAtOnce` tombstones are returned.
     var oldDeletions: [TableState] {
         Array(states.values.lazy.filter(isOldDeletion).prefix(limits.namesForgottenAtOnce))
     }
 
-    /// Removes deletions from the catalog, except those that were replaced by a later state of the table meanwhile.
+    /// Removes the given deleted tables from the table catalog. Skips a table whose state has changed meanwhile, for
+    /// example because it was created again.
     package mutating func forget(_ deletions: [TableState]) {
         for state in deletions where state.isDeleted && states[state.name] == state {
             states[state.name] = nil

@@ -1,13 +1,14 @@
-/// The sets of members that must have stored the state of a table, or reported the states that they know.
+/// The kinds of quorum for the table catalog. Each defines which members must respond before a read of the catalog, or
+/// the creation or deletion of a table, succeeds.
 enum CatalogQuorum {
-    /// A majority of the members. It stores the creation of a table, and is asked for the state of a table before that
-    /// changes, so that a later creation of the same name is found.
+    /// A majority of the members. A table's creation is stored on a majority, and a majority is read before a table is
+    /// created or deleted. Any two majorities overlap, so the read finds the latest creation of that name.
     case majority
-    /// The members that must store a table's deletion. Every read quorum and every write quorum of a key includes one
-    /// of them.
+    /// The quorum for deleting a table: enough members to overlap every read quorum and every write quorum of every
+    /// key. So each later quorum includes a member that has stored the deletion.
     case deletion
-    /// So many members that their catalogs together contain every acknowledged creation and deletion of a table: a
-    /// majority has stored each, and every majority includes one of these members.
+    /// Enough members to overlap every majority. Each acknowledged creation or deletion of a table is stored on a
+    /// majority, so the table catalogs of these members together contain all creations and deletions.
     case complete
 }
 
@@ -20,7 +21,8 @@ extension ClusterRecord {
         return quorum == .complete || next?.isQuorum(quorum, where: isCounted) ?? true
     }
 
-    /// The number of members that a quorum of the given kind needs.
+    /// Returns how many of the current members form `quorum` for reading or changing the table catalog, for example 3
+    /// of 5 for a majority.
     func size(of quorum: CatalogQuorum) -> Int { current.size(of: quorum) }
 }
 

@@ -2,30 +2,31 @@
 
 /// Limits of what a node remembers about the other nodes.
 enum MembershipLimits {
-    /// The maximum number of nodes that one node remembers. Descriptions of further nodes are rejected.
+    /// The maximum number of nodes in a node's membership list. When the list is full, unknown nodes are rejected.
     static let nodes = WireLimits.knownNodes
-    /// The number of replaced store ids that are remembered per member. A process whose data directory has one of them
-    /// is rejected.
+    /// The maximum number of former data directory ids that a node keeps for each member. A member that restarts with
+    /// one of these outdated directories is rejected.
     static let retiredStores = 8
 }
 
 /// Limits of the table catalog. They are variable only so that tests can lower them.
 package struct CatalogLimits: Sendable {
     /// The maximum number of table names, those of deleted tables included. Once it is reached, no table with a new
-    /// name is created. It is lower than 100,000, the most names that members of an earlier version accept, because
-    /// other members may create tables at the same time.
+    /// name is created. Concurrent creations on several members can overshoot this limit, so it leaves a margin below
+    /// 100,000, the most names that earlier program versions accept.
     package var names = 90_000
     /// How many of the latest table changes one heartbeat carries to a member whose table catalog differs.
     package var latestChanges = 1_024
-    /// How many table states one heartbeat carries, besides the latest changes, to a member whose table catalog
-    /// differs. Successive heartbeats carry successive parts of the catalog.
+    /// The most tables, live or deleted, that one heartbeat describes to a member whose table catalog differs from this
+    /// node's. Successive heartbeats carry successive parts of the catalog. Recently changed tables are sent in
+    /// addition.
     package var statesPerPage = 1_024
-    /// The length of one period. The catalog counts in periods how old the deletion of a table is. By default about 70
+    /// The tick interval of the coarse clock that measures how long ago a table was deleted. The default is about 70
     /// minutes.
     package var periodMilliseconds: UInt64 = 1 << 22
     /// The age, in periods of `periodMilliseconds`, at which the catalog may forget the name of a deleted table.
     package var periodsKept: UInt64 = 32
-    /// How many names of deleted tables the catalog forgets at once.
+    /// The maximum number of tombstones of dropped tables that are removed from the table catalog in one batch.
     package var namesForgottenAtOnce = 1_024
 
     package init() {}
@@ -33,17 +34,17 @@ package struct CatalogLimits: Sendable {
 
 /// Delays and limits in changes of the cluster's members.
 enum ChangeLimits {
-    /// When the rate of copying is limited, each copied item counts as at least this many bytes, because even a small
-    /// item costs the member that sends it about as much work as an item of this size.
+    /// When partitions are copied during a membership change, each item counts as at least this many bytes toward the
+    /// limit of bytes per second. A smaller item costs the sending member about as much work as one of this size.
     static let copiedItemBytes = 1_024
-    /// When the rate of copying is limited, a node that has copied more slowly for a while may copy faster afterwards,
-    /// to make up for at most this much time.
+    /// The burst allowance of the rate limit for copying partitions during a membership change. A node that has stayed
+    /// below the limit may save up at most this many milliseconds' worth of bytes.
     static let copyBurstMilliseconds: UInt64 = 100
     /// After a change of the members, a node removes the rows of partitions that it no longer holds. When it finds
     /// none, it looks again after this delay, because a late write may have stored one.
     static let releaseIntervalMilliseconds: UInt64 = 10_000
-    /// The number of rows that a node removes at once from a partition that it no longer holds, and the pause that it
-    /// makes after them while clients are served.
+    /// A node deletes the rows of a partition that has moved to other nodes in batches of this many rows. If the node
+    /// is busy with client requests, it pauses for this many milliseconds after each batch.
     static let rowsReleasedAtOnce = 256
     static let releasePauseMilliseconds: UInt64 = 50
     /// The pause before this node tries again to continue a change of the members that was held up, for example by a
@@ -51,34 +52,36 @@ enum ChangeLimits {
     static let againMilliseconds: UInt64 = 250
 }
 
-/// Delays and limits of coordinated operations.
+/// Delays and limits that apply when a node coordinates a client's request across the replicas.
 enum CoordinatorLimits {
     /// The time after which an operation that still lacks a quorum of answers also asks the replicas that it has not
     /// asked yet (a hedged request).
     static let hedgeMilliseconds: UInt64 = 10
-    /// How long an eventual operation waits for one certain replica: the one that this node asks first in eventual
-    /// reads. So clients read their own writes. After that time the answer of any other replica suffices. A disk under
-    /// load takes up to some 100 ms to sync a write.
+    /// How long an eventually consistent read or write waits for the replica that this node reads from first. Using the
+    /// same replica for both lets clients read their own writes. After this time, an answer from any other replica
+    /// suffices. The value allows for a busy disk, which takes up to about 100 ms to sync a write.
     static let readerWaitMilliseconds: UInt64 = 250
-    /// How long a replica counts as slow after an eventual operation has given up waiting for it. Meanwhile eventual
-    /// writes do not wait for it, and eventual reads ask other replicas first.
+    /// How long a replica counts as slow after an eventually consistent read or write has given up waiting for it.
+    /// During this time, such writes do not wait for the replica, and such reads ask other replicas first.
     static let slowMilliseconds: UInt64 = 2_000
-    /// How long the creation or deletion of a table, once a quorum has stored it, still waits for the other live
-    /// members.
+    /// How many milliseconds a request to create or delete a table waits for the remaining live members to store the
+    /// change, after a quorum has stored it.
     static let graceMilliseconds: UInt64 = 1_000
-    /// How long a table without items refuses writes after a client has asked to delete it if it is empty. The
-    /// coordinator begins the deletion only in the first half of this time, which leaves the second half to complete
-    /// it.
+    /// How long replicas refuse writes to an empty table during a delete-if-empty request, so that the table stays
+    /// empty. The coordinator begins the deletion only in the first half of this time, which leaves the second half to
+    /// complete the deletion.
     static let sealMilliseconds: UInt64 = 10_000
-    /// How many conditional writes of one item may wait. Further ones are refused.
+    /// The most conditional writes of one item that a coordinator queues behind the one that is running. Further ones
+    /// are refused.
     static let changesWaitingPerKey = 64
-    /// How often a strong read starts over because replicas refuse its write-back in favour of newer writes. After that
-    /// it has the replicas refuse older writes, and writes the newest item again under a new version.
+    /// Before a strong read returns an item, it makes sure that a write quorum stores the item. Replicas may refuse
+    /// this write-back because of newer writes, and the read then starts over. After this many attempts, the read
+    /// rewrites the newest item under a new version, using the protocol of conditional writes.
     static let readAttempts = 3
-    /// The bytes that a write counts besides its key and value when a coordinator limits the writes that its replicas
-    /// have yet to answer.
+    /// The estimated overhead of one write, in bytes. It counts, in addition to the key and the value, toward the limit
+    /// on the bytes that a coordinator has in flight to each replica.
     static let writeOverheadBytes = 128
-    /// The maximum number of items that a coordinator writes together, in one message to each replica.
+    /// The maximum number of items of a bulk write that the coordinator sends to a replica in one message.
     static let itemsPerBulkWrite = 768
     /// The maximum number of read repairs that a node has in flight. Further ones are skipped, and anti-entropy repairs
     /// their rows later.
@@ -87,12 +90,11 @@ enum CoordinatorLimits {
 
 /// Delays and limits of conditional writes.
 enum FenceLimits {
-    /// How long a replica waits for a conditional write after promising to refuse older writes of its key (a fence).
-    /// Then it writes the newest item again under a new version, which decides whether the write took effect. An
-    /// operation with an unusually long timeout may still be running then; it starts over.
+    /// How long a replica waits for a conditional write to arrive after its Paxos prepare request. After this time, the
+    /// replica runs a consensus round of its own that stores the key's newest value under a new version. The awaited
+    /// write has then either taken effect or never will. A coordinator that is still working on that write starts over.
     static let settleMilliseconds: UInt64 = 10_000
-    /// The delay until a replica tries again to decide the outcome of an unfinished conditional write (to settle its
-    /// key), after an attempt that failed.
+    /// The retry delay after a replica has failed to resolve a conditional write that its coordinator left unfinished.
     static let againMilliseconds: UInt64 = 1_000
     static let settledAtOnce = 16
     /// The longest time for which a replica delays a conditional write, so that the previous one of the key can finish.
@@ -103,23 +105,24 @@ enum FenceLimits {
     /// is refused if the item's history of recent writes is too short to rule out such a retry. This keeps the write
     /// from being applied twice.
     static let repetitionMilliseconds: UInt64 = 1_000
-    /// The longest pause of a conditional write that was disturbed by another one of the same key, before it begins
-    /// anew. This limit doubles with each further attempt, up to `doublings` times.
+    /// A conditional write that conflicts with another conditional write of its key is retried after a random pause of
+    /// at most this length. The maximum doubles with each further attempt, up to `doublings` times.
     static let pauseMilliseconds: UInt64 = 5
     static let doublings = 5
 }
 
-/// Limits of the batches of calls that are sent to a peer. They apply to each kind of traffic (lane), such as reads or
-/// writes. The queue of a lane has a limit of its own, `WriteLimits.laneBytes`.
+/// Limits on the size and the number of request batches in flight to one peer. They apply separately to each kind of
+/// traffic, such as reads or writes. Requests that still wait to be sent are limited by `WriteLimits.laneBytes`.
 enum LinkLimits {
     static let batchesInFlightPerLane = 2
     static let callsPerBatch = 256
-    /// The size in bytes at which a batch of calls to a peer is full. The last call may bring the batch above this
-    /// size.
+    /// Requests to one peer are batched into one message until their total size reaches this number of bytes. The last
+    /// request may bring the message above this size.
     static let bytesPerBatch = 1 << 20
 }
 
-/// How long a node counts as busy after it has served a call for a client of another node. Repair slows down meanwhile.
+/// How long background repair stays slowed down after this node has served, as a replica, a client request that another
+/// node coordinates.
 enum ActivityLimits {
     static let servingMilliseconds: UInt64 = 100
 }
@@ -130,11 +133,11 @@ enum HintLimits {
     /// How many times per hint window a node removes the expired hints for a member that does not answer.
     static let sweepsPerWindow: UInt64 = 8
     static let minimumSweepMilliseconds: UInt64 = 1_000
-    /// The number of replay passes in a row that delivered no hint to a member, after which anti-entropy with that
-    /// member starts although hints for it are pending.
+    /// Anti-entropy with a member normally waits until the hints for that member are delivered. It starts anyway after
+    /// this many delivery attempts in a row have delivered no hint.
     static let failedPasses = 3
-    /// The number of hints in one page of a hint replay. The span of a page links to the spans of its writes, and
-    /// OpenTelemetry allows 128 links per span by default.
+    /// The maximum number of hints that hinted handoff reads and sends as one batch. The batch's span links to the
+    /// original write of each hint, and OpenTelemetry allows 128 links per span by default.
     static let hintsPerPage = 128
     /// The number of hints in one page of a hint replay while clients are served: few, so that the clients' writes do
     /// not wait behind a large batch.
@@ -146,8 +149,8 @@ enum HintLimits {
     /// The maximum total size of the hints that wait in memory to be stored on this node's disk, in bytes. Further
     /// hints are refused.
     static let waitingBytes = 16 << 20
-    /// The minimum time between the starts of two pages of a hint replay while clients are served, in milliseconds. A
-    /// page of 32 hints in this time is 1,000 hints per second.
+    /// The minimum interval, in milliseconds, at which a node sends batches of hints to a member while the node also
+    /// serves clients. With 32 hints per batch, this limits hinted handoff to 1,000 hints per second.
     static let busyPageMilliseconds: UInt64 = 32
     /// The bytes of hints that are replayed per second at most while clients are served.
     static let busyBytesPerSecond = 8 << 20
@@ -161,8 +164,9 @@ enum AntiEntropyLimits {
     static let partitionsPerCall = 16
     static let leavesInFlight = 4
     static let leavesInFlightBusy = 2
-    /// The number of leaves that a node compares at once while it restores a lost disk: more than otherwise, because
-    /// nearly all leaves differ, and the cluster lacks a replica meanwhile.
+    /// The maximum number of Merkle tree leaves that a node compares with a peer concurrently while it restores a lost
+    /// disk. It is higher than in normal anti-entropy, because nearly all leaves differ, and the cluster lacks a
+    /// replica meanwhile.
     static let leavesInFlightRestoring = 32
     /// The number of repaired rows after which an anti-entropy session pauses while clients are served. With these
     /// pauses, at most 1,600 rows are repaired per second.
@@ -176,9 +180,9 @@ enum AntiEntropyLimits {
     /// The maximum number of repaired rows that anti-entropy lists in the trace span for one Merkle tree leaf.
     static let tracedRowsPerLeaf = 128
     static let repairsInFlightPerLeaf = 16
-    /// While a conditional write of a key is under way, a replica refuses to copy older rows of the key. A node that
-    /// needs all rows of a partition tries this many times to copy such a row: the write takes a few milliseconds, and
-    /// each attempt takes the time of one answer of the peer.
+    /// The maximum number of attempts to copy one row from a peer, when this node needs all rows of a partition. The
+    /// local replica refuses the row while a newer conditional write of its key is under way. Such a write takes a few
+    /// milliseconds, and each attempt takes one round trip to the peer.
     static let attemptsPerFencedRow = 20
     /// The age in milliseconds up to which anti-entropy skips a row that was written on this node: the write may still
     /// be on its way to the other replicas.
@@ -187,15 +191,16 @@ enum AntiEntropyLimits {
 
 /// Purge of tombstones.
 enum PurgeLimits {
-    /// How often the old tombstones of a partition are purged within gc grace, the minimum lifetime of a tombstone.
+    /// The number of tombstone purges per partition in each gc grace period (the minimum lifetime of a tombstone). With
+    /// 4 and a period of 24 hours, a purge runs every 6 hours.
     static let roundsPerGrace: UInt64 = 4
-    /// The delay in milliseconds until a partition has its next purge round after one that failed. It is a quarter of
-    /// gc grace instead, if that is shorter.
+    /// The delay in milliseconds before a failed purge of a partition's old tombstones is retried. The delay is capped
+    /// at a quarter of gc grace, the minimum lifetime of a tombstone.
     static let againMilliseconds: UInt64 = 10_000
     static let minimumIntervalMilliseconds: UInt64 = 200
     static let rowsPerList = 1024
-    /// The maximum number of rows of one leaf that a purge round reads from one replica. The round fails if there are
-    /// more.
+    /// The maximum number of rows of one Merkle leaf that are read from one replica in an attempt to purge old
+    /// tombstones. The attempt fails if the leaf has more rows.
     static let rowsPerLeaf = 1 << 16
 }
 
@@ -218,23 +223,25 @@ package enum WireLimits {
     package static let addressBytes = 255
     /// The maximum size of the text that describes a failure, in bytes. The sender truncates longer texts.
     package static let reasonBytes = 1024
-    /// The maximum size of a bound of a key range, in bytes: one more than that of a key, because a bound may be the
-    /// successor of the longest key. The sender truncates longer bounds.
+    /// The maximum size in bytes of the start or end of a key range in a message between nodes. Longer bounds are
+    /// truncated before sending. It is one more than the longest key, because "after key K" is encoded as K plus a zero
+    /// byte.
     package static let boundBytes = ItemKey.maximumBytes + 1
     package static let pageEntries = 1 << 16
     package static let pageBytes = 32 << 20
     package static let partitions = 1 << 16
-    /// The maximum number of partitions in one call for leaf digests.
+    /// The maximum number of partitions whose Merkle tree leaf digests a node may ask a peer for in one request.
     package static let leavesPartitions = 64
     package static let leafRows = 4096
     package static let knownNodes = 256
     package static let recordBytes = 1 << 16
-    /// The maximum number of table states in one message. A message has room for this many, however long the names are.
+    /// The maximum number of tables, deleted ones included, that one message between nodes may describe. This many fit
+    /// into a message even if all have the longest allowed name.
     package static let tablesInCatalog = 400_000
     /// The latest time that a node accepts from a message or from its disk, in milliseconds since 1970. It has 48 bits,
     /// as in a version, so that sums of times cannot overflow.
     package static let wallMilliseconds: UInt64 = 1 << 48 - 1
-    /// The highest generation of a table that a message may contain, low enough that the next generation cannot
-    /// overflow.
+    /// The highest table generation that a message may contain. The generation is a number that rises whenever a
+    /// deleted table is created again. The limit keeps it from overflowing.
     package static let generation: UInt64 = 1 << 63
 }

@@ -54,8 +54,9 @@ extension ClusterRecord {
         return bytes
     }
 
-    /// Decodes a cluster record that has replaced an earlier one. Returns nil for bytes of another format or level, and
-    /// for records with impossible values. Every record has exactly one encoding.
+    /// Decodes a cluster configuration (members and replication settings) in the format that is used from the first
+    /// membership change on. Returns nil for any other format and for impossible values. Every configuration has
+    /// exactly one encoding.
     init?(decodingAfterChange bytes: [UInt8]) {
         var reader = ByteReader(bytes)
         guard reader.integer(UInt8.self) == Self.formatAfterChange, reader.integer(UInt8.self) == Self.level,
@@ -83,7 +84,7 @@ extension ClusterRecord {
         guard reader.isAtEnd, memberIndexes == members.listed, Set(nodeIDs).count == memberIndexes.count,
             memberIndexes.count(where: { self.members[$0].hasFailed }) <= 1
         else { return nil }
-        // Only a member that the change removes can be marked as failed for good.
+        // A cluster configuration may mark a member as permanently failed only while that member is being removed.
         if let failedMember {
             guard current.members.contains(failedMember), let next, !next.members.contains(failedMember)
             else { return nil }
@@ -110,8 +111,8 @@ extension ClusterRecord {
 }
 
 extension ClusterRecord.Member {
-    /// Stands in the cluster record's list of members for a member that has left, so that the others keep their
-    /// indexes.
+    /// Returns a placeholder for a member that has left the cluster. The placeholder stays in the list of members, so
+    /// that the other members keep their indexes.
     static func former(_ index: MemberIndex) -> ClusterRecord.Member {
         ClusterRecord.Member(nodeID: "former-member-\(index.rawValue)", storeID: StoreID(high: 0, low: 0))
     }
@@ -142,7 +143,7 @@ extension ClusterRecord.MemberSet {
 }
 
 extension ByteReader {
-    /// Reads a node id from an encoded cluster record: its length in one byte, then its text.
+    /// Reads an encoded node id: its length in one byte, then its UTF-8 text. Nil if it is truncated or invalid.
     fileprivate mutating func nodeID() -> NodeID? {
         guard let length = integer(UInt8.self), let bytes = take(Int(length)) else { return nil }
         return String(validating: bytes, as: UTF8.self).flatMap { NodeID($0) }

@@ -1,14 +1,14 @@
 internal import Base
 
-/// The configuration of a cluster: its members, quorums and partitions, as agreed in bootstrap. A change of the members
-/// replaces the record by one with the next `epoch`, which all members have accepted, except a failed one that is being
-/// removed.
+/// The configuration of a cluster: its members, quorum sizes and number of partitions. The first one is agreed at
+/// bootstrap. A membership change replaces it by one with the next `epoch`. All members must accept the new
+/// configuration, except a failed member that is being removed.
 package struct ClusterRecord: Equatable, Sendable {
     package struct Member: Equatable, Sendable {
         package let nodeID: NodeID
         package let storeID: StoreID
-        /// Whether the member has failed for good and is being removed. The other members then agree on the next
-        /// cluster record without it.
+        /// Whether the member has failed permanently and is being removed. The other members then change the cluster
+        /// configuration without waiting for this member to agree.
         package let hasFailed: Bool
 
         package init(nodeID: NodeID, storeID: StoreID, hasFailed: Bool = false) {
@@ -18,7 +18,8 @@ package struct ClusterRecord: Equatable, Sendable {
         }
     }
 
-    /// A member set: the members that together hold all partitions, and the N, R and W that apply to them.
+    /// The nodes over which the cluster's partitions are distributed, with the replication factor N and the quorum
+    /// sizes R and W.
     package struct MemberSet: Equatable, Sendable {
         /// In ascending order.
         package let members: [MemberIndex]
@@ -35,10 +36,10 @@ package struct ClusterRecord: Equatable, Sendable {
     /// Every member that the cluster has had, by its index. An index is never used again: in place of a member that has
     /// left, there is an entry without a node (`Member.former`).
     package let members: [Member]
-    /// The members that hold the partitions now.
+    /// The members that hold the partitions. During a membership change, these are the members from before the change.
     package let current: MemberSet
-    /// The members that will hold the partitions after the change that is under way; nil while there is none. Until
-    /// then, operations need quorums in both sets.
+    /// The members that will hold the partitions after the running membership change; nil if none is running. During
+    /// the change, reads and writes need a quorum in both `current` and `next`.
     package let next: MemberSet?
     /// The indexes of all members of the cluster, in ascending order. During a change of the members, those that are
     /// joining and those that are leaving are included.
@@ -48,10 +49,10 @@ package struct ClusterRecord: Equatable, Sendable {
     package let partitions: Int
     package let gcGraceMilliseconds: UInt64
     package let hintWindowMilliseconds: UInt64
-    /// The hash of the cluster record that this one has replaced; 0 in the first record of a cluster.
+    /// The hash of the previous cluster configuration, which this one replaced; 0 in a cluster's first configuration.
     package let previousHash: UInt64
 
-    /// Creates the first record of a cluster.
+    /// Creates the initial configuration of a new cluster.
     package init(
         clusterID: ClusterID, epoch: UInt32, members: [Member], quorums: Quorums, partitions: Int,
         gcGraceMilliseconds: UInt64, hintWindowMilliseconds: UInt64
@@ -82,10 +83,11 @@ package struct ClusterRecord: Equatable, Sendable {
         self.previousHash = previousHash
     }
 
-    /// N, R and W of the members that hold the partitions now.
+    /// The replication factor N and the quorum sizes R and W. During a membership change, these are the values from
+    /// before the change.
     package var quorums: Quorums { current.quorums }
 
-    /// The node ids of all members of the cluster, in the order of their indexes.
+    /// The node ids of all members of the cluster, in the order in which the cluster configuration lists them.
     package var nodeIDs: [NodeID] { memberIndexes.map { members[$0].nodeID } }
 
     /// The ids of all partitions of the cluster, in ascending order.
@@ -103,11 +105,11 @@ package struct ClusterRecord: Equatable, Sendable {
 }
 
 extension ClusterRecord {
-    /// The ids of the members that join and leave in a change.
+    /// A membership change: the ids of the nodes that join the cluster and of those that leave it.
     package struct Change: Equatable, Sendable {
         package let joining: [NodeID]
         package let leaving: [NodeID]
-        /// The leaving member that has failed for good; nil if there is none.
+        /// The member that this membership change removes because it has failed permanently; nil if there is none.
         package let failed: NodeID?
     }
 
@@ -154,9 +156,10 @@ package struct Quorums: Equatable, Sendable {
     }
 }
 
-// Layout of the first record of a cluster in the `meta` column family, field sizes in bytes: format (1), cluster id
+// Layout of a cluster's initial configuration in the `meta` column family, field sizes in bytes: format (1), cluster id
 // (16), epoch (4), N (2), R (2), W (2), partitions (4), gc-grace ms (8), hint-window ms (8), member count (2), then per
-// member: id length (2), id, store id (16). Integers are big-endian. Later records have format 2.
+// member: node id length (2), node id, data directory id (16). Integers are big-endian. Configurations after a
+// membership change have another layout, format 2.
 extension ClusterRecord {
     private static let format: UInt8 = 1
     /// The number of partitions is limited because their ids have 16 bits.
@@ -180,11 +183,12 @@ extension ClusterRecord {
         return bytes
     }
 
-    /// The XXH3 hash of the encoded cluster record. Two nodes with equal hashes have the same record.
+    /// The XXH3 hash of this cluster configuration (members and replication settings) in encoded form. Nodes compare
+    /// hashes to check that they have the same configuration.
     package var hash: UInt64 { xxh3(encoded) }
 
-    /// Decodes a stored cluster record. Nil for bytes of another format, for truncated bytes, for trailing bytes, and
-    /// for records with impossible values. Every record has exactly one encoding.
+    /// Decodes a stored cluster configuration. Returns nil for an unknown format, for truncated or trailing bytes, and
+    /// for impossible values. Every configuration has exactly one encoding.
     package init?(decoding bytes: [UInt8]) {
         if bytes.first == Self.formatAfterChange {
             self.init(decodingAfterChange: bytes)

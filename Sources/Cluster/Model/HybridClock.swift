@@ -20,8 +20,8 @@ package struct HybridTimestamp: Hashable, Comparable, Sendable {
 /// A hybrid logical clock: issues timestamps that stay close to the time and increase within a process. (Kulkarni et
 /// al., "Logical Physical Clocks", 2014.) It reads no clock: the caller passes the time.
 package struct HybridClock: Sendable {
-    /// The allowed clock skew: a timestamp of another node advances the clock only if it is at most this far ahead of
-    /// the time.
+    /// The allowed clock skew. A timestamp received from another node advances this hybrid logical clock only if the
+    /// timestamp is at most this many milliseconds in the future.
     private let maximumSkewMilliseconds: UInt64
     private var latest = HybridTimestamp(rawValue: 0)
 
@@ -29,14 +29,12 @@ package struct HybridClock: Sendable {
         self.maximumSkewMilliseconds = maximumSkewMilliseconds
     }
 
-    /// Returns a timestamp for a new write. It is above `found`, the timestamp of the item that the write replaces, and
-    /// above those that this clock issued before, with the last exception below.
+    /// Returns a timestamp for a new write. It is always above `found`, the timestamp of the item that the write
+    /// replaces.
     ///
-    /// A timestamp that is further ahead of the time than the allowed skew comes from a wrong clock, and this clock
-    /// does not continue from it. If `found` is such a timestamp, the returned one exceeds it, but later ones are close
-    /// to the time again. If this clock itself issued such a timestamp, before the time was corrected, the next one is
-    /// close to the time again, and so below it. [Otherwise: a node that started alone with a clock an hour ahead meets
-    /// the others: for an hour, its writes win over theirs.]
+    /// It is also above the timestamps that this clock has issued before, except those that are ahead of the current
+    /// time by more than the allowed clock skew. [Otherwise: a node starts alone with a wall clock an hour ahead, then
+    /// learns the right time from its peers. For an hour, its writes still win over theirs.]
     package mutating func issue(
         above found: HybridTimestamp? = nil, nowMilliseconds now: UInt64
     ) -> HybridTimestamp {
@@ -54,20 +52,21 @@ package struct HybridClock: Sendable {
 }
 
 extension HybridTimestamp {
-    /// The tolerated difference between the clocks of two coordinators, in milliseconds, when both overwrite an item
-    /// whose timestamp lies in the future. The counter of such a timestamp holds the lowest 16 bits of the time at
-    /// which it was issued, so it repeats every 65 seconds. If it is ahead of this node's time by no more than this
-    /// tolerance, the other coordinator's clock is taken to be ahead; otherwise the timestamp is taken to be old.
+    /// The clock skew, in milliseconds, that is tolerated between coordinators that overwrite an item dated in the
+    /// future. To order such writes, a coordinator advances the 16-bit logical counter of the item's timestamp until it
+    /// equals the current time in milliseconds, modulo 2^16. If the counter is already ahead by at most this tolerance,
+    /// the coordinator adds 1 instead of almost 2^16.
     private static let toleranceMilliseconds: UInt16 = 16
 
     /// The lowest timestamp above this one. The highest timestamp, in the year 10889, is followed by itself.
     fileprivate var successor: HybridTimestamp { advanced(by: 1) }
 
-    /// Returns a timestamp above this one, which lies in the future because of a wrong clock. The counter of the result
-    /// is the current time in milliseconds, modulo 2^16. So if two coordinators overwrite the same item one after the
-    /// other, the later write has the higher timestamp even if the second coordinator has not received the first write.
-    /// (This fails once in 65 seconds, when the counter wraps.) The result is less than a millisecond ahead of the old
-    /// timestamp, so the time catches up even if the item is written all the time.
+    /// Returns a timestamp above this one, to overwrite an item that a wrong clock has stamped with a future time.
+    ///
+    /// The timestamp is increased until its low 16 bits, the logical counter, equal the low 16 bits of `now`. So if two
+    /// coordinators overwrite the item one after the other, the later write wins even if its coordinator has not seen
+    /// the first. (This fails once in 65 seconds, when the 16 bits wrap.) The counter's whole range is worth only one
+    /// millisecond of the timestamp, so real time catches up even if the item is written constantly.
     fileprivate func successor(atMilliseconds now: UInt64) -> HybridTimestamp {
         let distance = UInt16(truncatingIfNeeded: now) &- UInt16(truncatingIfNeeded: rawValue)
         let isPassed = distance == 0 || distance > .max - Self.toleranceMilliseconds

@@ -27,7 +27,7 @@ extension NodeID: ExpressibleByStringInterpolation {
     }
 }
 
-/// The position of a member in the cluster record's list of members. The same on every node of the cluster.
+/// The index of a member in the member list of the cluster configuration. It is the same on every node.
 package struct MemberIndex: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int
 
@@ -48,8 +48,8 @@ extension MemberIndex: ExpressibleByIntegerLiteral {
     }
 }
 
-/// The number of a partition, from 0 to the record's `partitions` - 1: a range of key hashes that the same replicas
-/// hold. 16 bits on disk and on the wire.
+/// Identifies a partition: a range of key hashes that the same replicas hold. Partitions are numbered from 0. The
+/// number takes 16 bits on disk and on the wire.
 package struct PartitionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: UInt16
 
@@ -79,8 +79,8 @@ extension PartitionID: ExpressibleByIntegerLiteral {
 }
 
 extension Array {
-    /// Accesses the element of one member in an array that has one element per member, in the order of the cluster
-    /// record.
+    /// Accesses a member's element in an array that has one element per member, in the order in which the cluster
+    /// configuration lists the members.
     package subscript(_ member: MemberIndex) -> Element {
         get { self[member.rawValue] }
         set { self[member.rawValue] = newValue }
@@ -100,7 +100,7 @@ package protocol RandomIdentity: Hashable, Sendable, CustomStringConvertible {
     init(high: UInt64, low: UInt64)
 }
 
-/// The identity of a cluster, drawn by the node that proposes its record.
+/// The id of a cluster. The node that proposes the cluster's first configuration chooses it at random.
 package struct ClusterID: RandomIdentity {
     package let high: UInt64
     package let low: UInt64
@@ -132,7 +132,7 @@ extension RandomIdentity {
     /// 32 hexadecimal digits.
     package var description: String { high.hex + low.hex }
 
-    /// Appends the identity as 16 bytes, big-endian, its encoding on disk and on the wire.
+    /// Appends this 128-bit id to `bytes` in big-endian order. The same encoding is used on disk and on the wire.
     package func append(to bytes: inout [UInt8]) {
         bytes.appendBigEndian(high)
         bytes.appendBigEndian(low)

@@ -13,8 +13,8 @@ package struct KeyPlace: Hashable, Sendable {
         self.leaf = leaf
     }
 
-    /// Combines partition and leaf into one number, which is faster to hash than two. The store looks up the leaf of
-    /// every written key several times.
+    /// Hashes the partition number and the Merkle tree leaf number as one integer, which is faster than hashing two.
+    /// Speed matters because every write uses this value in several dictionary lookups.
     package func hash(into hasher: inout Hasher) {
         hasher.combine(UInt32(partition.rawValue) << 8 | UInt32(leaf))
     }

@@ -12,18 +12,18 @@ package struct OperationIdentity: Hashable, Sendable {
         self.fingerprint = fingerprint
     }
 
-    /// Stands for "no request" in a lineage, at the plain write with which it begins. Only conditional writes need to
-    /// be recognised when a client repeats them.
+    /// The placeholder identity of an unconditional write. An item stores hashes that identify the requests of its
+    /// latest conditional writes, so that a client's retry is recognised. Unconditional writes need no such hashes.
     static let none = OperationIdentity(hash: 0, fingerprint: 0)
     /// Marks a write that no client asked for: the cluster has stored an item's unchanged value under a new version.
     static let rewrite = OperationIdentity(hash: 0, fingerprint: 1)
 }
 
-/// The writes from which the value of an item was computed: the latest plain write, and the conditional writes on top
-/// of it, of which at most 32 are kept. Items that a plain write has stored have no lineage.
+/// The recent write history that is stored with an item: its last unconditional write, and up to 32 of the latest
+/// conditional writes since then. An unconditional write clears the history.
 ///
-/// A coordinator that did not receive enough acknowledgements for a conditional write finds out from the lineage of the
-/// current item whether that write took effect.
+/// If a conditional write gets too few acknowledgements, its coordinator reads this history to find out whether the
+/// write took effect.
 package struct Lineage: Equatable, Sendable {
     package struct Step: Equatable, Sendable {
         package let version: Version
@@ -35,26 +35,28 @@ package struct Lineage: Equatable, Sendable {
         }
     }
 
-    /// How many conditional writes a lineage holds. A client that repeats a failed request must find its write there,
-    /// even if other clients have changed the item several times meanwhile. Storage formats 1 and 2 kept at most eight.
+    /// The most conditional writes in an item's list of recent writes (its lineage). A client's retry is recognised by
+    /// this list, so it must be long enough for the changes that other clients make meanwhile. Storage formats 1 and 2
+    /// kept at most eight.
     package static let maximumSteps = 32
 
-    /// The latest plain write, followed by the conditional writes on top of it, oldest first. One array keeps stored
-    /// items small in memory.
+    /// The item's write history, oldest first: its latest unconditional write, then the most recent conditional writes
+    /// after it. One array takes less memory per item than a separate field for the unconditional write would.
     private let versions: [Step]
 
-    /// The version of the latest plain (unconditional) write, on which the conditional writes of the item build. If the
-    /// key's tombstone was purged before them, it is the version up to which tombstones were purged; if there never was
-    /// a plain write, it is zero.
+    /// The version that the item had after its latest unconditional put or delete. If a conditional write created the
+    /// item where no row existed, an earlier tombstone may have been purged. The value is then the version up to which
+    /// tombstones had been purged, or zero if none had.
     package var plainVersion: Version { versions[0].version }
-    /// The latest conditional writes, oldest first. The last one has the version of the item itself.
+    /// The latest conditional writes that changed the item, oldest first. The last one produced its current version.
     package var steps: ArraySlice<Step> { versions.dropFirst() }
 
-    /// Whether the lineage is full, so that it may lack the oldest conditional writes since the latest plain write.
+    /// Whether the item's list of recent conditional writes is full, so that older ones may have been dropped from it.
     package var isCut: Bool { steps.count == Self.maximumSteps }
 
-    /// Creates a lineage from the version of a plain write and the conditional writes after it. Returns nil if there
-    /// are no conditional writes or more than 32, or if the versions do not ascend.
+    /// Creates an item's write history, which shows a coordinator whether a conditional write took effect.
+    /// `plainVersion` is the version of the last unconditional write, and `steps` are the conditional writes since.
+    /// Returns nil unless there are 1 to 32 steps and all versions ascend.
     package init?(plainVersion: Version, steps: [Step]) {
         guard (1...Self.maximumSteps).contains(steps.count) else { return nil }
         var last = plainVersion
@@ -65,8 +67,8 @@ package struct Lineage: Equatable, Sendable {
         versions = [Step(version: plainVersion, identity: .none)] + steps
     }
 
-    /// Creates the lineage of a new item: that of `base`, the item which a conditional write replaces, and `step`, the
-    /// write itself. `base` is nil if there was no item. Requires: the write has a higher version than `base`.
+    /// Creates the list of recent writes for the result of a conditional write: appends that write, `step`, to the list
+    /// of `base`, the replaced item (nil if there was none). Requires: `step` has a higher version than `base`.
     package init(adding step: Step, to base: StoredItem?) {
         precondition(step.version > base?.version ?? .zero, "a conditional write is older than the item it replaces")
         let kept = base?.lineage?.steps.suffix(Self.maximumSteps - 1) ?? []
@@ -75,7 +77,8 @@ package struct Lineage: Equatable, Sendable {
 }
 
 extension StoredItem {
-    /// The version of the latest plain write that led to this item: its own, unless a conditional write stored it.
+    /// The version of the latest unconditional write of this item. It is the item's current version, unless conditional
+    /// writes have changed the item since.
     package var plainVersion: Version { lineage?.plainVersion ?? version }
 
     /// The version of the item, and the earlier versions since which no client has changed it, newest first. There are
@@ -99,8 +102,9 @@ extension StoredItem {
     }
 }
 
-// The encoding of a lineage on the disk and between nodes, field sizes in bytes: version of the plain write (16),
-// number of steps (1), then for each step its version (16), the hash (8) and the fingerprint (4) of its request.
+// The encoding of an item's list of recent writes (`Lineage`) on disk and between nodes, field sizes in bytes: version
+// of the latest unconditional write (16), number of conditional writes (1), then for each its version (16), the hash of
+// its idempotency key (8) and the hash of its request (4).
 extension Lineage {
     package static let headerBytes = Version.byteCount + 1
     package static let stepBytes = Version.byteCount + 12
@@ -123,7 +127,8 @@ extension Lineage {
         bytes.bigEndian(at: offset + Version.byteCount, as: UInt8.self).map { headerBytes + Int($0) * stepBytes }
     }
 
-    /// Decodes a lineage; nil if `bytes` are not exactly the encoding of a valid one.
+    /// Decodes the history stored with an item: the recent writes from which its value was computed. Returns nil if
+    /// `bytes` are invalid, too short or too long.
     package init?(decoding bytes: Span<UInt8>) {
         guard let size = Self.encodedBytes(in: bytes, at: 0), size == bytes.count, let plain = Version(bytes: bytes)
         else { return nil }

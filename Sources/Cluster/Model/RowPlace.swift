@@ -1,5 +1,5 @@
-/// The place of a row in the order of a leaf's rows, and of a hint in the order of a member's hints: by table id, then
-/// by key.
+/// A table id and a key, which together identify a row. The rows in a Merkle tree leaf, and the hints for a member, are
+/// sorted by this pair: first by table id, then by key.
 package struct RowPlace: Hashable, Comparable, Sendable {
     package let table: TableID
     package let key: ItemKey

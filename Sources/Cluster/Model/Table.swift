@@ -15,12 +15,13 @@ package struct TableName: Hashable, Comparable, Sendable, CustomStringConvertibl
 
     private static let reservedPrefix = "..hedgehogdb."
 
-    /// Creates a reserved name, which no table can have. Members use such names to distribute other facts through the
-    /// table catalog, such as their operation timeouts. `text` may contain only characters that a table name may have.
+    /// Creates a name that no real table can have, by putting a reserved prefix before `text`. The table catalog is
+    /// replicated to all members, so a member can share a value, such as its operation timeout, by storing it there
+    /// under such a name. `text` may contain only characters that are valid in a table name.
     init(reserved text: String) { description = Self.reservedPrefix + text }
 
-    /// Whether the name is reserved for facts that members distribute through the table catalog, so that no table can
-    /// have it.
+    /// Whether the name is reserved for internal use, so that no table can have it. Members share values such as their
+    /// operation timeouts by storing them in the table catalog under reserved names.
     package var isReserved: Bool { description.utf8.starts(with: Self.reservedPrefix.utf8) }
 
     package static func < (left: TableName, right: TableName) -> Bool {
@@ -58,20 +59,24 @@ package struct TableID: Hashable, Comparable, Sendable {
     }
 }
 
-/// The state of one table name as one node knows it. If two states of a name differ, all nodes keep the same one: that
-/// with the higher generation; if these are equal, a deleted table rather than an existing one; and otherwise the
-/// earlier creation. So concurrent creates of a name make the same table, and an older create never undoes a delete.
+/// One node's view of a table: whether it is deleted, and its generation, a number that grows each time the name is
+/// reused after a delete. If two views conflict, the higher generation wins. Within a generation, a delete wins over a
+/// create, and an earlier create over a later one. So concurrent creates of a name make the same table, and an older
+/// create never undoes a delete.
 package struct TableState: Hashable, Sendable {
     package let name: TableName
     /// The generation of the table: a number that tells tables of the same name apart. It is at least 1, and higher
     /// each time the table is created again after a delete.
     package let generation: UInt64
     package let isDeleted: Bool
-    /// When the table was created, in milliseconds since 1970 by the cluster time of the coordinator. If the table is
-    /// deleted, the time of the deletion by the catalog's own coarse count of time, also in milliseconds. If two
+    /// When the table was created or, for a deleted table, when it was deleted, in milliseconds since 1970. If two
     /// creates or two deletes are concurrent, the earlier time is kept, so that all nodes converge to the same state.
+    ///
+    /// A creation time comes from the coordinator's clock. A deletion time is only approximate: it has a resolution of
+    /// about 70 minutes.
     package let createdAtMilliseconds: UInt64
-    /// The table's id, derived from its name and generation.
+    /// The table's id, derived from `name` and `generation`. A table that is deleted and created again has a higher
+    /// generation, and so a new id.
     package let id: TableID
 
     package init(name: TableName, generation: UInt64, isDeleted: Bool, createdAtMilliseconds: UInt64) {
@@ -90,7 +95,8 @@ package struct TableState: Hashable, Sendable {
         return xxh3(bytes)
     }
 
-    /// Returns the state that records the deletion of this table, in the same generation.
+    /// Returns the state that marks this table as deleted. It keeps `generation`, the number that tells this table from
+    /// earlier and later tables of the same name.
     func deleted(atMilliseconds time: UInt64) -> TableState {
         TableState(name: name, generation: generation, isDeleted: true, createdAtMilliseconds: time)
     }

@@ -11,7 +11,8 @@ package struct Version: Hashable, Comparable, Sendable {
     /// Below the version of every write. Stands for the version of an item that never existed.
     package static let zero = Version(clock: HybridTimestamp(rawValue: 0), writeID: 0)
 
-    /// The clock of a version: a hybrid logical clock of 48 bits of milliseconds since 1970, then a 16-bit counter.
+    /// The timestamp of the write, from a hybrid logical clock. The high 48 bits are milliseconds since 1970, and the
+    /// low 16 bits are a counter.
     package let clock: HybridTimestamp
     /// The id of one write: 32 random bits drawn at each process start, then a 32-bit counter.
     package let writeID: UInt64
@@ -38,7 +39,7 @@ package struct Version: Hashable, Comparable, Sendable {
         bytes.appendBigEndian(writeID)
     }
 
-    /// Appends the 32 hexadecimal digits that an item's `ETag` contains.
+    /// Appends this version to `bytes` as 32 hexadecimal digits, the form that it has in an item's `ETag` header.
     package func appendHex(to bytes: inout [UInt8]) {
         bytes.appendHex(clock.rawValue)
         bytes.appendHex(writeID)

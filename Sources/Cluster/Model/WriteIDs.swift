@@ -1,5 +1,5 @@
-/// Issues the write ids of a process: 32 random bits drawn at its start, then a counter. The random half is drawn again
-/// when the counter overflows.
+/// Generates write ids, which tell apart two versions with the same timestamp. An id consists of 32 random bits, drawn
+/// when the process starts, and a 32-bit counter. The random half is drawn again when the counter overflows.
 package struct WriteIDs<Generator: RandomNumberGenerator> {
     private var random: Generator
     private var high: UInt32

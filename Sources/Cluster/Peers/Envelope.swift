@@ -1,17 +1,18 @@
-/// The envelope: the head of every message with calls or answers between nodes. It names the sender, the target and the
-/// cluster. A node rejects the whole message if the envelope names another target or another cluster, for example.
+/// The header of every batch of requests or responses between nodes. It names the sending node, the target node and the
+/// cluster, so that the receiver can reject a batch that is meant for another node or another cluster.
 package struct Envelope: Equatable, Sendable {
     package let clusterID: ClusterID
-    /// The hash of the cluster record that the sender of the message has.
+    /// The hash of the sender's cluster configuration (members and replication settings). The receiver uses it to check
+    /// that both nodes have the same configuration.
     package let recordHash: UInt64
     package let sender: NodeID
     package let target: NodeID
-    /// The store id of the data directory that the sender of the message uses.
+    /// The id of the sender's data directory. It changes when the sender's disk is replaced or rolled back.
     package let storeID: StoreID
     /// The boot nonce of the message's sender: a random number that it draws at each start.
     package let bootNonce: UInt64
-    /// The members whose data directory has been replaced since the cluster record was written, as far as the sender of
-    /// the message knows; in the order of the record.
+    /// The members whose data directory, as far as the sender knows, has been replaced since the last change of the
+    /// cluster configuration. Each comes with the id of its new directory; they are sorted by member index.
     package let replacements: [Replacement]
 
     package struct Replacement: Equatable, Sendable {
@@ -38,7 +39,8 @@ package struct Envelope: Equatable, Sendable {
     }
 }
 
-/// Calls that are sent in one message. Their answers come in one message and in the same order.
+/// Several requests that are sent to another node in one message. Their responses come back in one message, in the same
+/// order.
 package struct CallBatch: Equatable, Sendable {
     package let envelope: Envelope
     package let calls: [PeerCall]

@@ -6,9 +6,9 @@ package struct FenceRequest: Equatable, Sendable {
     /// The version of the item that the coordinator has read before. A replica that still holds this version need not
     /// send the item again. Nil if there was no item.
     package let known: Version?
-    /// Whether the write only settles the key: it stores the newest item again under a new version, which decides
-    /// whether earlier writes that too few replicas have stored take effect. A replica that recovers a lost disk
-    /// promises to refuse older writes only for such a write.
+    /// Whether this conditional write only stores the newest item that a quorum holds again, under a new version.
+    /// Afterwards, an earlier write that reached too few replicas has either taken effect or never will. A replica that
+    /// is recovering from a lost disk takes part in no other kind of conditional write.
     package let settles: Bool
 
     package init(_ version: Version, known: Version?, settles: Bool = false) {
@@ -18,17 +18,20 @@ package struct FenceRequest: Equatable, Sendable {
     }
 }
 
-/// The answer of a replica that has granted a fence: it has promised to refuse older writes of the key.
+/// A replica's answer in the prepare phase of a conditional write. The replica has promised to refuse all writes of the
+/// key with a lower version than that conditional write.
 package struct FenceGrant: Equatable, Sendable {
     package enum Held: Equatable, Sendable {
-        /// The replica still holds the version that the coordinator has named, so it does not send the item again.
+        /// The replica holds the same version of the item that the coordinator read earlier, so the answer omits the
+        /// item.
         case known
         /// The item or the tombstone that the replica holds under the key; nil if it holds neither.
         case item(StoredItem?)
     }
 
     package let held: Held
-    /// Whether the replica recovers a lost disk, so that it may have lost an earlier promise to refuse writes.
+    /// Whether the replica is recovering from a lost disk. A conditional write first asks replicas to refuse older
+    /// writes of its key; a recovering replica may have lost such a restriction with its disk.
     package let isRecovering: Bool
 
     package init(_ held: Held, isRecovering: Bool = false) {

@@ -1,29 +1,30 @@
-/// The answer of a replica to one call from a coordinator.
+/// The answer of a replica to one request from a coordinator, such as a read or a write of an item.
 package enum PeerAnswer: Equatable, Sendable {
-    /// The answer to a `version` call: the version of the item or tombstone that the replica holds under the key, nil
-    /// if it holds neither. `floor` is the replica's purge promise: it rejects writes with versions up to this
-    /// timestamp.
+    /// The response to a request for a key's version: the version of the replica's item or tombstone, or nil if it has
+    /// neither. A new write needs a timestamp above `floor`. The replica rejects all other writes, because it may have
+    /// purged the tombstones that would supersede them.
     case version(HeldVersion?, floor: HybridTimestamp)
     /// The answer to a `get` call: the item or the tombstone that the replica holds under the key; nil if it holds
     /// neither.
     case item(StoredItem?)
-    /// The answer to a `put`, `repair`, `promise`, `purge` or `writeTable` call. `stored`: the change is durable.
-    /// `superseded`: the replica already held a newer version durably.
+    /// The replica has durably stored the requested change, such as an item, a new table or a tombstone purge. A
+    /// replica that already holds a newer version durably answers `superseded` instead.
     case stored
-    /// The answer to a `put` or `repair` call: the write or a newer one is durable, but the replica does not vote yet,
-    /// because its disk was lost or may have been rolled back. It may have lost a promise to refuse this write (a
-    /// fence), so strong operations do not count it.
+    /// The replica has durably stored the write or a newer one, but strong operations must not count this answer
+    /// towards their quorum. The replica's disk was lost or may have been rolled back, so the replica may have lost a
+    /// Paxos promise that required it to refuse this write. This is an answer to `put` or `repair`.
     case storedByNonvoter
     case superseded(by: Version)
-    /// The answer to a `put` or `repair` call: the replica does not store the write, because it holds a newer version.
-    /// A strong write does not count this as an acknowledgement, because the newer item may have been computed by a
-    /// conditional write that did not know of this write.
+    /// The replica did not store the write, because it holds the newer version `by`. The coordinator of a strongly
+    /// consistent write does not count this answer towards its quorum: the newer version may come from a conditional
+    /// write that checked its condition without seeing this write.
     case overtaken(by: Version)
-    /// The replica refuses a write for good, because it has promised a newer conditional write to refuse older ones (a
-    /// fence). A request for such a promise gets this answer, too, if its version is too low. The version is the
-    /// highest that the replica knows of for the key.
+    /// The replica refuses a write for good, because it has promised the coordinator of a newer conditional write to
+    /// refuse older writes of the key. A request for such a promise gets this answer, too, if its version is too low.
+    /// `by` is the highest version that the replica knows for the key.
     case fenced(by: Version)
-    /// The answer to a `fence` call: from now on the replica refuses all older writes of the key.
+    /// The answer to a `fence` call, which prepares a conditional write: from now on the replica refuses all writes of
+    /// the key that are older than that write.
     case granted(FenceGrant)
     /// Answers `readTable`.
     case table(TableState?)
@@ -36,35 +37,36 @@ package enum PeerAnswer: Equatable, Sendable {
     /// The answer to a `compare` call, which compares all rows that two replicas share: nil when they are in sync, and
     /// otherwise the digest of each shared partition, in ascending order of the partitions.
     case roots([UInt64]?)
-    /// The answer to a `leaves` call: the leaf digests of each partition, in the order of the call.
+    /// The digests of the Merkle tree leaves of each partition that the peer asked for, in the requested order.
     case leaves([PartitionLeaves])
     /// Answers `list`.
     case rows(LeafList)
-    /// The answer to a `change` call: the member has already accepted another cluster record for the next epoch.
+    /// The answer to a proposal of the next cluster record (the list of members): the called member has already
+    /// accepted a different proposal, which it returns.
     case accepted(ClusterRecord)
-    /// The member has promised to accept no next cluster record under a lower ballot than that of the call. The answer
-    /// contains the record that the member has accepted before; nil if there is none.
+    /// A Paxos promise: the member will reject proposals for the next cluster configuration whose ballot is lower than
+    /// the one in the request. The value is the proposal that the member has already accepted; nil if there is none.
     case promised(Acceptance?)
-    /// The member refuses a proposal of the next cluster record, because it has promised the ballot `by` before. The
-    /// proposer can try again with a higher ballot.
+    /// The member refuses a Paxos proposal for the next cluster configuration, because it has already promised the
+    /// ballot `by`. The proposer can try again with a higher ballot.
     case outbid(by: Ballot)
-    /// Tells how far the member has copied the partitions that it gets by a change of the members.
+    /// The answering member's progress in copying the partitions that a membership change assigns to it.
     case progress(CopyProgress)
 
-    // Answers that report a failure. A call of any kind may get them.
+    // Answers that report a failure. A member may give them to any kind of request from another node.
 
     /// The call was not executed, because its table is deleted. A newer table of the same name may exist.
     case tableDeleted
     /// The member recovers from the loss of its disk and does not answer reads meanwhile.
     case recovering
-    /// The call was not executed, because the caller's deadline had passed before, or because the write is so old that
-    /// a tombstone of its key may have been purged already.
+    /// The replica did not execute the request. Either the sender's deadline had passed, or the request is a write so
+    /// old that it could bring back a deleted item whose tombstone is already purged.
     case expired
-    /// The call was not executed, because a queue of the replica is full.
+    /// The replica is overloaded: it did not execute the request, because one of its work queues is full.
     case overloaded
-    /// The replica rejects the call, with the reason. Nothing was done.
+    /// The replica rejected the request without executing it. The string gives the reason.
     case refused(String)
-    /// The disk of the replica failed. It is unknown whether a write that the call requested will be durable.
+    /// The replica had a disk error. If the request was a write, it may or may not have been stored.
     case failed(String)
 }
 
@@ -80,7 +82,7 @@ extension PeerAnswer {
         }
     }
 
-    /// Why the call to a replica failed, as text.
+    /// A text for error messages that explains why the replica did not carry out the request.
     package var explanation: String {
         switch self {
         case .tableDeleted: "the table was deleted"
@@ -109,7 +111,8 @@ extension PeerAnswer {
     }
 }
 
-/// The version of an item with the checksum of its value, as replicas compare them.
+/// The version and the checksum of an item on one replica. They allow copies of the item to be compared without sending
+/// its value.
 package struct HeldVersion: Equatable, Sendable {
     package let version: Version
     package let isTombstone: Bool
@@ -148,7 +151,8 @@ package struct Page: Equatable, Sendable {
     }
 }
 
-/// A summary of one partition of one table on one replica. Equal summaries mean equal rows.
+/// The hash, the item and tombstone counts, and the size of a table's rows in one partition on one replica. Two
+/// replicas with equal values hold the same rows.
 package struct PartitionSums: Equatable, Sendable {
     package let hash: UInt64
     package let live: UInt64

@@ -1,53 +1,53 @@
-/// A call from one node to another. All operations are idempotent: a write is identified by its version.
+/// A request from one node to another. Every request is idempotent: a repeated write carries the same version, so it
+/// changes nothing.
 package struct PeerCall: Equatable, Sendable {
     package enum Operation: Equatable, Sendable {
-        /// The call reads the version of a key.
+        /// Asks a replica for the version that it holds of a key, without the value.
         case version(TableState, ItemKey)
         /// Reads an item.
         case get(TableState, ItemKey)
-        /// The call stores a value or a tombstone under a key.
+        /// Asks a replica to store a value or a tombstone under a key.
         case put(TableState, ItemKey, StoredItem)
         case readTable(TableName)
         case writeTable(TableState)
         case page(PageRequest)
-        /// Reads the number of items, tombstones and bytes, and the digest, of each partition of a table. If the call
-        /// names the table as deleted, the caller is about to delete it, and a replica without items of it refuses
-        /// writes to the table for a while.
+        /// Reads the item count, tombstone count, size and digest of each partition of a table. To prepare a
+        /// delete-if-empty, the sender sets `isDeleted` in the argument. A replica that has no items of the table then
+        /// refuses writes to the table for a while, so that the table stays empty.
         case sums(TableState)
 
-        /// Stores a copy of an item that the caller read from another replica. The replica accepts the copy even at an
-        /// age at which it rejects the late write of a client.
+        /// Stores a copy of an item that the caller read from another replica. Unlike a client's write, the copy is not
+        /// rejected for being so old that tombstones of its age may be purged.
         case repair(TableState, ItemKey, StoredItem)
-        /// The call reads the table catalog of the called member, deleted tables included.
+        /// Asks another member for its list of all tables, deleted ones included.
         case readCatalog
         /// Starts an anti-entropy session: compares the caller's digest of the partitions that both members hold with
         /// the digest of the called member.
         case compare(TreeDigest)
-        /// The call reads the leaf digests of some partitions.
+        /// Asks the replica for the digests of the Merkle tree leaves of the given partitions.
         case leaves([PartitionID])
         case list(LeafRequest)
         /// Asks the replica to reject, from now on, client writes with versions up to the given timestamp, as all
         /// replicas must before they purge tombstones of that age.
         case promise(partition: PartitionID, HybridTimestamp)
-        /// Tells the replica to purge the tombstones of a partition up to the given timestamp. Requires: all replicas
-        /// hold these tombstones.
+        /// Tells the replica to remove those tombstones of a partition whose timestamps are at or below the given one.
+        /// Requires: all replicas hold these tombstones.
         case purge(partition: PartitionID, HybridTimestamp)
-        /// One step of a change of the cluster's members, such as accepting the next cluster record.
+        /// Asks a member to carry out one step of a membership change, such as accepting a proposed list of members.
         case change(ChangeCall)
 
-        /// Begins a conditional write at the replica: asks it to refuse older writes of the key from now on, and to
-        /// return the item that it holds.
+        /// The prepare phase of a conditional write. Asks the replica to return its copy of the item, and from now on
+        /// to refuse writes of the key whose version is lower than the conditional write's.
         case fence(TableState, ItemKey, FenceRequest)
-        /// Asks whether the replica still has fences (promises to refuse writes older than a pending conditional write)
-        /// that it granted at least this many milliseconds ago, in the partitions that it shares with the caller. The
-        /// replica answers `stored` if it has none. Otherwise it refuses the call, and decides the outcome of these
-        /// conditional writes at once.
+        /// Asks a replica whether it has unfinished conditional writes that began there at least this many milliseconds
+        /// ago. Only partitions that the sender also holds are checked. The response `stored` means that there are
+        /// none. Otherwise the replica responds with a refusal, and at once starts to complete or abort these writes.
         case settleFences(olderThanMilliseconds: UInt32)
     }
 
     package let operation: Operation
-    /// How long the caller still waits for the answer, in milliseconds, measured when the call is sent. It is a
-    /// duration and not a point in time, because the wall clocks of nodes differ.
+    /// The milliseconds left until this request to another node times out, measured when it is sent. It is a duration
+    /// and not a point in time, because the wall clocks of nodes differ.
     package var remainingMilliseconds: UInt32
     package let trace: RequestTrace
 
@@ -62,16 +62,17 @@ package struct PeerCall: Equatable, Sendable {
     }
 }
 
-/// The steps by which the members of a cluster agree on the next cluster record.
+/// The requests that members send to each other to agree on a membership change and to follow its progress.
 package enum ChangeCall: Equatable, Sendable {
-    /// Asks the member that proposes cluster records to begin or cancel a change of the members.
+    /// Asks the member that acts as the Paxos proposer to begin or cancel a membership change, such as adding a node.
     case request(MemberChange)
-    /// Asks a member whether it is ready to work with the next cluster record. Changes nothing.
+    /// Asks a member whether it is ready to switch to the proposed cluster configuration. The request changes nothing
+    /// on that member.
     case prepare(ClusterRecord)
-    /// Asks a member to promise that it accepts no next cluster record under a lower ballot, and to tell which one it
-    /// has accepted.
+    /// The prepare request of Paxos, by which members agree on the next cluster configuration. The receiver promises to
+    /// accept no proposal with a lower ballot, and returns the proposal that it has accepted, if any.
     case promise(Ballot)
-    /// Asks a member to accept the next cluster record and to store it durably.
+    /// Asks a member to accept a proposed cluster configuration and store it durably, as in the accept phase of Paxos.
     case accept(Acceptance)
     /// Asks a member how far it has copied the partitions that it gets by a change of the members, to show operators
     /// the progress.

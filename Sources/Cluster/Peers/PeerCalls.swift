@@ -1,11 +1,12 @@
-/// Calls from this node to the members of its cluster, itself included. Bound to the loop.
+/// Sends requests (RPCs) to the members of the cluster, including this node. Event loop thread only.
 ///
-/// Background work, such as anti-entropy, refers to it as `unowned`, to avoid cycles of references. That is safe:
-/// `ActiveMember` owns both, is never replaced, and is freed only when the event loop runs no more callbacks.
+/// Background tasks, such as anti-entropy, hold this object as `unowned`, to avoid reference cycles. That is safe
+/// because the tasks and this object have the same owner, `ActiveMember`. The owner is never replaced, and is freed
+/// only when the event loop runs no more callbacks.
 protocol PeerCalls: AnyObject {
     var roster: any Roster { get }
-    /// Sends a call to a member and passes the answer to `completion`. `completion` is called exactly once: after this
-    /// method has returned, and shortly after the timeout at the latest.
+    /// Asks a member to execute `operation`, and passes the response to `completion`. `completion` is called exactly
+    /// once: after this method has returned, and shortly after the timeout at the latest.
     func call(
         _ member: MemberIndex, _ operation: PeerCall.Operation, over lane: PeerLane, trace: RequestTrace,
         timeoutMilliseconds: UInt64, completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void)
@@ -18,10 +19,11 @@ protocol PeerCalls: AnyObject {
         timeoutMilliseconds: UInt64, completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void)
 }
 
-/// The members of a cluster as one node sees them. Bound to the loop.
+/// One node's view of the cluster: the members, their liveness and the partitions that they hold. Must be used only on
+/// the event loop's thread.
 protocol Roster: AnyObject {
     var record: ClusterRecord { get }
-    /// This node's index among the members; nil on a node that the cluster record does not list.
+    /// This node's index in the cluster's list of members; nil if this node is not in the list.
     var selfIndex: MemberIndex? { get }
     /// The N members that hold the partition, the primary first.
     func preferenceList(partition: PartitionID) -> [MemberIndex]
@@ -29,14 +31,14 @@ protocol Roster: AnyObject {
     /// none.
     func nextPreferenceList(partition: PartitionID) -> [MemberIndex]?
     func liveness(of member: MemberIndex) -> Liveness
-    /// The store id of a member's present data directory, as far as this node knows. Answers from a replaced disk are
-    /// recognised by it.
+    /// Returns the id of the member's current data directory, as far as this node knows. A replaced disk has a new id,
+    /// so the caller can recognise answers that the member gave before its disk was replaced.
     func storeID(of member: MemberIndex) -> StoreID
-    /// Whether it is certain that this node's disk was not rolled back, because a peer has confirmed it. Until then,
-    /// this node's own replica does not count in quorums.
+    /// Whether a peer has confirmed that this node's disk was not rolled back, for example to an old snapshot. While
+    /// this is false, this node's own replica does not count in quorums.
     var ownIsConfirmed: Bool { get }
-    /// The reason, as text, why this node does not accept writes of clients yet: it waits for the clocks of other
-    /// members to learn cluster time. Nil while it accepts them.
+    /// A text that explains why this node refuses client writes for now: it needs clock readings from other members
+    /// before it can timestamp writes. Nil once it can.
     var clockProblem: String? { get }
 }
 
@@ -44,20 +46,24 @@ extension Roster {
     func nextPreferenceList(partition: PartitionID) -> [MemberIndex]? { nil }
 }
 
-/// The state of a member as a coordinator uses it: the failure detector's state, and whether the member is recovering.
+/// The health of a member, by which a coordinator chooses the replicas to ask. It combines the failure detector's
+/// result with whether the member is recovering from data loss.
 enum Liveness: Equatable, Sendable {
     case alive
-    /// The member has not answered for the failure timeout. Coordinators call it after the members that are alive.
+    /// The member has not answered for the failure timeout. Coordinators still send it requests, but prefer members
+    /// that are alive.
     case suspect
-    /// The member has not answered for twice the failure timeout. Coordinators do not call it.
+    /// The member has not answered for twice the failure timeout. Coordinators send it no reads or writes.
     case dead
-    /// The member is recovering its disk: it acknowledges writes, but its reads do not count.
+    /// The member is recovering the data of a lost or rolled-back disk. It acknowledges writes, but does not count
+    /// toward read quorums.
     case recovering
 }
 
 extension Liveness {
     var takesWrites: Bool { self != .dead }
     var answersReads: Bool { self == .alive || self == .suspect }
-    /// Whether background work with the member, such as anti-entropy, may start: the member is alive or recovering.
+    /// Whether background work with the member, such as anti-entropy, may start. The member must be responding, but may
+    /// still be restoring its data after a disk loss.
     var answers: Bool { self == .alive || self == .recovering }
 }

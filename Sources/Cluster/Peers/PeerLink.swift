@@ -1,25 +1,25 @@
 internal import DequeModule
 
-/// The link to one peer: four lanes, each with a queue of calls.
-///
-/// Calls gather while a batch is in flight, so that batches grow with load; an idle lane sends at the end of the loop
-/// iteration. HTTP/1.1 does not multiplex: a batch in flight occupies a connection, and each lane has few of them.
+/// Sends requests to one peer in batches. Each kind of traffic, such as reads, has its own queue and a few connections.
+/// A batch in flight occupies one connection, because HTTP/1.1 does not multiplex. If a connection is free, queued
+/// requests are sent at the end of the event loop iteration. Otherwise they accumulate, so batches grow with load.
 final class PeerLink {
     fileprivate struct Waiting {
         enum Content {
             case one(PeerCall, (Result<PeerAnswer, PeerFailure>) -> Void)
-            /// Calls that are sent in one message, and whose answers are passed on together.
+            /// Several requests that go to the peer in one message, and one callback that receives all their responses.
             case several([PeerCall], (Result<[PeerAnswer], PeerFailure>) -> Void)
         }
 
         let content: Content
         let bytes: Int
         let deadlineMilliseconds: UInt64
-        /// The hash of the cluster record by which the caller counts replicas. The call fails if this node works with
-        /// another record before the call is sent.
+        /// The hash of the cluster configuration, including the member list, for which this queued request was made.
+        /// The request fails if the configuration changes before it is sent, because its quorum is based on the old
+        /// members.
         let recordHash: UInt64
-        /// Whether the calls were sent before, and the peer did not execute them because it works with another cluster
-        /// record.
+        /// Whether these queued requests are a retry: they were sent before, and the peer did not execute them because
+        /// its cluster configuration differed from this node's.
         var wasSent = false
     }
 
@@ -27,8 +27,8 @@ final class PeerLink {
 
     private struct Lane {
         var waiting: Deque<Waiting> = []
-        /// Calls that the peer could not take yet, because one of the two nodes has not received the newest cluster
-        /// record. They are sent again a few milliseconds later.
+        /// Requests that the peer has turned down because it and this node have different versions of the cluster
+        /// configuration. They are sent again a few milliseconds later.
         var held: [Waiting] = []
         var waitingBytes = 0
         var batchesInFlight = 0
@@ -55,8 +55,9 @@ final class PeerLink {
         enqueue(.one(call, completion), bytes: call.weightBytes, over: lane, timeoutMilliseconds)
     }
 
-    /// Sends several calls in one message and passes their answers to `completion` together. Requires: at most
-    /// `CoordinatorLimits.itemsPerBulkWrite` calls, so that the message has room for further calls.
+    /// Sends several requests to the peer in one message and passes their answers to `completion` together. Requires:
+    /// at most `CoordinatorLimits.itemsPerBulkWrite` requests, because other queued requests may have to fit into the
+    /// same message.
     func call(
         _ calls: [PeerCall], over lane: PeerLane, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void
@@ -72,8 +73,7 @@ final class PeerLink {
             content: content, bytes: bytes, deadlineMilliseconds: links.nowMilliseconds + timeoutMilliseconds,
             recordHash: links.roster.recordHash)
         let waiting = lanes[lane.rawValue].waitingBytes
-        // An empty send queue takes a call of any size, because a single item may be larger than the limit of the
-        // queue.
+        // An empty send queue accepts a request of any size, because a single item may exceed the queue's byte limit.
         guard waiting == 0 || waiting + bytes <= links.laneBytes else {
             return links.enqueue { new.fail(.unreachable("it is behind: \(waiting) bytes wait to be sent to it")) }
         }
@@ -82,7 +82,8 @@ final class PeerLink {
         links.list(self)
     }
 
-    /// Sends the calls that wait in each queue (lane) to the peer, until the maximum number of batches is in flight.
+    /// Sends the queued requests to the peer in batches. Each class of traffic, such as reads or writes, has its own
+    /// queue and its own limit on batches in flight.
     func flush() {
         for lane in PeerLane.allCases {
             while lanes[lane.rawValue].batchesInFlight < LinkLimits.batchesInFlightPerLane,
@@ -92,8 +93,8 @@ final class PeerLink {
         }
     }
 
-    /// Fails the calls whose deadline passed while they waited. Queues those again that the peer did not execute
-    /// because it works with another cluster record.
+    /// Fails the requests in the peer's send queues whose deadline has passed. Also queues for a retry the requests
+    /// that the peer rejected because its list of cluster members differed from this node's.
     func expireWaiting() {
         let now = links.nowMilliseconds
         for lane in PeerLane.allCases {
@@ -135,8 +136,8 @@ final class PeerLink {
         }
         guard !calls.isEmpty else { return }
         lanes[lane.rawValue].batchesInFlight += 1
-        // The timeout of a batch is the longest remaining time of its calls. A call with less time may therefore time
-        // out later than its own deadline, by the difference at most.
+        // The requests in one message to a peer share one timeout: the longest time that any of them has left. A
+        // request with an earlier deadline may therefore time out late.
         let timeout = max(UInt64(calls.map(\.remainingMilliseconds).max() ?? 0), 1)
         send(calls, over: lane, timeoutMilliseconds: timeout) { [self] result in
             lanes[lane.rawValue].batchesInFlight -= 1
@@ -174,8 +175,8 @@ extension PeerLink.Waiting {
         for index in start..<calls.count { calls[index].remainingMilliseconds = remaining }
     }
 
-    /// Passes the answers to the callers of one entry in the send queue, which holds one call or several. `answers`
-    /// begins with the answers to these calls; they are removed from it.
+    /// Passes the peer's answers to the completion handler of these queued requests. Takes one answer per request from
+    /// the front of `answers`, and leaves the rest for the other requests of the same message.
     func complete(with answers: inout ArraySlice<PeerAnswer>) {
         switch content {
         case .one(_, let completion): completion(.success(answers.removeFirst()))
@@ -194,10 +195,10 @@ extension PeerLink.Waiting {
     }
 }
 
-// Sends one batch of calls to a peer and receives its answers.
+// Sends one batch of requests to a peer and receives the responses.
 extension PeerLink {
-    /// Sends a batch of calls. `completion` receives the answers, or nil if the peer works with another cluster record
-    /// and has executed none of the calls.
+    /// Sends a batch of requests to the peer. `completion` receives the answers, or nil if the peer executed none of
+    /// the requests because its cluster configuration differs from this node's.
     private func send(
         _ calls: [PeerCall], over lane: PeerLane, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<[PeerAnswer]?, PeerFailure>) -> Void
@@ -228,9 +229,9 @@ extension PeerLink {
     ) -> Result<[PeerAnswer]?, PeerFailure> {
         do throws(WireError) {
             let batch = try AnswerBatch(decoding: bytes)
-            // The answer counts only if both nodes still work with the cluster record (the list of members) under which
-            // the call was sent. [Otherwise: a replica takes a write, gives up the partition because the members have
-            // changed, and then acknowledges the write.]
+            // The peer's answer is accepted only if both nodes still use the member list that applied when the request
+            // was sent. [Otherwise: a replica takes a write, gives up the partition because the members have changed,
+            // and then acknowledges the write.]
             guard links.roster.recordHash == hash else { return .failure(Self.membersChanged) }
             if links.roster.isOfOtherRecord(batch.envelope) { return .success(nil) }
             guard links.roster.accepts(batch.envelope, from: member) else {
@@ -247,8 +248,8 @@ extension PeerLink {
 }
 
 extension PeerCall {
-    /// Upper bound in bytes of the answer to a call for a page of rows, so that the answers of one batch fit into one
-    /// message; 0 for calls with small answers.
+    /// The maximum size in bytes of the answer if this request reads a page of a scan; otherwise 0. It limits how many
+    /// requests are sent to a peer together, because all their answers must fit into one message.
     fileprivate var answerBytes: Int {
         if case .page(let request) = operation { request.maximumBytes } else { 0 }
     }

@@ -1,9 +1,9 @@
-/// The links of one node to its peers: for each peer, the queues and connections through which calls are sent. Also the
-/// list of those links that have calls to send at the end of the loop iteration.
+/// Holds the queues and connections through which this node sends requests to each peer. Also tracks which peers have
+/// queued requests, so that these are sent at the end of the event loop iteration.
 final class PeerLinks {
     let roster: MemberRoster
     let transport: any PeerTransport
-    /// The maximum size of the calls that wait in one of the send queues (lanes) to a peer, in bytes.
+    /// The limit on the total size of the requests that wait in one send queue to a peer, in bytes.
     let laneBytes: Int
     private let clock: any TimeSource
     private let scheduler: OperationScheduler
@@ -19,7 +19,7 @@ final class PeerLinks {
         membersChanged()
     }
 
-    /// Adds a link for each member that has joined the cluster.
+    /// Creates the send queues (a `PeerLink`) for each member that has newly joined the cluster.
     func membersChanged() {
         while links.count < roster.record.members.count {
             links.append(PeerLink(self, member: MemberIndex(links.count)))
@@ -30,12 +30,12 @@ final class PeerLinks {
 
     var nowMilliseconds: UInt64 { clock.monotonicMilliseconds }
 
-    /// The total size of the calls that wait to be sent to peers, in bytes.
+    /// The total size in bytes of the requests that are queued to be sent to peers.
     var waitingBytes: Int { links.reduce(0) { $0 + $1.waitingBytes } }
 
     func enqueue(_ work: @escaping () -> Void) { scheduler.enqueue(work) }
 
-    /// Notes that the link to a peer has calls to send. `flush` sends them at the end of the loop iteration.
+    /// Notes that requests to a peer are queued in `link`. `flush` sends them at the end of the event loop iteration.
     func list(_ link: PeerLink) {
         if !listed.contains(where: { $0 === link }) { listed.append(link) }
     }

@@ -1,4 +1,4 @@
-/// Passes each call to the member that it is for: to this node's own replica, or to a peer through the network.
+/// Routes each request for a replica to its destination: this node's own replica, or a peer over the network.
 final class PeerRouter: PeerCalls {
     let roster: any Roster
     private let replica: Replica
@@ -47,8 +47,8 @@ final class PeerRouter: PeerCalls {
         guard member != roster.selfIndex else {
             return scheduler.enqueue { [replica] in replica.put(writes, in: table) { completion(.success($0)) } }
         }
-        // These calls are the writes of one client's request. Only the first carries the request id, which is enough to
-        // tell the peer that a client is being served.
+        // These writes all belong to one client request. The peer uses the request id to tell client writes from
+        // background work. One id per batch is enough for that, so only the first write carries it.
         var trace = trace.unrecorded
         let calls = writes.map { write in
             defer { trace = .none }

@@ -1,4 +1,4 @@
-/// The network: sends a message to a peer and returns its answer. Bound to the loop.
+/// Sends messages to other nodes and delivers their responses. It may be used only on the event loop's thread.
 package protocol PeerTransport: AnyObject {
     /// Sends `message` to the peer at `address` and passes the peer's answer, or the failure, to `completion`.
     /// `completion` is called once: after `send` has returned, and soon after the timeout at the latest. The peer may
@@ -7,15 +7,16 @@ package protocol PeerTransport: AnyObject {
         _ message: [UInt8], over lane: PeerLane, to address: String, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<[UInt8], PeerFailure>) -> Void)
 
-    /// Sends a message with calls, as `send` does. `spans` are the ids of the spans that record these calls. By these
-    /// ids, the transport can find the trace headers (`tracestate` and `baggage`) of the clients' requests and send
-    /// them along.
+    /// Sends a batch of replica requests to a peer in one message. `spans` are the span ids of these requests. The
+    /// transport can use the ids to find and forward the `tracestate` and `baggage` headers of the original client
+    /// requests.
     func send(
         _ message: [UInt8], withCallsOf spans: [UInt64], over lane: PeerLane, to address: String,
         timeoutMilliseconds: UInt64, completion: @escaping (Result<[UInt8], PeerFailure>) -> Void)
 
-    /// Called when a message to `address` has reached this node itself instead of a peer. If `address` contains a host
-    /// name, later messages go to another IP address of that name, and the result is true.
+    /// Called when a message to `address` has reached this node itself, as can happen when one host name resolves to
+    /// several nodes. For a host name, switches later messages to another of its IP addresses and returns true. For an
+    /// IP address, returns false.
     func leaveOwnNode(at address: String) -> Bool
 }
 
@@ -30,12 +31,13 @@ extension PeerTransport {
     }
 }
 
-/// The kinds of traffic to a peer, called lanes. They have separate queues and connections, so that a read never waits
-/// behind a write that waits for the disk, and neither waits behind a large page.
+/// The kinds of traffic to a peer. Each kind has its own queue and connections, so that a read never waits behind a
+/// write that waits for the disk, and neither waits behind a bulk transfer such as a scan.
 package enum PeerLane: Int, CaseIterable, Sendable {
     case reads
     case writes
-    /// The queue and connections for scans, table operations, hint replay, anti-entropy, read repair and purges.
+    /// The traffic class for scans, table operations, hint replay, anti-entropy, read repair and tombstone purges. It
+    /// has its own send queue and connections to each peer.
     case bulk
     case gossip
 }

@@ -31,9 +31,9 @@ package struct RequestTrace: Equatable, Sendable {
             requestID: requestID, traceHigh: traceHigh, traceLow: traceLow, spanID: spanID, traceFlags: traceFlags)
     }
 
-    /// Returns the trace for sending a hint to its target. The request id is that of `request`, the client request
-    /// whose write the hint contains; trace id and parent span are those of the hint replay. The returned trace is
-    /// recorded only if the client request and the hint replay both are.
+    /// Returns the trace context with which a hint is delivered. It has the request id of `request`, the client write
+    /// that caused the hint, and the trace id and parent span of `self`, the hint replay. If either of the two is not
+    /// sampled, returns `request` marked as not sampled.
     func serving(_ request: RequestTrace) -> RequestTrace {
         guard isRecorded, request.isRecorded else { return request.unrecorded }
         return RequestTrace(
@@ -41,7 +41,8 @@ package struct RequestTrace: Equatable, Sendable {
             traceFlags: traceFlags)
     }
 
-    /// A copy of this request trace that is marked as not recorded, for calls that need no spans of their own.
+    /// A copy of this trace context with the `sampled` flag cleared, for requests to replicas that should produce no
+    /// spans.
     package var unrecorded: RequestTrace {
         RequestTrace(
             requestID: requestID, traceHigh: traceHigh, traceLow: traceLow, spanID: spanID,

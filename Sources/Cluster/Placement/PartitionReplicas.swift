@@ -2,32 +2,33 @@
 enum Quorum {
     /// One replica: enough to acknowledge an eventual write.
     case eventual
-    /// One replica that serves reads. An eventual write asks it for its version of the key, and then chooses a higher
-    /// one.
+    /// Any one replica that is currently allowed to answer reads. Before an eventually consistent write, the
+    /// coordinator reads the key's version from this replica, in order to give the write a higher version.
     case anyReader
-    /// R replicas. Every read quorum shares a replica with every write quorum.
+    /// The read quorum: R replicas must answer. Every read quorum shares a replica with every write quorum.
     case read
-    /// W replicas. Two write quorums share a replica.
+    /// The write quorum: W replicas must acknowledge a write. Any two write quorums share a replica.
     case write
-    /// Q replicas: R, a majority or N - W + 1, whichever is most. So many must promise to refuse older writes before a
-    /// conditional write is computed. Such a fence quorum shares a replica with every write quorum and with every other
-    /// fence quorum.
+    /// The quorum that prepares a conditional write: its replicas promise to refuse older writes of the key. Its size
+    /// is the largest of R, a majority and N - W + 1, so it overlaps every write quorum and every other quorum of its
+    /// own kind.
     case fence
-    /// The replicas from which another replica can recover lost data: each acknowledged write that it may have lost is
-    /// on at least one of them, and so is each promise to refuse older writes (fence) that it may have forgotten.
+    /// Enough replicas for another replica to recover its lost data from. Together they hold every acknowledged write.
+    /// They also hold every promise, made for a conditional write, to refuse older writes of a key.
     case recovery
-    /// So many replicas that every write quorum contains at least one of them.
+    /// A quorum of N - W + 1 replicas. It overlaps every write quorum, so at least one of its replicas has received any
+    /// write that W replicas acknowledged.
     case everyWrite
 }
 
-/// The replicas of one partition, and the answer to the question whether some of them are a quorum. All counting of
-/// replicas is done here.
+/// The replicas of one partition. Decides whether a given set of them is a quorum; no other code counts replicas.
 ///
-/// While the members of the cluster change, a partition has two preference lists: the current one, and that of the next
-/// members. Writes go to the replicas of both, and a quorum must be one in each list. A replica in both counts in both.
+/// While the members of the cluster change, a partition has two preference lists: the current one and the future one.
+/// Writes go to the replicas of both, and an operation needs a quorum in each list. A replica that is in both lists
+/// counts in both.
 struct PartitionReplicas: Sendable {
-    /// The members that are sent writes: the preference list of the partition, the primary first, and during a change
-    /// those that will hold the partition after it.
+    /// The members that receive the partition's writes: its preference list, with the primary first. During a
+    /// membership change, the partition's future replicas are included too.
     let members: [MemberIndex]
     private let current: [MemberIndex]
     private let quorums: Quorums
@@ -49,11 +50,12 @@ struct PartitionReplicas: Sendable {
         self.nextQuorums = nextQuorums
     }
 
-    /// Whether a member's replica may answer reads alone. A replica that is new in this partition may not: it does not
-    /// hold all items yet.
+    /// Whether `member` may serve eventually consistent reads of this partition, which use only one replica. A member
+    /// that receives the partition in a running membership change may not, because it may still lack items.
     func serves(_ member: MemberIndex) -> Bool { current.contains(member) }
 
-    /// Whether the replicas for which `isCounted` is true are a quorum of the given kind.
+    /// Returns whether the replicas for which `isCounted` is true are enough for `quorum`, such as R for a read or W
+    /// for a write.
     func isQuorum(_ quorum: Quorum, where isCounted: (MemberIndex) -> Bool) -> Bool {
         let size = quorums.size(of: quorum)
         guard size > 0, current.count(where: isCounted) >= size else { return false }
@@ -67,8 +69,8 @@ struct PartitionReplicas: Sendable {
 }
 
 extension Quorums {
-    /// The number of replicas in a quorum of the given kind. It is 0 for the recovery of a key's only replica, because
-    /// no other replica has its data.
+    /// Returns the number of replicas in a quorum of the given kind. For `.recovery`, this is the number of other
+    /// replicas from which a node must copy after losing its disk, which is 0 if N is 1.
     func size(of quorum: Quorum) -> Int {
         switch quorum {
         case .eventual, .anyReader: 1

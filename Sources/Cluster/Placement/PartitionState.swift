@@ -2,9 +2,9 @@
 package enum PartitionState: String, CaseIterable, Sendable {
     /// All replicas of the partition are alive.
     case ok
-    /// Some replicas are not alive, but every quorum can be reached.
+    /// Some replicas of the partition are not alive, but enough are for both read and write quorums.
     case underReplicated = "under_replicated"
-    /// Strong reads or strong writes cannot reach their quorum.
+    /// Too few replicas of the partition are alive for the quorum of strong reads or of strong writes.
     case unavailable
 
     init(_ replicas: PartitionReplicas, isAlive: (MemberIndex) -> Bool) {
@@ -18,9 +18,9 @@ package enum PartitionState: String, CaseIterable, Sendable {
 }
 
 extension ClusterNode {
-    /// How many partitions have all replicas alive, how many only enough for every quorum, and how many too few, as
-    /// this node sees it; empty until the cluster is bootstrapped. A recovering replica does not count as alive,
-    /// because it does not vote.
+    /// The number of partitions in each state, as this node sees them: all replicas alive, only enough for the quorums,
+    /// or too few. Empty until the cluster is bootstrapped. A replica that is recovering from a lost disk does not
+    /// count as alive, because it does not count in read quorums.
     package var partitionStates: [PartitionState: Int] {
         guard let roster = active?.roster else { return [:] }
         var states: [PartitionState: Int] = [:]

@@ -1,21 +1,23 @@
 internal import Base
 
-/// The preference list of each partition. Computed from the cluster record alone, so that every node computes the same
-/// lists; a dead member keeps its partitions.
+/// The preference list of each partition. The lists depend only on the cluster configuration, so every node computes
+/// the same ones; a dead member keeps its partitions.
 ///
-/// Capped rendezvous hashing: the partitions are placed one after another. Each takes the N members with the best
-/// scores among those that so far hold fewer than 1.15 times the mean number of partitions per member. If there are
-/// fewer than N such members, the best of the remaining ones are added. The primary of a partition is the best of its N
-/// members that is the primary of fewer than 1.15 times the mean number of primaries. The scores follow Thaler and
-/// Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998), the cap Mirrokni, Thorup and Zadimoghaddam,
-/// "Consistent Hashing with Bounded Loads" (2018).
+/// Placement uses rendezvous hashing with a load cap. For each partition in turn, the members are ranked by a hash of
+/// member name and partition. The partition goes to the first N members that hold fewer than 1.15 times the mean number
+/// of partitions. If too few qualify, the highest-ranked others are added. The primary is the first of these N that is
+/// primary for fewer than 1.15 times its even share of partitions. The ranking follows Thaler and Ravishankar, "Using
+/// Name-Based Mappings to Increase Hit Rates" (1998). The cap follows Mirrokni, Thorup and Zadimoghaddam, "Consistent
+/// Hashing with Bounded Loads" (2018).
 package struct PreferenceLists: Sendable {
     private let lists: [[MemberIndex]]
 
-    /// Computes the preference lists for the current member set of the cluster record.
+    /// Computes each partition's preference list from the cluster configuration `record`. During a membership change,
+    /// it uses the members from before the change.
     package init(record: ClusterRecord) { self.init(record: record, on: record.current) }
 
-    /// Computes the preference lists for one member set of the cluster record: the current or the next one.
+    /// Computes the preference list of every partition over the nodes in `set`: either the current members, or the
+    /// members after a pending membership change.
     init(record: ClusterRecord, on set: ClusterRecord.MemberSet) {
         let names = record.members.map { Array($0.nodeID.utf8) }
         let (members, replicas) = (set.members, set.quorums.replicas)
@@ -42,8 +44,8 @@ package struct PreferenceLists: Sendable {
         lists[KeyPlace(key: key, partitions: lists.count).partition]
     }
 
-    /// The limit of a member's share in capped rendezvous hashing: 1.15 times the mean share, rounded up. Integer
-    /// arithmetic, because all nodes must compute the same value.
+    /// The limit on the partitions that rendezvous hashing assigns to one member: 1.15 times the mean, `shares /
+    /// members`, rounded up. It uses integer arithmetic, because all nodes must compute the same value.
     private static func cap(shares: Int, members: Int) -> Int {
         (115 * shares + 100 * members - 1) / (100 * members)
     }
@@ -56,8 +58,8 @@ package struct PreferenceLists: Sendable {
         return Array(below) + ranking.filter { !isBelowCap($0) }.prefix(count - below.count)
     }
 
-    /// The members ordered by their hash score for `partition`, highest first; members with equal scores in the order
-    /// of the cluster record.
+    /// Ranks the members for `partition` by rendezvous hashing: the member with the highest hash of partition id and
+    /// node id comes first. On a tie, the lower member index comes first.
     private static func ranking(
         of members: [MemberIndex], _ names: [[UInt8]], for partition: PartitionID
     ) -> [MemberIndex] {

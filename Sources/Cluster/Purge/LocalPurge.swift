@@ -1,6 +1,6 @@
-/// Removes the tombstones up to a purge mark from this node's replica of a partition. All replicas are known to hold
-/// these tombstones. Each leaf is purged in a batch of its own, and the first batch also stores the mark. A key reads
-/// as deleted both before and after its tombstone is removed.
+/// Removes the tombstones up to the timestamp `mark` from this node's replica of a partition. All replicas are known to
+/// hold these tombstones. Each Merkle tree leaf is purged in a batch of its own. The first batch also stores `mark`;
+/// from then on a key without a row counts as deleted at that time, so removing a tombstone does not undo its delete.
 final class LocalPurge {
     private let store: any ReplicaStore
     private let partition: PartitionID

@@ -1,13 +1,13 @@
-/// Two timestamps that govern the purge of tombstones on one replica of a partition: the purge promise (`promised`) and
-/// the purge mark (`purged`). Both only increase.
+/// Two cutoff times for purging tombstones on one replica of a partition. Both only increase. The replica rejects
+/// writes with timestamps up to `promised`. It has removed the tombstones with timestamps up to `purged`, and treats a
+/// key without a row as deleted at `purged`.
 ///
-/// All N replicas have durably promised a timestamp before any of them raises its purge mark to it. From then on no
-/// late message can change the rows that the replicas are about to compare, or bring back an item whose tombstone is
-/// about to be purged. So when the mark rises, every replica holds each row up to the mark that any replica holds, or a
-/// newer version of it. A key without a row counts as deleted at the time of the mark.
+/// A purge has three steps. First, all N replicas durably raise `promised`, so that no delayed write can bring back a
+/// deleted item. Then they compare their rows up to that time. Finally they raise `purged`, but only if every replica
+/// holds each of these rows or a newer version of it.
 package struct PurgeMark: Equatable, Sendable {
-    /// The purge promise: late writes and hints with a version up to this timestamp are rejected. Only repairs, which
-    /// copy rows of another replica, are accepted.
+    /// The replica rejects writes and hints with a version up to this timestamp, so that they cannot bring a deleted
+    /// item back once its tombstone is purged. Repairs, which copy rows from another replica, are still accepted.
     package var promised = HybridTimestamp(rawValue: 0)
     /// The purge mark: every tombstone with a version up to this timestamp was held by all replicas and has been
     /// removed.
@@ -22,14 +22,13 @@ package struct PurgeMark: Equatable, Sendable {
 }
 
 extension PurgeMark {
-    /// Decides on a write whose version is not above the purge promise, the timestamp up to which tombstones may be
-    /// purged. A late write of a client is rejected. A repair of a key that this replica does not hold counts as
-    /// superseded by a purged delete, if its version is not above the purge mark, up to which they have been purged.
-    /// The result is nil for all other writes, which are handled as usual. Requires: `held`, the version that this
-    /// replica holds, is nil or older than the write.
+    /// Keeps an old write from bringing back a deleted item whose tombstone may have been purged. [Otherwise: a
+    /// coordinator frozen for longer than gc-grace, or a late hint, delivers such a write.]
     ///
-    /// [Otherwise: a coordinator frozen for longer than gc-grace, or a hint on a node whose clock was set back,
-    /// delivers a write of a purged key: the deleted item comes back.]
+    /// Returns `.expired` for a client's write with a timestamp up to `promised`, the cutoff of the latest prepared
+    /// purge. Returns `.superseded` for a repair write if the key has no row here and tombstones of the write's age are
+    /// purged already. Returns nil for all other writes, which are handled as usual. Requires: `held`, this replica's
+    /// version of the key, is nil or older than the write.
     package func verdict(on write: ReplicaWrite, held: HeldVersion?) -> WriteResult? {
         let clock = write.item.version.clock
         guard clock <= promised else { return nil }
@@ -37,8 +36,8 @@ extension PurgeMark {
         return held == nil && clock <= purged ? .superseded(by: .deleted(at: purged)) : nil
     }
 
-    /// The tombstone that this replica reports for a key without a row, because the key's own tombstone may have been
-    /// purged. Nil while no tombstone of the partition has ever been purged.
+    /// A stand-in tombstone that this replica reports for any key without a row, because the key may have been deleted
+    /// and its real tombstone purged. Nil if the partition's tombstones have never been purged.
     package var deletion: StoredItem? {
         guard purged.rawValue > 0 else { return nil }
         return StoredItem(tombstone: .deleted(at: purged))
@@ -46,11 +45,14 @@ extension PurgeMark {
 }
 
 extension Version {
-    /// The version that a replica reports for a key whose tombstone may have been purged. It stands for all tombstones
-    /// purged up to `mark`, and is at least as high as each of them.
+    /// Returns the version that a replica reports for a missing key after it has purged all tombstones up to the
+    /// timestamp `mark`. The key may have had one of these tombstones, so the version is at least as high as any of
+    /// theirs.
     package static func deleted(at mark: HybridTimestamp) -> Version { Version(clock: mark, writeID: .max) }
 
-    /// Whether this version stands for all purged tombstones up to its clock, instead of for a single write.
+    /// Whether this version is a placeholder that belongs to no real write. After purging tombstones, a replica cannot
+    /// tell which keys were deleted. So it reports every missing key as deleted, with such a placeholder as the
+    /// version.
     package var isPurgeMark: Bool { writeID == .max }
 }
 
@@ -72,8 +74,8 @@ package struct Purge: Equatable, Sendable {
     package let partition: PartitionID
     package let mark: HybridTimestamp
     package let rows: [Row]
-    /// Whether the rows are removed because this node no longer holds the partition. Then the partition's purge
-    /// timestamps and its promises to refuse older writes (fences) are removed as well.
+    /// Whether the rows are removed because this node is no longer a replica of the partition. If so, the partition's
+    /// metadata for tombstone purges and pending conditional writes is removed as well.
     package let isRelease: Bool
 
     package init(partition: PartitionID, mark: HybridTimestamp, rows: [Row]) {
@@ -91,8 +93,8 @@ package struct Purge: Equatable, Sendable {
         isRelease = true
     }
 
-    /// Returns the partition's two timestamps after this batch of a purge: up to which late writes are rejected, and up
-    /// to which tombstones are removed. `current` are those that it has before.
+    /// Returns the partition's two purge timestamps as they are after this batch of removals: late writes are rejected
+    /// up to `promised`, and tombstones are removed up to `purged`. `current` has the values before the batch.
     package func mark(after current: PurgeMark) -> PurgeMark {
         if isRelease { return PurgeMark() }
         let purged = max(current.purged, mark)

@@ -1,11 +1,11 @@
-/// Removes the tombstones of one partition from all replicas, up to a timestamp called the purge mark. Afterwards a key
-/// without a row counts as deleted at that time. Any replica may lead a round; all N replicas must take part.
+/// Removes the tombstones of one partition from all replicas, up to the cutoff timestamp `mark`. Afterwards a key
+/// without a row counts as deleted at that time. Any replica may lead the purge; all N replicas must take part.
 ///
-/// First every replica durably promises to reject late writes up to the new mark. Then the leader compares the rows of
-/// all replicas, live rows included: for each row up to the mark on any replica, every replica must hold that row or a
-/// newer version. Only then the mark rises. [Otherwise: a live row that one replica never received is treated as
-/// deleted.] Leaves with equal digests need no row lists, because after the promise a replica can only gain rows that
-/// another replica already had.
+/// First every replica durably promises to reject client writes with timestamps up to the cutoff. Then the leader
+/// checks that each row up to the cutoff, live or deleted, is on every replica, in that version or a newer one. Only
+/// then are tombstones removed. [Otherwise: a live row that one replica never received is treated as deleted.] The
+/// check skips Merkle tree leaves that are equal on all replicas. Their old rows stay equal, because after the promise
+/// a replica can gain an old row only from another replica.
 final class PurgeRound {
     let partition: PartitionID
     let mark: HybridTimestamp
@@ -36,8 +36,9 @@ final class PurgeRound {
         askAll(.promise(partition: partition, mark), isRight: { $0 == .stored }, then: { _ in self.compare() })
     }
 
-    /// Sends the same call to all N replicas of the partition. If `isRight` accepts every answer, `go` receives the
-    /// answers in preference-list order; otherwise the purge round ends, with the first failure as its reason.
+    /// Sends one request of a tombstone purge to all N replicas of the partition. If `isRight` accepts every answer,
+    /// `go` receives the answers in preference-list order. Otherwise this attempt to purge ends and reports the first
+    /// failure.
     private func askAll(
         _ operation: PeerCall.Operation, isRight: @escaping (PeerAnswer) -> Bool,
         then go: @escaping ([PeerAnswer]) -> Void
@@ -124,8 +125,9 @@ final class PurgeRound {
         }
     }
 
-    /// Describes a replica that lacks a row which another replica holds, among the rows with versions up to the
-    /// timestamp up to which tombstones are to be purged. Nil if no replica lacks one.
+    /// Checks that tombstones with timestamps up to `mark` can be purged safely: no replica may lack a write with such
+    /// a timestamp that another replica holds. Returns an error text that names the first replica that lacks one, or
+    /// nil if the check passes.
     private func difference(_ lists: [[RowPlace: HeldVersion]]) -> String? {
         var newest: [RowPlace: Version] = [:]
         for (place, held) in lists.joined() where held.version.clock <= mark {

@@ -1,5 +1,5 @@
-/// Schedules purge rounds for the partitions whose first replica is this node: every quarter of gc-grace while the
-/// partition has tombstones, one round at a time.
+/// Schedules the purge of old tombstones, one partition at a time, for the partitions whose preference list begins with
+/// this node. A partition with tombstones is purged four times per gc-grace, the minimum lifetime of a tombstone.
 final class Purger {
     private let replica: Replica
     private unowned let calls: any PeerCalls
@@ -23,10 +23,11 @@ final class Purger {
         nextAt = Array(repeating: clock.monotonicMilliseconds, count: calls.roster.record.partitions)
     }
 
-    /// Starts a purge round for the next partition that is due, if any.
+    /// Starts purging old tombstones in the next partition that has this node as its first replica and whose purge
+    /// interval has elapsed. Only one partition is purged at a time.
     func tick() {
-        // While the members change, nothing is purged: a replica that is new in its partition cannot tell yet whether
-        // it lacks a row.
+        // No tombstones are purged while the cluster's members change: a new replica that is still copying its
+        // partition cannot tell yet whether it lacks a row.
         guard running == nil, calls.roster.record.next == nil, let own = calls.roster.selfIndex else { return }
         let now = clock.monotonicMilliseconds
         for _ in nextAt.indices {
@@ -43,9 +44,8 @@ final class Purger {
 
     private func begin(_ partition: PartitionID) -> Bool {
         let grace = PlantedFault.tombstonePurgedEarly.isPlanted ? 0 : calls.roster.record.gcGraceMilliseconds
-        // Tombstones are purged only up to a timestamp that is older than gc grace requires, by the allowed clock skew:
-        // other replicas reject a timestamp that is too young by their own cluster time, which may be a little behind
-        // this node's.
+        // A tombstone is purged only when it is older than gc grace plus the allowed clock skew. The margin is needed
+        // because each replica checks the age by its own time, which may be a little behind this node's.
         let margin = settings.maximumClockSkewMilliseconds
         let mark = HybridTimestamp(milliseconds: time.milliseconds.subtractingToZero(grace + margin))
         guard mark > replica.store.mark(of: partition).purged else { return false }
@@ -84,7 +84,8 @@ final class Purger {
         blocked[partition] = problem
     }
 
-    /// Why a replica of the partition cannot take part in a purge; nil if all can.
+    /// Returns why the partition's tombstones cannot be purged now, such as "node-2 is dead". A purge needs every
+    /// replica. Returns nil if all replicas are available.
     private func absence(from partition: PartitionID) -> String? {
         for member in calls.roster.preferenceList(partition: partition) {
             let name = calls.roster.record.members[member].nodeID

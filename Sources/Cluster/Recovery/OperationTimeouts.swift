@@ -1,9 +1,10 @@
-/// The operation timeouts of all members. A node that recovers a lost disk waits until the operations of all members
-/// have ended. Each member sets its own timeout, so the node waits for the longest one. [Otherwise: B has a timeout of
-/// a minute and A one of half a second. A loses its disk, waits by its own timeout, and votes while B still counts an
-/// acknowledgement of the lost disk.]
+/// The operation timeouts of all members, which each member sets for itself.
 ///
-/// Heartbeats do not name the timeout. A member publishes it in the table catalog if it is not the default.
+/// A node that has lost its disk must not count in quorums until all operations that the old disk acknowledged have
+/// ended. So it waits for the longest timeout of any member. [Otherwise: A waits only for its own timeout of half a
+/// second, while B, with a timeout of a minute, still counts an acknowledgement of A's lost disk.]
+///
+/// Heartbeats have no field for the timeout. A member publishes it in the table catalog if it is not the default.
 final class OperationTimeouts {
     private static let retryMilliseconds: UInt64 = 1_000
 
@@ -20,8 +21,8 @@ final class OperationTimeouts {
         settings = dependencies.settings
     }
 
-    /// Publishes this node's operation timeout if the other members assume another one: the default, or the one that
-    /// this node published before.
+    /// Publishes this node's operation timeout if it differs from the value that the other members assume. They assume
+    /// the last published value, or the default if none was published.
     func tick() {
         let now = clock.monotonicMilliseconds
         guard now >= nextAt else { return }
@@ -31,7 +32,7 @@ final class OperationTimeouts {
         if timeout != known { published.publish(timeout, of: settings.nodeID) }
     }
 
-    /// The longest time that an operation which runs on any member now may still take, in milliseconds.
+    /// How many milliseconds to wait until every operation now running on any member has ended or timed out.
     var allEndMilliseconds: UInt64 {
         let own = settings.operationTimeoutMilliseconds
         if PlantedFault.recoveryWaitsOwnFlag.isPlanted { return own + settings.replicaTimeoutMilliseconds }

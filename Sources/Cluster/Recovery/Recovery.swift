@@ -1,15 +1,16 @@
-/// Recovers a node whose disk was lost or rolled back, so that its store is not the one its cluster knows. Until the
-/// node holds again everything that it may have acknowledged, its replica does not count in read quorums. [Otherwise: A
-/// and B acknowledge a write; A's disk is replaced; A and C form a read quorum and report that the key is absent.]
+/// Recovers a node whose disk was lost or rolled back. Until the node again holds every write that it may have
+/// acknowledged, its replica does not count in read quorums. [Otherwise: A and B acknowledge a write; A's disk is
+/// replaced; A and C form a read quorum and report that the key is absent.]
 ///
-/// 1. It fetches table catalogs from enough members that one of them knows every deleted table. Until then it stores
+/// 1. The node fetches table catalogs from enough members to learn of every deleted table. Until then it stores
 ///    nothing.
-/// 2. It waits until all operations that may have counted acknowledgements of the old store have ended.
-/// 3. It syncs each partition with enough other replicas that together they hold every acknowledged write, adopts the
-///    timestamps up to which they have purged tombstones, and is recovered. Each of them first decides the conditional
-///    writes that were unfinished when the wait ended, because the lost disk may have held promises for them.
-///    [Otherwise: A and B promise to refuse writes older than a conditional write. A's disk is replaced, and A
-///    acknowledges an older write. The conditional write arrives, and hides it.]
+/// 2. It waits until all operations that may have counted acknowledgements of the old disk have ended.
+/// 3. It syncs each partition with enough peers that together they hold every acknowledged write, and adopts the
+///    timestamps up to which they have purged tombstones.
+///
+/// Before a sync, the peer decides the outcome of the conditional writes that were unfinished at the end of step 2.
+/// [Otherwise: A and B promise to refuse writes older than a pending conditional write. A loses that promise with its
+/// disk, and acknowledges an older write. The conditional write arrives, and overwrites that write unseen.]
 final class Recovery {
     enum Phase: Equatable {
         case catalog
@@ -31,28 +32,29 @@ final class Recovery {
     private let fenceSupport: FenceSupport
     private let onComplete: (Recovery) -> Void
     private(set) var phase = Phase.catalog
-    /// The step or condition that the recovery is waiting for, as text for operators.
+    /// A message that tells operators what this node's recovery from a lost or rolled-back disk is waiting for.
     private(set) var problem = "waiting for the first answer of a peer"
     /// The members whose table catalogs this node has fetched and stored, which is the first step of its recovery from
     /// the loss of its disk.
     private var catalogs: Set<MemberIndex> = []
-    /// The names of all tables that other members know, from the catalogs that this node has fetched. After a rollback
-    /// of the disk, an old table that is not among them is deleted.
+    /// The table names that other members have reported during this recovery. After a rollback of its disk, this node
+    /// deletes its old tables that are missing here: such a table may have been deleted so long ago that no member
+    /// still stores the deletion.
     private var reportedNames: Set<TableName> = []
-    /// For each partition, the peers with which this node has synced it, and the timestamp up to which each peer had
-    /// purged tombstones.
+    /// The progress of this node's recovery: for each partition, the peers with which anti-entropy has completed. Each
+    /// peer maps to the timestamp up to which it had purged the partition's tombstones.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
     private let ownPartitions: [PartitionID]
     private var session: AntiEntropySession?
-    /// The peer of the recovery's latest anti-entropy session, successful or not. The search for the next peer starts
-    /// with the member after it, so that all peers get their turn.
+    /// The peer from which this node last tried to restore its lost data. The search for the next peer starts after
+    /// this one in the member list, so that all peers are tried in turn.
     private var lastPeer: MemberIndex = -1
-    /// Whether the recovery is waiting for answers of peers, or for a write to this node's own store. It begins no
-    /// other step meanwhile.
+    /// Whether a step of this node's recovery from data loss is still waiting for peers or for a local write. No other
+    /// step starts meanwhile.
     private var isStepping = false
     private var nextAt: UInt64 = 0
-    /// The time, by the monotonic clock, at which all operations had ended that may have counted acknowledgements of
-    /// the lost disk; 0 until then.
+    /// After losing its disk, a node waits for running operations to end, because their quorums may include that disk.
+    /// This is the time at which the wait ended, on the monotonic clock; 0 until then.
     private var waitedUntil: UInt64 = 0
 
     init(
@@ -103,8 +105,8 @@ final class Recovery {
         }
     }
 
-    /// Ends the recovery at an operator's request: the missing data exists nowhere else, and the node shall serve what
-    /// it has.
+    /// Stops restoring this node's lost data from other replicas, so that the node serves the data that it has. An
+    /// operator requests this when the missing data exists nowhere else.
     func acceptLoss() {
         if phase != .complete { finish() }
     }
@@ -120,13 +122,13 @@ final class Recovery {
         return roster.record.memberIndexes.filter { $0 != roster.selfIndex && roster.liveness(of: $0).answersReads }
     }
 
-    /// Begins a part of the recovery that sends `count` calls to peers. The caller passes the success of each call to
-    /// the returned closure, and calls the closure once more when it has sent all calls. After that, `go` is told
-    /// whether all calls succeeded.
+    /// Returns a closure that collects the results of `count` requests to peers during recovery. Invoke it once per
+    /// request with whether the request succeeded, and once more with true after sending all requests. The last
+    /// invocation runs `go` with whether all requests succeeded.
     private func step(of count: Int, then go: @escaping (_ allDone: Bool) -> Void) -> (Bool) -> Void {
         isStepping = true
-        // Besides the results of the calls to peers, one more is awaited: that all calls have been sent. Otherwise this
-        // part of the recovery could end while calls are still being sent.
+        // Waits for the results of `count` requests to peers, plus one signal that all requests have been sent. Without
+        // that signal, `go` could run while requests are still being sent.
         var missing = count + 1
         var allDone = true
         return { [self] isDone in
@@ -183,8 +185,9 @@ extension Recovery {
         arrived(.stored)
     }
 
-    /// Deletes the tables of a rolled-back disk that no other member has, if they are so old that the others may have
-    /// forgotten their deletion.
+    /// Deletes the tables that a rollback of this node's disk has brought back. Such a table is in none of the table
+    /// catalogs fetched from other members, and is so old that these members may have deleted it and since purged the
+    /// record of the deletion.
     private func dropForgottenTables() {
         guard isAfterRollback else { return }
         let catalog = replica.catalog.catalog
@@ -195,8 +198,8 @@ extension Recovery {
         }
     }
 
-    /// Step 2 of the recovery of a lost disk: wait until all operations have ended that may have counted an
-    /// acknowledgement of the lost store.
+    /// Step 2 of the recovery from a lost disk: operations under way may still count an acknowledgement from that disk
+    /// towards their quorum, so wait until all of them have ended.
     private func beginWaiting() {
         problem = "waiting for operations that started before the disk was lost"
         phase = .waiting(untilMilliseconds: clock.monotonicMilliseconds + timeouts.allEndMilliseconds)
@@ -227,15 +230,15 @@ extension Recovery {
         }
     }
 
-    /// Ends this node's recovery if every other member holds exactly the same rows. That is so when all disks were
-    /// copied one after another while nothing was written, and all were restored from these copies. No data is missing
-    /// then. But the members take their disks for rolled back: a disk that was copied later has recorded later starts
-    /// of the members whose disks were copied before.
+    /// Ends this node's recovery from a disk rollback if every other member holds exactly the same rows. This happens
+    /// when all disks are restored from copies made one after another while nothing was written. If this node restarted
+    /// between two copies, a peer's disk records a start that this node's disk lacks. That looks like a rollback,
+    /// although no data is missing.
     ///
-    /// It is safe to end the recovery. An acknowledged write was on W disks, and fewer than W may be lost, so another
-    /// member still holds the write; this node holds it, too, because its rows are the same. A node whose disk is empty
-    /// does not use this rule. [Otherwise: two of three disks are lost with a write that only they had. All three
-    /// members hold nothing, so the recovery ends and the loss goes unnoticed.]
+    /// Ending is safe: an acknowledged write was on W disks, and fewer than W may be lost. So another member still
+    /// holds the write, and so does this node, whose rows are the same. A node whose disk is empty does not use this
+    /// rule. [Otherwise: two of three disks are lost with a write that only they had. All three members hold nothing,
+    /// so the recovery ends and the loss goes unnoticed.]
     private func recoverIfAllAreEqual() {
         let roster = calls.roster
         let others = roster.record.memberIndexes.filter { $0 != roster.selfIndex }
@@ -257,14 +260,16 @@ extension Recovery {
     }
 }
 
-// Step 3 of the recovery of a lost disk: sync each partition with enough other replicas.
+// Step 3 of the recovery of a lost disk: sync each partition with enough other replicas to get back every acknowledged
+// write.
 extension Recovery {
     /// The number of peers with which a node that recovers from the loss of its disk must sync each partition, so that
     /// it holds every acknowledged write again.
     private var comparisonsRequired: Int { calls.roster.record.quorums.size(of: .recovery) }
 
-    /// Whether this node has synced the partition with enough peers to have caught up. `running` is the peer of the
-    /// anti-entropy session that is under way, which is counted as if the session had ended; nil if there is none.
+    /// Whether this node, which is recovering lost data, has synced the partition with enough peers to hold every
+    /// acknowledged write again. If `running` is given, the unfinished anti-entropy session with that peer counts as
+    /// finished.
     private func isCaughtUp(_ partition: PartitionID, after running: MemberIndex? = nil) -> Bool {
         calls.roster.replicas(of: partition).isQuorum(.recovery) { peer in
             peer == running || compared[partition]?[peer] != nil
@@ -292,9 +297,10 @@ extension Recovery {
         settleFences(of: peer) { [self] in compare(with: peer) }
     }
 
-    /// Asks a peer to decide the unfinished conditional writes for which the lost disk, too, may have promised to
-    /// refuse older writes (fences). Calls `next` if the peer has no such fence any more. Members of an earlier version
-    /// have no fences at all.
+    /// Asks a peer to resolve the conditional writes that are still unfinished from before this node's recovery, and
+    /// calls `next` if all are resolved. Such a write relies on replicas' promises to refuse lower versions of its key,
+    /// and this node may have lost its promise with its disk. A peer whose software predates conditional writes is not
+    /// asked.
     private func settleFences(of peer: MemberIndex, then next: @escaping () -> Void) {
         guard fenceSupport.isKnown(of: peer), !PlantedFault.fencesNotSettled.isPlanted else { return next() }
         isStepping = true
@@ -328,8 +334,8 @@ extension Recovery {
         if !outcome.isPartial { nextAt = 0 }
     }
 
-    /// Raises the purge marks of this node to the highest ones of its peers, one partition after another. So keys whose
-    /// tombstones the peers have purged count as deleted on this node, too.
+    /// Catches up with the peers' tombstone purges: purges this node's tombstones in each partition up to the highest
+    /// timestamp that a peer has reached. Keys that the peers have deleted and purged then count as deleted here, too.
     private func adoptMarks() {
         let next = ownPartitions.lazy.compactMap { [self] partition -> (PartitionID, HybridTimestamp)? in
             guard let mark = compared[partition]?.values.max(), mark > replica.store.mark(of: partition).purged

@@ -1,12 +1,12 @@
-/// Restores the rows that are damaged on this node's disk from the other replicas, one row at a time. Until its row is
-/// restored, a key is unknown here: this replica neither reads it nor writes it, and the other replicas answer for it.
+/// Restores the rows that are damaged on this node's disk from the other replicas, a few at a time. Until a row is
+/// restored, this replica neither reads nor writes its key.
 ///
-/// The node asks all other replicas of the key. The item that they hold is accepted in one of two cases:
-/// - The digest of the row's leaf, which the damage did not touch, shows that it is the very item that was damaged.
-/// - At least min(R, N - 1) other replicas answered, after all operations had ended that may have counted an
-///   acknowledgement of the damaged row. This is the rule by which a lost disk is recovered. [Otherwise: A and B
-///   acknowledge a write, and the row is damaged on A; A restores the older version of C, and A and C answer a read
-///   with it.]
+/// The node asks all other replicas of the key, and accepts the newest item that they report in either of two cases:
+/// - The item matches the undamaged digest of the row's Merkle tree leaf, so it is the very item that was damaged.
+/// - Enough replicas answered that one of them holds every acknowledged write of the key, as in the recovery of a lost
+///   disk. All operations that may have counted an acknowledgement of the damaged row must have ended before.
+///   [Otherwise: A and B acknowledge a write, and the row is damaged on A; A restores C's older version, and A and C
+///   answer a read with it.]
 final class RowRepair {
     private struct Row {
         let noticedAt: UInt64
@@ -23,8 +23,8 @@ final class RowRepair {
     /// The damaged rows that are still to be restored from the other replicas. The last element is restored first.
     private var queue: [RowPlace] = []
     private var inFlight = 0
-    /// The damaged rows that an operator gave up: they are restored with what the other replicas hold, even if too few
-    /// replicas answer.
+    /// The damaged rows for which an operator has accepted data loss. They are restored from whichever replicas answer,
+    /// even if these are too few to guarantee the newest version.
     private var givenUp: Set<RowPlace> = []
 
     init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies) {
@@ -54,8 +54,8 @@ final class RowRepair {
         }
     }
 
-    /// Gives up the rows that are damaged now, at an operator's request: what the other replicas do not hold of them is
-    /// lost. Returns false if no row is damaged.
+    /// Accepts data loss for the rows now damaged on this disk, at an operator's request: they are restored from
+    /// whichever replicas answer, even if the newest version is then lost. Returns false if no row is damaged.
     func acceptLoss() -> Bool {
         givenUp = replica.store.damagedRows
         return !givenUp.isEmpty
@@ -85,8 +85,8 @@ final class RowRepair {
 
     private func restore(_ place: RowPlace, from answers: [(member: MemberIndex, item: StoredItem?)]) {
         let newest = answers.compactMap(\.item).max { HeldVersion($1).replaces(HeldVersion($0)) }
-        // If the newest answer of the other replicas is a purge mark instead of an item, the key was deleted and its
-        // tombstone purged. No row is restored then.
+        // A replica that lacks the key and has purged tombstones answers "deleted at or before the purge timestamp". If
+        // that is the newest answer, the damaged row is removed instead of replaced.
         let item = newest.flatMap { $0.version.isPurgeMark ? nil : $0 }
         let restoration = Restoration(
             place: place, item: item, isQuorum: isQuorum(answers.map(\.member), for: place) || givenUp.contains(place))

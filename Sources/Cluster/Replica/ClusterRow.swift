@@ -1,19 +1,20 @@
-/// The rows in which a node stores on its disk what it knows about its cluster: the cluster record, descriptions of the
-/// members, the state of its recovery, and cluster time.
+/// Identifies a row of cluster metadata on this node's disk. These rows hold the cluster configuration, the members'
+/// addresses, whether this node has recovered from a disk loss, and the offset of its clock from the time that the
+/// members share.
 package enum ClusterRow: Hashable, Sendable {
-    /// The stored row with the cluster record: during bootstrap the record that this node has accepted, afterwards the
-    /// one in force.
+    /// The row with the cluster's configuration, such as its members and quorum sizes. During bootstrap, the row holds
+    /// the proposed configuration that this node has accepted.
     case record
-    /// The stored row with the next cluster record, while this node has accepted one and does not know yet whether all
-    /// members have accepted it.
+    /// The stored row with a proposed cluster configuration (members and replication settings). It is used while this
+    /// node has accepted the proposal and does not know yet whether all members have.
     case nextRecord
-    /// The stored row with a member's address and the latest known state of its disk. After a restart, this node
-    /// notices by it that the member's disk was lost or rolled back.
+    /// The stored row with another member's address, data directory id and last known durable sequence number. With
+    /// this row, this node can detect that the member's disk was lost or rolled back, even after this node restarts.
     case member(NodeID)
     /// The stored row that tells whether this node has recovered from the loss or the rollback of its disk. After a
     /// restart, an unfinished recovery goes on.
     case recovery
-    /// The stored row from which a node knows cluster time right after a restart, before other members have answered:
-    /// cluster time when the row was stored, and its difference from the node's wall clock.
+    /// The stored row with a reading of the clock that all members share to order writes, and that clock's offset from
+    /// this node's wall clock. A restarted node estimates the shared time from this row until other members answer.
     case time
 }

@@ -1,4 +1,5 @@
-/// The table catalog of this node, kept in memory and on disk. The state of a table enters it only once it is durable.
+/// This node's list of tables, kept in memory and on disk. The creation or deletion of a table becomes visible in
+/// memory only after it is durable on disk.
 final class DurableCatalog {
     private(set) var catalog: Catalog
     /// The names of all tables, deleted ones included, ordered by the time at which this node last stored a change of
@@ -8,12 +9,12 @@ final class DurableCatalog {
     private let store: any ReplicaStore
     private let observer: any ClusterObserver
     private var isForgetting = false
-    /// How long the store had been open, in all runs together, when this process began. The catalog counts the age of
-    /// table deletions in periods of this uptime. If a crash or a new disk has set the uptime back to before the stored
-    /// beginning of the present period, the period counts from this value instead.
+    /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
+    /// measures the age of table deletions ticks at fixed intervals of uptime. If a crash or a new disk has set the
+    /// uptime back to before the last tick, the next tick is timed from this value instead.
     private let uptimeAtStart: UInt64
-    /// The tables that accept no writes for a moment, because a client deletes them if they are empty, and the uptime
-    /// of the store until which each is sealed.
+    /// The tables that briefly refuse writes, so that they stay empty while a client's delete-if-empty request runs.
+    /// Each table id maps to the time at which writes are accepted again, in milliseconds of the store's uptime.
     private var seals: [TableID: UInt64] = [:]
 
     init(_ catalog: Catalog, store: any ReplicaStore, observer: any ClusterObserver) {
@@ -24,7 +25,8 @@ final class DurableCatalog {
         uptimeAtStart = store.uptimeMilliseconds
     }
 
-    /// Stores the state of a table durably, unless the catalog already has the same or a newer one.
+    /// Durably stores the creation or deletion of a table in this node's table catalog, unless the catalog already has
+    /// this change or a later one for the same table name.
     func adopt(_ state: TableState, completion: @escaping (PeerAnswer) -> Void) {
         switch catalog.mergeResult(of: state) {
         case .known: return completion(.stored)
@@ -39,14 +41,14 @@ final class DurableCatalog {
         }
     }
 
-    /// Adds the state of a table to the catalog in memory. The state must be durable already, for example one that was
-    /// found when the store was reopened.
+    /// Applies the creation or deletion of a table to the table catalog in memory. Writes nothing to the disk, so
+    /// `state` must already be stored there.
     func merge(_ state: TableState) {
         guard catalog.merge(state) else { return }
         changes.append(state.name)
-        // The list `changes`, from which heartbeats take the latest changes of tables, has one entry for each change.
-        // When it is twice as long as the number of tables, only the latest entry of each table is kept. This is needed
-        // so rarely that the average change stays cheap.
+        // `changes` lists the names of changed tables, so that heartbeats can report the latest changes. A name is
+        // appended at every change, so duplicates pile up. Removing them takes a pass over the whole list, so it is
+        // done only when the list has about twice as many names as the catalog.
         if changes.count > 2 * catalog.nameCount + 64 { removeRepeatedChanges() }
         observer.tableChanged(state)
     }
@@ -59,16 +61,17 @@ final class DurableCatalog {
 
 // Forgetting deleted tables.
 extension DurableCatalog {
-    /// Begins the next period if the present one has ended. The catalog counts the age of deleted tables in these
-    /// periods, and tells the other members of each new one. Called only on the first member of the cluster record.
+    /// Advances the table catalog's coarse clock by one period (about 70 minutes) if that much uptime has passed. This
+    /// clock measures how long ago tables were deleted. Only the first member of the cluster advances it; the other
+    /// members receive it with the catalog.
     func advance(nowMilliseconds: UInt64) {
         let next = catalog.nextPeriod(
             nowMilliseconds: nowMilliseconds, uptime: store.uptimeMilliseconds, uptimeAtStart: uptimeAtStart)
         if let next { adopt(next) { _ in } }
     }
 
-    /// Removes the names of tables that were deleted long ago, on the disk and in memory. Requires: no member still
-    /// counts such a table as existing.
+    /// Removes tables that were deleted long ago from the table catalog, on the disk and in memory. Every member must
+    /// already know of these deletions.
     func forgetOldDeletions() {
         guard catalog.oldDeletionCount > 0, !isForgetting else { return }
         isForgetting = true
@@ -82,7 +85,8 @@ extension DurableCatalog {
     }
 }
 
-// Seals a table that a client deletes if it is empty, so that no write arrives between the check and the deletion.
+// Blocks writes to a table during a delete-if-empty request, so that no write arrives between the check that the table
+// is empty and its deletion.
 extension DurableCatalog {
     /// Refuses writes of a table for as long as its deletion may take. If the table still exists then, its deletion has
     /// failed, and it accepts writes again.
@@ -101,7 +105,7 @@ extension DurableCatalog {
 }
 
 extension PeerAnswer {
-    /// Refuses a write to a table that is being deleted because it was empty. The client can try again.
+    /// The refusal of a write to an empty table that a delete-if-empty request is deleting. The client can try again.
     static let sealed = refused("the table was empty and is being deleted; try again")
 
     init(_ result: WriteResult) {

@@ -1,12 +1,14 @@
-// The rules by which a replica promises to refuse writes of a key that are older than a conditional write (grants a
-// fence), and keeps that promise. The store on the disk and the simulated stores of the tests share these rules, so
-// that both decide alike.
+// A conditional write first asks each replica to refuse all writes of its key that have a lower version. This
+// restriction is called a fence. This file decides when a replica grants a fence and which writes it then refuses. The
+// real store and the simulated stores of the tests share this code, so that they behave alike.
 
 extension PurgeMark {
-    /// Decides whether a replica grants a fence: a promise to refuse writes of a key that are older than `version`, the
-    /// version of a conditional write. `held` is the version of the item that the replica holds, and `standing` that of
-    /// the fence which the key has already. The result is nil if the fence is granted and must be stored, `committed`
-    /// if the same fence is stored already (the call is repeated after a lost answer), and `fenced` if it is refused.
+    /// Decides whether a replica promises to refuse writes of a key that are older than `version`, as in the prepare
+    /// phase of Paxos. Conditional writes need this promise. `held` is the version of the stored item, and `standing`
+    /// is the version already promised for the key.
+    ///
+    /// Returns nil if the promise is made and must be stored, `committed` if the same promise is stored already, and
+    /// `fenced` if `version` is too low.
     package func verdict(onFence version: Version, held: Version?, standing: Version?) -> WriteResult? {
         if standing == version { return .committed }
         let floor = [held, standing].compactMap(\.self).reduce(.deleted(at: promised)) { max($0, $1) }
@@ -15,24 +17,23 @@ extension PurgeMark {
 }
 
 extension ReplicaWrite {
-    /// The result of this write on a replica that holds the newer version `held`. It counts as an acknowledgement if
-    /// every later state of the item includes the write. That is certain if both versions come from unconditional
-    /// writes, and the replica has never promised to refuse writes below a higher version than this write's (granted a
-    /// fence). `fenced` is the highest clock of all fences that the replica has ever granted.
+    /// Returns a replica's answer to this write when it already holds the same or a newer version, `held`. `superseded`
+    /// counts towards the write quorum, and `overtaken` does not.
     ///
-    /// [Otherwise: a replica grants the fence of a conditional write. Then a plain write with a higher version arrives,
-    /// and removes the fence. Then this write, below the fence, is acknowledged, because the replica holds a newer
-    /// version. The conditional write reaches the other replicas. It was computed without this write, and hides it.]
+    /// An older write counts only if no conditional write can have missed it: this write and `held` must both be
+    /// unconditional, and this write must be newer than `fenced`, the highest timestamp of any conditional write ever
+    /// prepared on this replica. [Otherwise: conditional write 5 is prepared, and the replica then stores unconditional
+    /// write 6. Write 4 arrives late and is acknowledged because 6 is newer. Write 5, computed without 4, overwrites 4
+    /// on the other replicas, so an acknowledged write is lost.]
     package func result(supersededBy held: HeldVersion, fenced: HybridTimestamp) -> WriteResult {
         if held.version == item.version { return .superseded(by: held.version) }
         let isIncluded = item.lineage == nil && !held.isConditional && item.version.clock > fenced
         return isIncluded ? .superseded(by: held.version) : .overtaken(by: held.version)
     }
 
-    /// Whether the write must not be stored, because the replica has promised a conditional write to refuse versions of
-    /// the key below `fence`. Copies of other replicas' items are no exception. [Otherwise: a conditional write was
-    /// computed without a write that one replica holds. A read copies that write to others, and it is lost when the
-    /// conditional write arrives.]
+    /// Whether this write must be refused because it is older than `fence`, the version of a pending conditional write
+    /// of the key. This also applies to repair writes. If it did not, a read could repair and return a write X that
+    /// only one replica held. The conditional write, computed without X, would then overwrite X.
     package func isRefused(by fence: Version) -> Bool {
         if isRepair, PlantedFault.copyPassesFence.isPlanted { return false }
         return item.version < fence

@@ -1,12 +1,9 @@
 // A replica takes part in conditional writes by granting fences: promises to refuse older writes of a key.
 
 extension Replica {
-    /// Grants the fence of a conditional write: durably refuses older writes of the key, and then returns the item that
-    /// the new one replaces.
-    ///
-    /// The item is read after the fence is durable, so that no write can come between them. [Otherwise: the item is
-    /// read first, another write is stored and acknowledged, then the fence: the conditional write overwrites that
-    /// write unseen.]
+    /// Prepares a conditional write on this replica: stores a promise to refuse older writes of the key (a fence), and
+    /// then returns the key's current item. The item is read only after the promise is durable. [Otherwise: another
+    /// write is acknowledged between the read and the promise, and the conditional write overwrites it unseen.]
     func fence(
         _ request: FenceRequest, of key: ItemKey, in table: TableState, _ trace: RequestTrace,
         _ completion: @escaping (PeerAnswer) -> Void
@@ -34,10 +31,10 @@ extension Replica {
         return .granted(FenceGrant(isKnown ? .known : .item(item), isRecovering: !policy.votes))
     }
 
-    /// Answers a member that recovers a lost disk, and may have lost fences with it: promises to refuse writes older
-    /// than a pending conditional write. The member waits until no other replica has such a fence any more. If this
-    /// replica still has some, it refuses the call, and this node decides the outcome of their conditional writes at
-    /// once.
+    /// Tells `member`, which is recovering from a lost disk, whether this replica has unfinished conditional writes
+    /// that are at least `age` old in the partitions that both hold. The member must wait for such writes, because it
+    /// may have lost the Paxos promises that it made for them. Returns `.stored` if there are none. Otherwise returns
+    /// `.refused`, and this node at once begins to complete or abort the writes.
     func settleFences(olderThanMilliseconds age: UInt64, with member: MemberIndex) -> PeerAnswer {
         let shared = Set(policy.sharedPartitions(with: member))
         let old = fences.hasten(olderThanMilliseconds: age) { [policy] place in

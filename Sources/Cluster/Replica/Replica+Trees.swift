@@ -1,6 +1,6 @@
 
-/// The rules that decide which calls a replica may answer now. They depend on whether the node is recovering from the
-/// loss of its disk, and on what it knows of its peers.
+/// Decides which requests, such as reads and writes, this node may serve as a replica now. For example, a node that is
+/// recovering from the loss of its disk must not serve reads.
 protocol ReplicaPolicy: AnyObject {
     var partitions: Int { get }
     /// Whether the replica may answer reads. False while it recovers a lost disk: it stores writes and does not report
@@ -9,9 +9,9 @@ protocol ReplicaPolicy: AnyObject {
     /// Whether the replica accepts writes. False after a disk loss until it has fetched the table catalogs of other
     /// members: without them, it could take a deleted table for a new one.
     var takesWrites: Bool { get }
-    /// Whether the replica promises to refuse older writes (grants a fence) to operations that only write a key's item
-    /// again, to decide the outcome of unfinished writes. A replica that votes does. One that recovers a lost disk does
-    /// so, too, once all operations have ended that may have counted acknowledgements of that disk.
+    /// Whether this replica takes part in the consensus rounds that complete or abort unfinished writes. True if the
+    /// replica counts in read quorums. Also true during recovery from a lost disk, once all operations whose quorums
+    /// may include that disk have ended.
     var grantsSettlingFences: Bool { get }
     /// Whether this node's table catalog is complete. False until a recovering node has fetched the catalogs of other
     /// members, and after a start until a peer has confirmed that the disk was not rolled back.
@@ -22,32 +22,31 @@ protocol ReplicaPolicy: AnyObject {
     /// Whether this node still has hints to deliver to a member. Anti-entropy with the member waits until they are
     /// delivered.
     func hasPendingHints(for member: MemberIndex) -> Bool
-    /// The reason why this replica cannot take part in a purge of tombstones up to `mark` now; nil when it can.
+    /// The reason why this replica cannot now take part in purging tombstones up to the timestamp `mark`; nil if it
+    /// can.
     func objection(toPurging mark: HybridTimestamp) -> String?
 }
 
 extension Replica {
-    /// Reports the leaf digests of some partitions to a peer whose roots of these partitions differ from those of this
-    /// replica. The digests include all writes that this replica has accepted before the call, even those that still
-    /// wait in the commit queue.
+    /// Reports the Merkle tree leaf digests of `partitions` to a peer, for anti-entropy.
     ///
-    /// [Otherwise: a conditional write waits for this replica's slow disk while the members change, and its coordinator
-    /// fails. A new replica copies the partition without that write. It then acknowledges a write with a lower version,
-    /// which the previous replicas had promised to refuse. Later this replica stores the conditional write, which
-    /// replaces the acknowledged one.]
+    /// First waits until all queued writes are on disk, so that the digests include them. [Otherwise: a conditional
+    /// write X waits for this replica's slow disk, and its coordinator fails. A new member copies the partition without
+    /// X, and then acknowledges a write Y with a lower version. Later X is stored and overwrites Y, although the
+    /// condition of X was never checked against Y.]
     func leaves(of partitions: [PartitionID], completion: @escaping (PeerAnswer) -> Void) {
         guard partitions.allSatisfy({ $0.index < policy.partitions }) else {
             return completion(.refused("there are \(policy.partitions) partitions"))
         }
-        // This command changes nothing. The store carries out its commands in order of arrival, so all earlier writes
-        // are stored, and part of the leaf digests, when this command has ended.
+        // Queues a write that changes nothing, as a barrier. The store commits writes in order, so when this one
+        // completes, all earlier writes are stored and included in the Merkle tree digests.
         store.submit(forgetting: []) { [self] result in
             guard result != .refused(.queueFull) else { return completion(.overloaded) }
             completion(.leaves(partitions.map { store.leaves(of: $0, isRecovering: !policy.votes) }))
         }
     }
 
-    /// Reads one page of the rows of a leaf, for anti-entropy with a peer.
+    /// Reads one page of the rows in a Merkle tree leaf, for anti-entropy with a peer.
     func list(_ request: LeafRequest, completion: @escaping (PeerAnswer) -> Void) {
         guard request.place.partition.index < policy.partitions else {
             return completion(.refused("there are \(policy.partitions) partitions"))
@@ -72,23 +71,24 @@ extension Replica {
         return .roots(TreeDigest(ofRoots: roots, catalog: digest.catalog) == digest ? nil : roots)
     }
 
-    /// The roots of the partitions that this node and another member both hold, in ascending order of the partitions.
-    /// Anti-entropy compares them with the roots that the other member has.
+    /// The Merkle tree root hashes of the partitions that this node and another member both hold, in ascending order of
+    /// the partitions. Anti-entropy compares them with the other member's.
     func sharedRoots(with member: MemberIndex) -> [UInt64] {
         let roots = store.roots
         return policy.sharedPartitions(with: member).map { store.root(of: $0, roots) }
     }
 
-    /// Durably promises that this replica rejects late writes up to `mark`. The call is refused if this node cannot
-    /// take part in a purge up to that mark now.
+    /// Prepares a purge of tombstones: durably promises that this replica rejects writes to the partition with versions
+    /// up to the timestamp `mark`. The call is refused if this node cannot take part in that purge now.
     func promise(_ mark: HybridTimestamp, of partition: PartitionID, completion: @escaping (PeerAnswer) -> Void) {
         guard partition.index < policy.partitions else { return completion(.refused("there is no such partition")) }
         if let why = policy.objection(toPurging: mark) { return completion(.refused(why)) }
         store.submit(promise: mark, partition: partition) { completion(PeerAnswer($0)) }
     }
 
-    /// Purges the tombstones of a partition up to `mark`. Requires that this replica has promised the mark before;
-    /// otherwise it is not certain that all replicas hold these tombstones.
+    /// Purges the tombstones of a partition up to the timestamp `mark`. The call is refused unless this replica took
+    /// part in the first step of the purge, the promise to reject late writes up to `mark`. Without that step it is not
+    /// certain that all replicas hold these tombstones.
     func purge(_ partition: PartitionID, upTo mark: HybridTimestamp, completion: @escaping (PeerAnswer) -> Void) {
         guard partition.index < policy.partitions else { return completion(.refused("there is no such partition")) }
         guard policy.votes, policy.objection(toPurging: mark) == nil, store.mark(of: partition).promised >= mark else {

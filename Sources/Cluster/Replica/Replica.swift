@@ -1,5 +1,5 @@
-/// One node as a replica: answers the calls of coordinators on this and other nodes from the local store. Bound to the
-/// loop. The completion handler of a call may run before the method that received it returns.
+/// The replica role of a node: serves requests from local and remote coordinators with the local store. Only the event
+/// loop may use it. A request's completion handler may run before the method that received the request returns.
 final class Replica {
     let store: any ReplicaStore
     let catalog: DurableCatalog
@@ -7,12 +7,12 @@ final class Replica {
     /// still on the way to the other replicas. Nil in a cluster of one node, which has no anti-entropy.
     var recentWrites: RecentWrites?
     let fences: StandingFences
-    /// The rules that decide which calls this replica may answer now. `ActiveMember` keeps them in memory for as long
-    /// as the event loop runs callbacks.
+    /// Decides which requests this replica may answer in the node's current state. The `unowned` reference is safe: the
+    /// policy's owner, `ActiveMember`, lives for as long as the event loop runs callbacks.
     unowned let policy: any ReplicaPolicy
     private let tracer: any ClusterTracer
-    /// The object through which this member agrees with the others on the next cluster record. Set once, before this
-    /// replica receives its first call.
+    /// Runs the protocol by which the members agree on a membership change. Set once, before this replica receives its
+    /// first request.
     weak var agreement: ChangeAgreement?
     /// Called when this replica refuses a request because a newer conditional write of the key is under way.
     var onFenced: (FenceEvent.Refused) -> Void = { _ in }
@@ -115,8 +115,9 @@ final class Replica {
         case .live: body()
         case .deleted: fail(.tableDeleted)
         case .unknown:
-            // The call names a table that was created while this node was down. The coordinator knows the table from a
-            // majority, so this replica adopts it.
+            // The coordinator's request names a table that was created while this node was down. The coordinator has
+            // learned of the table from a majority of the members, so this replica can safely add it to its own list of
+            // tables.
             catalog.adopt(table) { [self] answer in
                 guard answer == .stored else { return fail(answer) }
                 require(table, otherwise: fail, body)
@@ -143,13 +144,10 @@ final class Replica {
         }
     }
 
-    /// Returns the answer to a write. A replica that does not vote yet says so in its answer, and a strong write does
-    /// not count it as an acknowledgement: the disk that the replica has lost may have had a fence, a promise to a
-    /// newer conditional write to refuse this one.
-    ///
-    /// [Otherwise: A's disk is lost with the fence of a conditional write, and the new A holds a newer item. A plain
-    /// write below the fence reaches A and C, and A acknowledges it as superseded. The conditional write arrives, and
-    /// hides it.]
+    /// Turns the store's result of a write into the answer for the coordinator. If this replica's disk was lost or may
+    /// have been rolled back, the answer says so, and a strong write does not count it as an acknowledgement.
+    /// [Otherwise: A promises to refuse writes older than a pending conditional write, and loses the promise with its
+    /// disk. A and C then acknowledge an older write. The conditional write arrives, and overwrites that write unseen.]
     private func answer(_ result: WriteResult, to write: ReplicaWrite) -> PeerAnswer {
         if case .fenced = result { onFenced(write.isRepair ? .copy : .put) }
         return switch result {
@@ -175,8 +173,9 @@ final class Replica {
         }
     }
 
-    /// Reads the item under a key of an existing table, even while this replica does not vote. If the replica has no
-    /// row for the key, because its tombstone has perhaps been purged, the result is a tombstone.
+    /// Reads an item of an existing table from the local store, without checking that this replica may answer reads. A
+    /// missing key yields nil, unless tombstones of its partition were ever purged. In that case the key may have been
+    /// deleted, so the result is a synthetic tombstone.
     func readRow(
         _ id: TableID, _ key: ItemKey, _ trace: RequestTrace, otherwise fail: @escaping (PeerAnswer) -> Void,
         completion: @escaping (StoredItem?) -> Void
@@ -202,8 +201,8 @@ final class Replica {
         }
     }
 
-    /// The tombstone that this replica reports for a key without a row, because the key's own tombstone may have been
-    /// purged. Nil while no tombstone of the partition has ever been purged.
+    /// A stand-in tombstone that this replica reports for any key without a row, because the key may have been deleted
+    /// and its real tombstone purged. Nil if the partition's tombstones have never been purged.
     private func deletion(of key: ItemKey) -> StoredItem? { mark(of: key).deletion }
 
     private func page(_ request: PageRequest, completion: @escaping (PeerAnswer) -> Void) {
@@ -237,9 +236,9 @@ final class Replica {
             return completion(.tableDeleted)
         }
         catalog.seal(table.id)
-        // The number of items is correct only if it includes all writes that were accepted before the table began to
-        // refuse writes. The store carries out its commands in order, so this is certain once it has carried out this
-        // empty command.
+        // The item count must include all writes that were accepted before the table began to refuse writes. To wait
+        // for them, the replica queues an operation that changes nothing. The store works through its queue in order,
+        // so this operation ends after those writes.
         store.submit(forgetting: []) { [self] result in
             let sums = store.sums(table.id)
             if result != .committed || sums.contains(where: { $0.live > 0 }) { catalog.unseal(table.id) }

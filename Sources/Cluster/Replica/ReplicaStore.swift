@@ -25,8 +25,8 @@ package struct ReplicaWrite: Sendable {
     package let table: TableID
     package let key: ItemKey
     package let item: StoredItem
-    /// Whether this write copies an item from another replica, by anti-entropy, read repair or write-back. Such a
-    /// repair is accepted even if it is older than the purge promise, which rejects late client writes.
+    /// Whether this write copies an item from another replica, for anti-entropy or read repair. Such a copy may have
+    /// any age. A client's write is rejected if it is so old that a newer tombstone of its key may have been purged.
     package let isRepair: Bool
     /// The version of the item from which a conditional write was computed; zero if there was none. The write is stored
     /// only in place of that item. Nil for writes that do not depend on an earlier item.
@@ -91,12 +91,12 @@ extension StoreError: CustomStringConvertible {
 package enum WriteResult: Equatable, Sendable {
     /// The write succeeded: it is durable, and reads return it.
     case committed
-    /// The replica already held this or a newer version durably, which counts as an acknowledgement. A write that may
-    /// replace only one particular version also has this result if the replica holds another version; the write is not
-    /// stored then.
+    /// The write was not stored, because the replica already held this or a newer version durably. That counts as an
+    /// acknowledgement. A compare-and-set write also has this result if the stored version is not the expected one.
     case superseded(by: Version)
-    /// The replica refuses a late write, because it holds a newer item that a conditional write, such as an increment,
-    /// may have computed from an even older one. An acknowledged late write would be a lost update.
+    /// The write is neither stored nor acknowledged. The replica holds a newer version that may come from a
+    /// read-modify-write, such as an increment, which did not see this write. An acknowledgement would wrongly imply
+    /// that the newer version took this write into account.
     case overtaken(by: Version)
     /// The write is so old that a tombstone of its key may have been purged already: before a purge, this replica
     /// promised to reject late writes up to a timestamp, and the write is not newer than that. Nothing was written.
@@ -121,15 +121,16 @@ package enum WriteRefusal: Equatable, Sendable {
     /// of the write.
     case damaged(String)
     case closing
-    /// The hint is refused, because the pending hints already use the whole hint budget.
+    /// The hint is refused, because undelivered hints already take all the disk space that is allowed for hints.
     case hintBudget
 }
 
-/// The store on this node's disk, as the cluster code uses it. Bound to the loop: each completion is called on the loop
-/// exactly once, never before the call that passed it has returned.
+/// The interface through which the cluster code reads and writes this node's local storage. Only the event loop may use
+/// it. Each completion handler is called on the event loop exactly once, after the method that received it has
+/// returned.
 package protocol ReplicaStore: AnyObject {
-    /// An upper bound of the clocks of all versions in the store, committed or in the queue. A version above it is
-    /// newer than anything this replica holds for any key, so a write needs no lookup in the local store.
+    /// An upper bound of the timestamps of all versions in the store, committed or queued. A coordinator that chooses a
+    /// version above this bound need not look up the key in its own store: nothing there can be newer.
     var highestClock: HybridTimestamp { get }
 
     /// Looks an item up in memory only. This takes a few microseconds, so the event loop can do it itself. If memory
@@ -146,15 +147,16 @@ package protocol ReplicaStore: AnyObject {
     /// known. Requires: there is at least one write.
     func submit(_ writes: [ReplicaWrite], completion: @escaping ([WriteResult]) -> Void)
 
-    /// Stores the state of a table durably, by which the table is created or deleted in this store.
+    /// Creates or deletes a table in this store, by durably writing `state`, which tells whether the table exists, to
+    /// the table catalog.
     func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void)
 
-    /// Removes from the disk the names of tables that were deleted long ago. A name stays if its stored state has
-    /// changed meanwhile, for example because a table of that name was created again.
+    /// Removes the tombstones of tables that were deleted long ago from the table catalog on disk. A table is skipped
+    /// if the catalog no longer holds the given tombstone, for example because the table was created again.
     func submit(forgetting deletions: [TableState], completion: @escaping (WriteResult) -> Void)
 
-    /// Replaces a row in which the node stores what it knows about its cluster, such as the cluster record. Empty
-    /// `bytes` remove the row.
+    /// Replaces a row of cluster metadata on this node's disk, such as the cluster's configuration. If `bytes` is
+    /// empty, the row is removed.
     func submit(_ row: ClusterRow, _ bytes: [UInt8], completion: @escaping (WriteResult) -> Void)
 
     /// Gives the store a new store id after its disk was rolled back. By the new id the other members see that the disk
@@ -181,9 +183,9 @@ package protocol ReplicaStore: AnyObject {
     /// because it does not depend on a wall clock.
     var uptimeMilliseconds: UInt64 { get }
 
-    /// When the commit batch that contained a write began, and when its sync to disk began and ended, for the write's
-    /// span in a trace. Available only while the completion handler of that write runs; nil at all other times, and for
-    /// a write that was decided without a batch.
+    /// The timings of a write for its trace span: when the store began the batch that contained the write, and when the
+    /// batch's sync to disk began and ended. Available only while the write's completion handler runs. Nil at all other
+    /// times, and for a write that never entered a batch.
     var lastCommit: CommitTimes? { get }
 
     // The Merkle trees of the partitions, by which anti-entropy finds the rows that differ between two replicas. They
@@ -193,14 +195,15 @@ package protocol ReplicaStore: AnyObject {
     /// tables. Two replicas with the same root hold the same rows of the partition.
     var roots: [UInt64] { get }
 
-    /// The digest of each leaf of one partition: the XOR of the digests of all its rows of live tables. Anti-entropy
-    /// reads only the leaves whose digests differ between two replicas.
+    /// Returns the digest of each leaf of a partition's Merkle tree: the XOR of the hashes of the leaf's rows,
+    /// excluding deleted tables. Anti-entropy reads only the leaves whose digests differ between two replicas.
     func leaves(of partition: PartitionID) -> [UInt64]
 
     /// The number of tombstones that this replica holds in a partition. If there are none, nothing needs to be purged.
     func tombstones(of partition: PartitionID) -> UInt64
 
-    /// Reads one page of a leaf's rows on a worker thread. Anti-entropy compares them with those of another replica.
+    /// Reads one page of the rows in a Merkle tree leaf, on a worker thread. Anti-entropy compares them with those of
+    /// another replica.
     func list(_ request: LeafRequest, completion: @escaping (Result<LeafList, StoreError>) -> Void)
 
     // Damage.
@@ -217,8 +220,9 @@ package protocol ReplicaStore: AnyObject {
 
     func mark(of partition: PartitionID) -> PurgeMark
 
-    /// Durably raises the timestamp up to which this replica rejects late writes to the partition, as it must before
-    /// tombstones of that age are purged. A timestamp below the current one has no effect.
+    /// Makes this replica reject writes to the partition with timestamps up to `promise`, and stores that limit
+    /// durably. This must precede the purge of tombstones of that age, so that a delayed write cannot bring a deleted
+    /// item back. The limit is never lowered.
     func submit(promise: HybridTimestamp, partition: PartitionID, completion: @escaping (WriteResult) -> Void)
 
     func submit(_ purge: Purge, completion: @escaping (WriteResult) -> Void)
@@ -229,9 +233,9 @@ package protocol ReplicaStore: AnyObject {
     /// that asked for it. Every older write of the key is refused.
     var fences: [RowPlace: Version] { get }
 
-    /// Durably refuses, from now on, all writes of a key that are older than `fence`, the version that a conditional
-    /// write will have. The result is `.fenced` if that is too late, because the key has a write, a fence or a purge
-    /// promise at or above that version. A write at or above the fence removes it.
+    /// Prepares a conditional write whose version will be `fence`: stores a promise to refuse all lower versions of the
+    /// key at `place`. The promise ends when version `fence` or a higher one is written. Fails with `.fenced` if
+    /// `fence` is not above the key's stored version, or is itself among the versions that this replica refuses.
     func submit(fence: Version, at place: RowPlace, completion: @escaping (WriteResult) -> Void)
 
     // Hints.
@@ -248,8 +252,8 @@ package protocol ReplicaStore: AnyObject {
     /// any more are skipped.
     func settle(_ hints: [HintSettlement], completion: @escaping (WriteResult) -> Void)
 
-    /// Reads the next hints for one member on a worker thread, to send them to it. They are ordered by table id and
-    /// key: at least one if any is left, and about `maximumBytes` in total.
+    /// Reads the next page of hints to deliver to the member `target`, on a worker thread. The page is ordered by table
+    /// id and key. It is limited to `limit` hints and about `maximumBytes`, but has at least one hint if any is left.
     func hints(
         of target: MemberIndex, after: RowPlace?, limit: Int, maximumBytes: Int,
         completion: @escaping (Result<[Hint], StoreError>) -> Void)

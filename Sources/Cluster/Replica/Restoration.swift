@@ -4,8 +4,9 @@ package struct Restoration: Equatable, Sendable {
     /// The newest item or tombstone that the other replicas reported for the key of the damaged row; nil if none of
     /// them holds the key.
     package let item: StoredItem?
-    /// Whether enough other replicas answered: each acknowledged write of the key is on at least one of them. If not,
-    /// the store accepts the item only if the digest of the row's leaf shows that it is the very item that was damaged.
+    /// Whether enough other replicas answered to be sure that `item` is at least as new as every acknowledged write of
+    /// the key. If false, the store repairs its damaged row with `item` only if the digest in its Merkle tree proves
+    /// that the row held exactly this item before the damage.
     package let isQuorum: Bool
 
     package init(place: RowPlace, item: StoredItem?, isQuorum: Bool) {

@@ -1,10 +1,10 @@
-/// The fences on this replica with their ages: its promises to refuse writes of a key that are older than a pending
-/// conditional write. A fence normally disappears within milliseconds, when the conditional write arrives that it was
-/// made for. It stays if the coordinator of that write has crashed or could not go on; then nobody knows whether the
-/// write will still take effect, and this node settles the key: it writes the newest item again under a new version.
+/// Tracks the ages of this replica's fences. A fence is a promise to refuse writes of a key that are older than a
+/// pending conditional write. Event loop thread only.
 ///
-/// [Otherwise: the coordinator of a put-if-absent dies, and its write is on one disk. It appears a year later, when
-/// another write of the key reads that disk.] Bound to the loop.
+/// A fence normally ends within milliseconds, when its conditional write arrives. If the coordinator fails, the fence
+/// stays. This node then rewrites the key's newest item under a new version, so that the conditional write has either
+/// taken effect or never will. [Otherwise: the coordinator of a put-if-absent dies with its write on one disk. The item
+/// appears a year later, when another write of the key reads that disk.]
 final class StandingFences {
     private struct Fence {
         var version: Version
@@ -21,8 +21,8 @@ final class StandingFences {
     let holdOff: FenceHoldOff
     private let store: any ReplicaStore
     private let clock: any TimeSource
-    /// Whether this node still holds a replica of the key. If a change of the members has moved the key to other nodes,
-    /// this node need not decide the outcome of an unfinished conditional write of the key.
+    /// Returns whether this node is still a replica of the key. If a membership change has moved the key to other
+    /// nodes, this node need not clean up after an interrupted conditional write of that key.
     private let isHeld: (RowPlace) -> Bool
     private var known: [RowPlace: Fence] = [:]
 
@@ -52,7 +52,7 @@ final class StandingFences {
     }
 
     /// Updates the list of fences (promises to refuse older writes of a key) from the store: removes those that the
-    /// store no longer has, and adds those that it had when it was opened, whose age is unknown.
+    /// store no longer has, and adds those that it had when it was opened.
     private func refresh() {
         let standing = store.fences.filter { isHeld($0.key) }
         if standing.isEmpty { return known.removeAll() }
@@ -64,9 +64,8 @@ final class StandingFences {
         }
     }
 
-    /// Returns how many fences (promises to refuse writes older than a pending conditional write) of the selected keys
-    /// were granted at least `age` milliseconds ago or in an earlier run, and makes this node decide the outcome of
-    /// these conditional writes at once.
+    /// Finds the pending conditional writes of the selected keys that were prepared on this replica at least `age`
+    /// milliseconds ago, or before a restart. Makes this node decide their outcome at once, and returns their number.
     func hasten(olderThanMilliseconds age: UInt64, _ isSelected: (RowPlace) -> Bool) -> Int {
         refresh()
         let now = clock.monotonicMilliseconds
@@ -75,8 +74,9 @@ final class StandingFences {
         return old.count
     }
 
-    /// Returns the keys with an unfinished conditional write whose outcome this node should decide now, a limited
-    /// number in ascending order, and postpones the next attempt for each.
+    /// Returns keys whose conditional writes have been pending for so long that this node should finish or cancel them
+    /// in place of their coordinator. The result is sorted and has at most `FenceLimits.settledAtOnce` keys. The same
+    /// key is not returned again until a retry delay has passed.
     func takeDue() -> [RowPlace] {
         if known.isEmpty && store.fences.isEmpty || PlantedFault.settleNever.isPlanted { return [] }
         refresh()
@@ -87,8 +87,7 @@ final class StandingFences {
     }
 
     /// For operators: the number of fences (promises to refuse older writes of a key) on this replica, and the age in
-    /// milliseconds of the oldest one that was granted since this process started; 0 if there is none. The age of a
-    /// fence from an earlier run is unknown.
+    /// milliseconds of the oldest one; 0 if there is none. No fence counts as older than the process.
     var summary: (count: Int, oldestMilliseconds: UInt64) {
         refresh()
         let oldest = known.values.map(\.since).min()

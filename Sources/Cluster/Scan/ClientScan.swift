@@ -5,10 +5,10 @@
 /// these rows were live items, the next round requests four times as many, up to `rowsPerRound`. [Otherwise: with two
 /// rows in each round, `limit=1` in front of 100,000 deleted rows takes 50,000 messages to every member.]
 package struct ClientScan {
-    /// The maximum number of rows that one round of a scan requests. It exceeds the number of items that a client gets
-    /// by default, so that one round can find all of them and the next row, which shows that more items follow.
+    /// The most rows that a scan fetches from the members at a time. It exceeds the number of items that a scan returns
+    /// by default, so one fetch can fill the response and find an extra row, which shows that more items follow.
     package static let rowsPerRound = 1024
-    /// The approximate maximum size of the page that one round of a scan returns, in bytes.
+    /// The approximate limit on the total size of the rows that a scan fetches at a time, in bytes.
     static let bytesPerRound = 256 * 1024
     private static let growth = 4
 
@@ -21,8 +21,8 @@ package struct ClientScan {
         case complete
     }
 
-    /// The request for the next round of the scan. Its `after` is the last key that the scan has passed, from which a
-    /// later scan can continue, too.
+    /// The request for the next batch of rows that the scan reads from the replicas. Its field `after` is the last key
+    /// processed so far, and also serves as the cursor from which a client can resume the scan.
     package private(set) var round: PageRequest
     /// The number of items that the client has requested and not received yet.
     private var missing: Int
@@ -36,7 +36,8 @@ package struct ClientScan {
         round.limit = Self.rows(missing + 1)
     }
 
-    /// Takes the merged page of one round of a scan, and returns as many of its items as the client still wants.
+    /// Advances the scan by one page of items, which was merged from the replicas' answers. Returns the items that
+    /// still fit into the client's limit, and whether the scan must go on.
     package mutating func take(_ page: Page) -> (items: ArraySlice<Page.Entry>, progress: Progress) {
         let items = page.entries.prefix(missing)
         missing -= items.count

@@ -20,8 +20,8 @@ extension Coordinator {
         /// The number of live items in the whole cluster, each counted once; nil if no replica of some partition
         /// answered.
         package let total: Int?
-        /// The number of live items on each member, in the order of the cluster record; nil for a member that does not
-        /// answer or has deleted the table.
+        /// The number of the table's items on each member, without tombstones, in the order of the cluster's member
+        /// list; nil for a member that does not answer or has deleted the table.
         package let members: [Int?]
 
         package init(total: Int?, members: [Int?]) {
@@ -41,8 +41,8 @@ extension Coordinator {
         sum(table, trace: trace) { answer in
             guard case .sums(let sums, let uncovered) = answer else { return completion(.noTable) }
             if let uncovered { return completion(.unavailable(services.readUnavailable(uncovered))) }
-            // A replica of every partition has answered, so adding up the counts fails only if the cluster's members
-            // have changed since the answers arrived.
+            // At least one replica of every partition has reported its item count. So computing the table's total can
+            // fail only if the cluster's members have changed since then.
             guard let count = TableCount(sums, in: services.roster) else {
                 let reason = Unavailable.Reason.tooFewReplicas(last: "the members of the cluster have just changed")
                 return completion(.unavailable(services.readUnavailable(reason)))

@@ -1,6 +1,6 @@
-/// Sends a call that concerns a whole table to every member that may answer reads, and collects the answers. Suspect
-/// members are called too, but their answers are not awaited once the other members' answers include at least one
-/// replica of every partition.
+/// Sends a request about a whole table, such as a scan, to every member that serves reads, and collects the answers.
+/// Members suspected of having failed are asked too, but are not waited for once at least one replica of every
+/// partition has answered.
 final class MemberRound<Value> {
     enum Outcome: Equatable {
         /// At least one replica of every partition has answered, so the answers cover the whole table.
@@ -9,8 +9,9 @@ final class MemberRound<Value> {
         case uncovered(Unavailable.Reason)
     }
 
-    /// Whether an operation that asks all members about a table fails at once when all replicas of one partition have
-    /// failed to answer. Otherwise it still waits for the other members, and returns what they report.
+    /// Whether this query of all members needs an answer for every partition of the table. If true, it fails as soon as
+    /// all replicas of one partition have failed. If false, it waits for the remaining members and returns a partial
+    /// result.
     private let isAllOrNothing: Bool
     private var answers: [Value?]
     private let context: OperationContext
@@ -22,9 +23,9 @@ final class MemberRound<Value> {
     private var isOverloaded = false
     private var completion: ((Outcome, [Value?]) -> Void)?
 
-    /// Prepares a call about a whole table, which `start` sends to all members. `value` extracts the result from a
-    /// member's answer, and returns nil for an answer of another kind or an invalid one. `completion` receives one
-    /// result for each member, in the order of the cluster record; nil for a member without a result.
+    /// Prepares a request about a whole table, such as a scan, which `start` sends to all members. `value` extracts the
+    /// result from a member's answer, or returns nil if the answer is unexpected or invalid. `completion` receives the
+    /// results in the order of the cluster's member list, with nil for a member that gave none.
     init(
         _ operation: PeerCall.Operation, _ context: OperationContext, isAllOrNothing: Bool,
         value: @escaping (PeerAnswer) -> Value?, completion: @escaping (Outcome, [Value?]) -> Void
@@ -37,8 +38,8 @@ final class MemberRound<Value> {
         answers = Array(repeating: nil, count: context.roster.record.members.count)
     }
 
-    /// Asks all alive members that vote in reads, for example for their counts of a table. `completion` may be called
-    /// before this method returns.
+    /// Sends the call, such as one for a table's item counts, to every member that is neither dead nor recovering from
+    /// a lost disk. `completion` may be called before this method returns.
     func start() {
         let roster = context.roster
         for member in roster.record.memberIndexes {
@@ -46,7 +47,8 @@ final class MemberRound<Value> {
             if liveness.answersReads { pending.insert(member) }
             if liveness == .alive { awaited.insert(member) }
         }
-        // If no member may answer reads, the operation fails here, before any call is sent.
+        // If all members are dead or still recovering their data, the operation fails here, before it sends any
+        // request.
         finishIfDecided()
         guard completion != nil else { return }
         for member in pending.sorted() {
@@ -54,13 +56,14 @@ final class MemberRound<Value> {
         }
     }
 
-    /// Ends the call to all members because its time limit has passed. The call succeeds if at least one replica of
-    /// every partition has answered by now.
+    /// Stops waiting for responses to the request that was sent to all members, because the timeout has passed. The
+    /// request still succeeds if at least one replica of every partition has responded.
     func expire(afterMilliseconds timeout: UInt64) {
         finish(unanswered == nil ? .covered : .uncovered(.timedOut(afterMilliseconds: timeout)))
     }
 
-    /// Gives up the call to all members: their later answers are ignored, and `completion` is never called.
+    /// Stops waiting for the members to answer this request. Later answers are ignored, and `completion` is never
+    /// called.
     func cancel() {
         completion = nil
         answers = []
@@ -94,8 +97,8 @@ final class MemberRound<Value> {
         }
     }
 
-    /// In a call to all members, `unanswered` is the first partition for which no replica has answered yet. `lost` is
-    /// the first partition whose replicas have all failed to answer, so that the whole operation cannot succeed.
+    /// `unanswered` is the first partition for which no replica has answered the table-wide request yet. `lost` is the
+    /// first partition whose replicas have all failed to answer, so that the result cannot cover the whole table.
     private var unanswered: PartitionID? { firstPartition { self.answers[$0] == nil } }
     private var lost: PartitionID? { firstPartition { self.answers[$0] == nil && !self.pending.contains($0) } }
 
@@ -115,8 +118,8 @@ final class MemberRound<Value> {
     private func finish(_ outcome: Outcome) {
         guard let completion = completion.take() else { return }
         let answers = answers
-        // The collected answers are freed here, because this operation object lives on until the last call in flight
-        // ends.
+        // Releases the members' responses now to save memory, because this object stays allocated until its requests to
+        // the slower members have ended too.
         self.answers = []
         completion(outcome, answers)
     }

@@ -1,13 +1,13 @@
-/// Merges one page from each of several members into one page of the whole cluster.
+/// Merges pages of scan results, one from each of several members, into one page.
 ///
-/// The result contains the newest version of each key, without tombstones. A page that is not the last of its member
-/// says nothing about keys after its end, so the merged page ends where the first of these pages ends in scan order.
-/// [Otherwise: the result lists a later key that one member returned, although the next page of another member holds a
-/// newer version or the tombstone of that key.] The work per page is bounded, so a page may be empty and still have a
-/// `next`.
+/// The result contains the newest version of each key, without tombstones. If some members have more pages, the result
+/// ends no later than the first key, in scan order, at which one of their pages ends. [Otherwise: the result lists a
+/// later key that one member returned, although the next page of another member holds a newer version or the tombstone
+/// of that key.] If all keys up to there are deleted, the result is empty but still has a cursor (`next`) from which
+/// the scan continues.
 enum PageMerge {
-    /// Merges pages that members have returned for `request`. Requires: each page's entries are sorted and within the
-    /// requested range.
+    /// Merges the pages of scan results that several members returned for `request` into one page. Requires: the items
+    /// of each page are sorted by key in scan order and lie within the requested key range.
     static func merge(_ pages: [Page], for request: PageRequest) -> Page {
         let order = WalkOrder(reverse: request.reverse)
         let fence = pages.compactMap(\.next).min(by: order.precedes)
@@ -19,8 +19,8 @@ enum PageMerge {
         return Page(entries: Array(live[..<limit]), next: live[limit - 1].key)
     }
 
-    /// Merges the pages of all members in pairs, then the results in pairs, and so on, so that each entry takes part in
-    /// few merges.
+    /// Merges the sorted scan results of all members into one list with the newest version of each key. The lists are
+    /// merged in pairs, as in merge sort, so each item takes part in a logarithmic number of merges.
     private static func allEntries(_ pages: [Page], _ order: WalkOrder) -> [Page.Entry] {
         var lists = pages.map(\.entries)
         while lists.count > 1 {
@@ -84,8 +84,8 @@ extension StoredItem {
 }
 
 extension Page {
-    /// Whether this page is a valid answer to `request`: sorted, and within the range. Pages of peers are checked
-    /// before use, because an invalid one could make a scan endless or repeat a key.
+    /// Whether the keys in this page of scan results are sorted and within the key range of `request`. Pages from peers
+    /// are checked before use, because an invalid one could make a scan endless or repeat a key.
     func isProper(for request: PageRequest) -> Bool {
         let order = WalkOrder(reverse: request.reverse)
         let range = KeyRange(of: request)

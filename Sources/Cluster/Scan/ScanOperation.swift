@@ -55,9 +55,9 @@ final class ScanOperation: Operation {
 }
 
 extension Roster {
-    /// Removes from a member's page the rows of partitions that the member no longer holds, or does not hold completely
-    /// yet. Such rows exist only after a change of the members. [Otherwise: a member has given up a partition and still
-    /// has its rows. An item is deleted and purged by the present replicas, and a scan lists it again.]
+    /// Filters the scan results of one member: drops the rows of partitions that the member no longer holds, or is
+    /// still copying. Such rows exist only after a membership change. [Otherwise: a former replica still has an item.
+    /// The current replicas delete the item and purge its tombstone, and a scan lists the item again.]
     func valid(_ page: Page, of member: MemberIndex) -> Page {
         guard record.previousHash != 0 else { return page }
         let entries = page.entries.filter { entry in

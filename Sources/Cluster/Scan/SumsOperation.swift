@@ -2,9 +2,9 @@
 /// partition of a table.
 final class SumsOperation: Operation {
     enum Answer {
-        /// The number of items, tombstones and bytes that each member holds in each partition of the table, with the
-        /// members in the order of the cluster record; nil for members without an answer. `uncovered` is the reason why
-        /// no replica of some partition answered, or nil if every partition is covered.
+        /// The number of items, tombstones and bytes of the table, indexed by member and then by partition; nil for a
+        /// member that did not answer. If no replica of some partition answered, `uncovered` gives the reason;
+        /// otherwise it is nil.
         case sums([[PartitionSums]?], uncovered: Unavailable.Reason?)
         case noTable
     }

@@ -1,11 +1,13 @@
-/// The size of a table in the whole cluster, with each item counted once. It comes from totals, without a scan.
+/// The size of a table in the whole cluster, with each item counted once, not once per replica. It is computed from
+/// counters that the replicas keep for each partition, without scanning the items.
 package struct TableCount: Equatable, Sendable {
     package let live: Int
     package let tombstones: Int
     /// The total size of the table's keys and values, in bytes.
     package let bytes: Int
-    /// Whether the numbers are certainly exact: all replicas of every partition answered, and reported the same numbers
-    /// of items, tombstones and bytes and the same digest. A table is deleted as empty only then.
+    /// Whether the table's counts of items, tombstones and bytes are known to be exact: all replicas of every partition
+    /// reported the same counts and the same digest. A request to delete a table only if it is empty needs exact
+    /// counts.
     package let isExact: Bool
 
     package init(live: Int, tombstones: Int, bytes: Int, isExact: Bool) {

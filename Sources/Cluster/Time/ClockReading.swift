@@ -1,5 +1,5 @@
-/// The wall clock of one member at one moment, relative to this node's monotonic clock, so that a jump of this node's
-/// own wall clock does not change it. All times are in microseconds.
+/// A measurement of one member's wall clock. It is stored as an offset from this node's monotonic clock, so it stays
+/// valid when this node's own wall clock jumps. All times are in microseconds.
 struct ClockReading: Equatable, Sendable {
     /// The highest rate at which two working clocks drift apart, in parts per million: NTP corrects a clock by no more
     /// than this. The possible error of an old measurement of a clock grows at this rate.
@@ -35,9 +35,10 @@ struct ClockReading: Equatable, Sendable {
         error + max(now - takenAt, 0) / 1_000_000 * Self.driftPerMillion
     }
 
-    /// Whether `newer`, a later measurement of a member's wall clock, replaces this measurement. It does if it is at
-    /// least as precise as the old one is by now, or if the two differ so much that the clock must have been set. [A
-    /// response that took 300 ms would otherwise replace a measurement that is exact to a millisecond.]
+    /// Whether `newer`, a later measurement of a member's wall clock, replaces this one. It does if its error bound is
+    /// at most this one's, which grows with age because clocks drift. It also does if the two differ so much that the
+    /// clock must have been set. [Otherwise: a response that took 300 ms replaces a measurement that is exact to a
+    /// millisecond.]
     func isReplaced(by newer: ClockReading) -> Bool {
         let aged = error(at: newer.takenAt)
         return newer.error <= aged || (newer.offset - offset).magnitude > UInt64(newer.error + aged)
@@ -48,25 +49,25 @@ struct ClockReading: Equatable, Sendable {
     }
 }
 
-/// The wall clock that cluster time follows, chosen among those of the members.
+/// The member's wall clock that all nodes use as their common time (cluster time), by which they order writes.
 ///
-/// It is the median of the known clocks if more than half of the members have a clock that agrees with it. A wrong
-/// clock, or any minority of them, then changes nothing. Without such a majority nobody can tell which clock is right,
-/// and the choice falls on the clock that is nearest to cluster time as it was before: a clock that jumps loses against
-/// one that does not. All members choose the same clock, which is what the order of their writes depends on.
+/// It is the median of the known clocks if more than half of the members agree with the median, so a minority of wrong
+/// clocks changes nothing. Without such a majority it is the clock nearest to the previous cluster time, so a clock
+/// that jumps loses against a steady one.
 ///
-/// For the first choice there is no earlier cluster time. The median decides then, and of two clocks the slower one,
-/// because a clock that is ahead creates versions from the future, which do harm even after the clock is corrected.
+/// The very first choice has no previous cluster time and always takes the median. If there are two middle clocks, it
+/// takes the one that is behind: a clock that is ahead creates versions in the future, which do harm even after it is
+/// corrected.
 struct ClockChoice: Equatable {
     let clock: ClockReading
-    /// The number of members whose wall clocks agree with the one that cluster time follows. Operators are warned if
-    /// these are not more than half of the members.
+    /// The number of members whose wall clocks are close to `clock`, the clock chosen as the cluster's common time
+    /// source. Operators are warned unless these members are a majority.
     let agreeing: Int
 
-    /// Chooses the wall clock that cluster time follows: the median of `clocks`, the measured clocks of the members,
-    /// or, if no majority agrees with it, the clock nearest to the previous cluster time. `soFar` is what had to be
-    /// added to this node's monotonic clock to get the previous cluster time; nil at the first choice. Requires:
-    /// `clocks` is not empty.
+    /// Chooses the member's wall clock that serves as the cluster's common time: the median of `clocks`, which must not
+    /// be empty. If no majority of members is within `tolerance` of the median, the clock closest to the previous
+    /// choice is used instead. `soFar` is the previous choice, as an offset from this node's monotonic clock; nil the
+    /// first time.
     init(among clocks: [ClockReading], members: Int, toleranceMicroseconds tolerance: Int64, soFar: Int64?) {
         let sorted = clocks.sorted { $0.offset < $1.offset }
         let agreeing = { (clock: ClockReading) in sorted.count { $0.isWithin(tolerance, of: clock.offset) } }

@@ -1,9 +1,9 @@
-/// The time by which this node orders writes and measures ages: the median of the members' wall clocks, as heartbeats
-/// measure them (`ClockChoice`). Nodes with wrong wall clocks therefore create versions in the right order. This node's
-/// own wall clock is used as it is while it differs from the chosen one by less than the error of the measurement.
+/// Cluster time, by which this node orders writes and measures ages. It is the median of the members' wall clocks, as
+/// heartbeats measure them (`ClockChoice`), so even a node with a wrong clock creates versions in the right order. If
+/// this node's wall clock is within the measurement error of the median, the node uses its own clock unchanged.
 ///
-/// Between two measurements the monotonic clock continues cluster time, so that a jump of a wall clock, this node's
-/// own included, does not change it. Cluster time itself is not strictly monotonic; `HybridClock` is.
+/// Between two measurements, cluster time advances with the monotonic clock, so a jump of any wall clock does not
+/// affect it. A new measurement may set cluster time back; `HybridClock` provides timestamps that always increase.
 final class ClusterTime {
     private let own: NodeID
     private let clock: any TimeSource
@@ -13,8 +13,8 @@ final class ClusterTime {
     /// The other members of the cluster, whose clocks are measured. Empty before the bootstrap and on a single node,
     /// where cluster time is this node's own wall clock.
     private var others: [NodeID] = []
-    /// The other members whose wall clocks are not measured yet, except those that the failure detector considers dead.
-    /// As long as no majority of clocks agrees, the first choice of cluster time waits for them.
+    /// The other members that are not dead and whose wall clocks are not measured yet. This node waits for their clocks
+    /// before it first determines the cluster's common time, unless a majority of clocks agrees already.
     private var awaited: [NodeID] = []
     private var readings: [NodeID: ClockReading] = [:]
     /// The microseconds to add to this node's monotonic clock to get cluster time; nil while cluster time is unknown
@@ -22,8 +22,8 @@ final class ClusterTime {
     private var offset: Int64?
     private var errorMicroseconds: Int64 = 0
     private var agreeing = 1
-    /// The members whose wall clocks differ too much from cluster time, and by how many milliseconds each is ahead of
-    /// it. Operators are warned of them.
+    /// The members whose wall clocks are too far from the median of all members' clocks, for warnings to operators.
+    /// Each value is the difference in milliseconds, positive if the member's clock is ahead.
     private var skewed: [NodeID: Int64] = [:]
     /// Whether operators have been told that no majority of the members' clocks agrees, so that they are told only
     /// once.
@@ -40,7 +40,7 @@ final class ClusterTime {
         toleranceMicroseconds = Int64(settings.maximumClockSkewMilliseconds) * 1_000
     }
 
-    /// The current cluster time, in milliseconds since 1970.
+    /// The current time that all nodes share, normally the median of their wall clocks, in milliseconds since 1970.
     var milliseconds: UInt64 {
         guard let offset, !PlantedFault.offsetIgnored.isPlanted else { return clock.wallMilliseconds }
         return UInt64(max(monotonicMicroseconds + offset, 0)) / 1_000
@@ -59,7 +59,8 @@ final class ClusterTime {
 
 // Measurements.
 extension ClusterTime {
-    /// Continues cluster time after a restart, from the value that this node stored before.
+    /// Restores this node's estimate of cluster time (the median of the members' wall clocks) after a restart, from the
+    /// value that it saved in `row`.
     func restore(_ row: [UInt8]?) {
         guard let row, let stored = StoredTime(decoding: row) else { return }
         self.stored = stored
@@ -67,8 +68,8 @@ extension ClusterTime {
         offset = Int64(now) * 1_000 - monotonicMicroseconds
     }
 
-    /// Begins to derive cluster time from the wall clocks of the members that the cluster record lists. `isDead` tells
-    /// whether the failure detector considers a member dead.
+    /// Begins to compute cluster time, the median of the members' wall clocks, from the members listed in `record`.
+    /// `isDead` tells whether the failure detector considers a member dead.
     func adopt(_ record: ClusterRecord, isDead: (NodeID) -> Bool) {
         others = record.nodeIDs.filter { $0 != own }
         readings = readings.filter { others.contains($0.key) }
@@ -84,9 +85,9 @@ extension ClusterTime {
         if readings[member]?.isReplaced(by: reading) ?? true { readings[member] = reading }
     }
 
-    /// Chooses again which member's wall clock cluster time follows. Called after each measurement of a clock and at
-    /// least once per heartbeat interval. `isDead` tells whether the failure detector considers a member dead, so that
-    /// its clock is not waited for. The last measurement of a member that does not answer any more still counts.
+    /// Chooses the member whose wall clock serves as the cluster's common time. Called after each measurement of a
+    /// clock and at least once per heartbeat interval. The choice uses the latest measurement of every member, even an
+    /// unreachable one. It does not wait for the first measurement of a member for which `isDead` is true.
     func refresh(isDead: (NodeID) -> Bool) {
         guard !others.isEmpty else { return }
         defer { reportUncertainty() }
@@ -95,18 +96,18 @@ extension ClusterTime {
         let clocks = [ownReading] + others.compactMap { readings[$0] }
         let choice = ClockChoice(
             among: clocks, members: members, toleranceMicroseconds: toleranceMicroseconds, soFar: offset)
-        // After a restart, the cluster time that this node has stored is more reliable than the clocks of a minority of
-        // the members. It is kept until the clocks of a majority have been measured.
+        // Cluster time is the median of the members' wall clocks. After a restart, this node keeps the estimate saved
+        // on its disk until it has measured the clocks of a majority, because a minority of the clocks may be wrong.
         let isEnough = offset == nil
             ? choice.agreeing * 2 > members || awaited.isEmpty && clocks.count > 1
             : clocks.count * 2 > members
         guard isEnough else { return agreeing = 1 }
         agreeing = choice.agreeing
         let (chosen, error) = (choice.clock.offset, choice.clock.error(at: ownReading.takenAt))
-        // Cluster time follows this node's own wall clock if that agrees with the chosen clock. The two must really be
-        // close: if the chosen clock was measured long ago, its possible error is so large that a wrong clock seems to
-        // agree, too. [Otherwise: the chosen clock was last read a day ago, so that its error is 43 s. This node's
-        // clock is 5 s ahead, and is followed nevertheless.]
+        // The cluster follows the median of the members' wall clocks. This node uses its own clock instead if the two
+        // differ by no more than the measurement error. That allowance is capped, because the error grows with the age
+        // of the measurement. [Otherwise: the median clock was last measured a day ago, so the error is 43 s. This
+        // node's clock is 5 s ahead, and is used nevertheless.]
         let isOwnRight = ownReading.isWithin(min(error, toleranceMicroseconds), of: chosen)
         let followed = isOwnRight ? ownReading.offset : chosen
         offset = followed
@@ -145,11 +146,12 @@ extension ClusterTime {
     }
 }
 
-// Reports on cluster time for operators and other parts of the node: whether it is known, and which clocks are wrong.
+// Reports whether this node has determined cluster time (the median of the members' wall clocks), and which members'
+// clocks are wrong.
 extension ClusterTime {
-    /// The reason, as text, why this node does not accept writes of clients yet: it has never known cluster time, and
-    /// other members may still tell it. Nil while it accepts them. [Otherwise: a node with a new disk and a clock that
-    /// is a year ahead creates versions that no other write exceeds for a year.]
+    /// The reason, as text, why this node does not accept writes of clients yet: it is still waiting for the clocks of
+    /// other members to learn the cluster's common time. Nil if it accepts writes. [Otherwise: a node with a new disk
+    /// and a clock that is a year ahead creates versions that no other write exceeds for a year.]
     var problem: String? {
         guard offset == nil, !awaited.isEmpty else { return nil }
         let names = awaited.map(\.description).joined(separator: ", ")
@@ -181,14 +183,16 @@ extension ClusterTime {
     }
 }
 
-/// Cluster time as one node knows it, for operators.
+/// One node's report for operators on how well the members' wall clocks agree with their median, which is called
+/// cluster time.
 package struct ClusterTimeStatus: Equatable, Sendable {
-    /// How far this node's wall clock is ahead of cluster time, in milliseconds.
+    /// How many milliseconds this node's wall clock is ahead of the time that all nodes share, which is normally the
+    /// median of their clocks.
     package let wallClockAheadMilliseconds: Int64
-    /// Whether more than half of the members have wall clocks that agree with cluster time. If not, cluster time is
-    /// perhaps wrong, and operators are warned.
+    /// By how many milliseconds this node's estimate of cluster time may be wrong, because measuring takes time.
     package let errorMilliseconds: UInt64
-    /// Whether more than half of the members have wall clocks that agree with cluster time.
+    /// Whether more than half of the members have wall clocks close to the cluster's common time, from which writes get
+    /// their timestamps.
     package let isAgreed: Bool
     /// Warnings for operators about wall clocks of members that are wrong or unknown; nil if there are none.
     package let warning: String?

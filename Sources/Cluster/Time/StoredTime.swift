@@ -1,13 +1,14 @@
 internal import Base
 
-/// Cluster time as a node stores it on its disk, so that it is right from the first write after a restart, when no
-/// other member has answered yet. What is stored is the correction of the node's own wall clock, because a wrong clock
-/// is usually as wrong after the restart as before.
+/// The stored difference between this node's wall clock and cluster time, the median of all members' clocks. After a
+/// restart, it lets the node timestamp writes correctly before any other member has answered. This works because a
+/// wrong clock is usually off by the same amount after a restart.
 struct StoredTime: Equatable, Sendable {
-    /// The milliseconds to add to the node's wall clock after a restart to get cluster time.
+    /// The milliseconds to add to the node's wall clock after a restart to get cluster time, the median of the members'
+    /// wall clocks.
     let correctionMilliseconds: Int64
-    /// Cluster time when this value was stored, in milliseconds since 1970. After a restart, cluster time never begins
-    /// before it.
+    /// The cluster's common time as last saved to disk, in milliseconds since 1970. After a restart, the node resumes
+    /// from at least this time, even if its wall clock was set back.
     let clusterMilliseconds: UInt64
 
     private static let intervalMilliseconds: UInt64 = 60_000
@@ -18,14 +19,15 @@ struct StoredTime: Equatable, Sendable {
         self.clusterMilliseconds = clusterMilliseconds
     }
 
-    /// Returns the current cluster time, computed from the node's wall clock and the stored correction, but never a
-    /// time before the one that was stored. [Otherwise: a machine without a battery for its clock starts in 1970.]
+    /// Estimates the cluster's common time by adding the saved offset to this node's wall clock. The result is never
+    /// earlier than the time at which the offset was saved. [Otherwise: a machine without a battery for its clock
+    /// starts in 1970.]
     func milliseconds(wallMilliseconds: UInt64) -> UInt64 {
         max(UInt64(max(Int64(wallMilliseconds) + correctionMilliseconds, 0)), clusterMilliseconds)
     }
 
-    /// Whether the stored cluster time is to be replaced by `newer`, because the correction of the node's wall clock
-    /// has changed or a minute has passed.
+    /// Whether this saved reading of the cluster's common clock should be replaced on disk by `newer`: a minute has
+    /// passed, or the offset between that clock and this node's wall clock has changed by more than 10 ms.
     func isOutdated(by newer: StoredTime) -> Bool {
         let change = (newer.correctionMilliseconds - correctionMilliseconds).magnitude
         return change > Self.toleranceMilliseconds
@@ -33,8 +35,9 @@ struct StoredTime: Equatable, Sendable {
     }
 }
 
-// The encoding of the stored cluster time (`StoredTime`) on disk, field sizes in bytes: format (1), correction of the
-// node's wall clock (8), cluster time (8).
+// The encoding of `StoredTime` on disk, with field sizes in bytes: format version (1), offset from this node's wall
+// clock to cluster time (8), cluster time (8). Cluster time is the median of the members' wall clocks. The offset and
+// the time are in milliseconds.
 extension StoredTime {
     private static let format: UInt8 = 1
 
@@ -45,8 +48,8 @@ extension StoredTime {
         return bytes
     }
 
-    /// Decodes the stored cluster time. Nil for bytes that this program version cannot read; the node then measures
-    /// cluster time anew.
+    /// Decodes this node's saved estimate of the cluster's common time, the median of the members' clocks. Returns nil
+    /// for bytes that this program version cannot read; the node then measures the members' clocks again.
     init?(decoding bytes: [UInt8]) {
         guard bytes.count == 17, bytes[0] == Self.format, let correction = bytes.span.bigEndian(at: 1, as: UInt64.self),
             let time = bytes.span.bigEndian(at: 9, as: UInt64.self), time <= WireLimits.wallMilliseconds,

@@ -1,9 +1,8 @@
-/// Receives the begin and the end of each piece of work that a node does for a recorded request, such as a call to a
-/// replica, for example to create spans. Called on the event loop.
+/// Lets the cluster code create spans. It is notified at the start and the end of each step of a request that is
+/// sampled for tracing, such as a read from one replica. Its methods are called on the event loop.
 ///
-/// `began` returns a `RequestTrace` that identifies the new piece of work and is the parent of work done for it;
-/// `ended` is called with it exactly once. The cluster code calls `begin` and `end` instead, which skip unrecorded
-/// requests with a single comparison.
+/// `began` returns the ids of the new span, which must be passed to `ended` exactly once. The cluster code uses the
+/// wrappers `begin` and `end`, which skip unsampled requests with a single comparison.
 package protocol ClusterTracer: AnyObject {
     /// Begins the span of `work` under the span of `parent`. The result has the same request and trace ids, and a new
     /// span id.
@@ -13,8 +12,8 @@ package protocol ClusterTracer: AnyObject {
     func beganReplay(to target: MemberIndex, of writes: [RequestTrace]) -> RequestTrace
     func noted(_ moment: ClusterMoment, in work: RequestTrace)
     func ended(_ work: RequestTrace, _ end: ClusterWorkEnd)
-    /// Records that anti-entropy has repaired rows of one leaf. `startNanoseconds` is the time at which the comparison
-    /// of the leaf began, on the monotonic clock.
+    /// Records that anti-entropy has repaired rows of one Merkle tree leaf. `startNanoseconds` is the time at which the
+    /// comparison of the leaf began, on the monotonic clock.
     func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64)
 }
 
@@ -29,24 +28,24 @@ package struct RepairedRow: Sendable {
         case pulled
         /// This node had a newer version of the row, which it has sent to the other member.
         case pushed
-        /// This node has removed the row, because the other member had purged it.
+        /// Anti-entropy has removed the row from this node, because the peer had already purged the key as deleted.
         case dropped
     }
 
     package let repair: Repair
     package let table: TableState?
     package let key: ItemKey
-    /// The version of the row that both replicas hold after the repair, or, if the row was removed, the version that it
-    /// had.
+    /// The version of the row that both replicas hold after anti-entropy has repaired it. If the repair removed the
+    /// row, this is the version of the removed row.
     package let version: Version
 }
 
 package enum ClusterWork: Sendable {
     /// A span for a coordinator's work on one item, from the client's request to the response.
     case coordinate(CoordinatedWork)
-    /// A span for a call that this node sends to another member, until the answer arrives.
+    /// A span for a request that this node sends to another member. The span ends when the response arrives.
     case call(PeerCall.Operation, member: MemberIndex)
-    /// A span for a call that another member sent to this node, until this node has answered it.
+    /// A span that covers the handling of a request from another node, until this node has responded.
     case serve(PeerCall.Operation, sender: NodeID)
     case readStore
     case writeStore(valueBytes: Int)
@@ -71,7 +70,7 @@ package enum ClusterMoment: Equatable, Sendable {
     case versionsKnown(answers: Int, required: Int)
     /// Span event: enough replicas have stored the write durably.
     case quorumReached(acks: Int, required: Int)
-    /// Span event: more replicas are called, because those called first are slow.
+    /// Span event: the coordinator sends the request to more replicas, because those that it asked first are slow.
     case hedged
     /// Span event: too few replicas have the version that an operation found, so the operation writes it to more of
     /// them before it answers the client.
@@ -96,8 +95,8 @@ package enum ClusterWorkEnd: Equatable, Sendable {
     case unavailable(Unavailable)
     case read(ReadSource)
     case readFailed(StoreError)
-    /// The result of a span for a write: how the write ended, and, if it reached a commit batch, when that batch began
-    /// and was synced to disk.
+    /// The span covers a write to the local store. The values are the write's result and the times at which its RocksDB
+    /// write batch began and was synced to disk. The times are nil if the write never entered a batch.
     case written(WriteResult, CommitTimes?)
 
     package enum ReadSource: String, Sendable {
@@ -109,8 +108,8 @@ package enum ClusterWorkEnd: Equatable, Sendable {
     }
 }
 
-/// The facts about a commit batch that the spans of its writes show: the number of operations, when the batch began,
-/// and when its sync to disk began and ended. Times are in nanoseconds of the monotonic clock.
+/// The size and timing of a batch of writes that were committed to disk together, for the trace span of each write.
+/// Times are in nanoseconds of the monotonic clock.
 package struct CommitTimes: Equatable, Sendable {
     package let operations: Int
     package let startNanoseconds: UInt64
@@ -128,8 +127,8 @@ package struct CommitTimes: Equatable, Sendable {
 }
 
 extension ClusterTracer {
-    /// Starts the span of `work` under the span of `parent` and returns the trace with the new span. Returns `parent`
-    /// unchanged if the request is not recorded.
+    /// Starts a tracing span for `work` as a child of `parent`, and returns the new span's trace context. Returns
+    /// `parent` unchanged if the trace is not sampled.
     func begin(_ work: @autoclosure () -> ClusterWork, parent: RequestTrace) -> RequestTrace {
         parent.isRecorded ? began(work(), parent: parent) : parent
     }

@@ -1,11 +1,12 @@
 internal import Base
 
-// Wire layout of a message with answers (`AnswerBatch`), field sizes in bytes: envelope, number of tables that the
-// answers refer to (2), states of these tables, number of answers (2), answers.
+// Wire layout of a message with responses to another node's requests (`AnswerBatch`), field sizes in bytes: header that
+// names sender, target and cluster, number of tables that the responses refer to (2), a `TableState` for each table,
+// number of responses (2), responses.
 extension AnswerBatch {
-    /// The batch of answers encoded as a message to another node. An answer that does not fit into the message is
-    /// replaced by the error `overloaded`, after which the caller can ask for less. Answers to writes are so small that
-    /// they always fit. Requires: no more answers than a message may have.
+    /// Encodes these responses as one message to the node that sent the requests. A response that would make the
+    /// message too large is replaced by the error `overloaded`, so that the other node can ask for less data. Responses
+    /// to writes are so small that they always fit. Requires: at most `WireLimits.callsPerBatch` responses.
     package var encoded: [UInt8] {
         precondition(answers.count <= WireLimits.callsPerBatch, "a batch has more answers than the wire format allows")
         let (answers, weight) = fitting
@@ -21,8 +22,9 @@ extension AnswerBatch {
         }
     }
 
-    /// The answers that fit into one message, with `overloaded` in place of each one that does not. Space is reserved
-    /// for a small answer to every call, so that one large answer does not displace the others.
+    /// The responses to a peer's batch of requests, cut down to fit into one message: each response that does not fit
+    /// is replaced by the error `overloaded`. A little space is reserved for every response, so that a large one does
+    /// not displace the others.
     private var fitting: (answers: [PeerAnswer], weightBytes: Int) {
         let smallBytes = 3 + WireLimits.reasonBytes
         var weight = Envelope.maximumWireBytes + 4

@@ -1,16 +1,17 @@
 internal import Base
 
-/// The list of tables in a message between nodes. The calls and answers of the message refer to a table by its position
-/// in the list (2 bytes). Tables are listed in the order of first use, each once, and only if used, so the same calls
-/// always give the same bytes.
+/// The list of database tables in a message between nodes. To save space, the requests and responses in the message
+/// refer to a table by its position in this list (2 bytes). Each table that they use is listed once, in the order of
+/// first use, so the encoding is deterministic.
 struct BatchTables {
     private var states: [TableState] = []
     private var indices: [TableState: UInt16] = [:]
-    /// The table that was looked up last, as its position in the message's list of tables. It is tried first, because
-    /// consecutive calls of a message usually concern the same table.
+    /// The position of the most recently used table in the message's list of tables. A lookup tries it first, because
+    /// consecutive operations in a message between nodes usually concern the same table.
     private var last = 0
 
-    /// Returns the position of a table in the message's list of tables, to which the table is appended on first use.
+    /// Returns the index by which a message between nodes refers to a table. Appends the table to the message's list of
+    /// tables if it is not listed yet.
     @discardableResult
     mutating func index(of state: TableState) -> UInt16 {
         if last < states.count, states[last] == state { return UInt16(last) }
@@ -30,9 +31,9 @@ struct BatchTables {
     }
 }
 
-/// The list of tables in a received message. A call or answer may refer only to a table that an earlier call or answer
-/// has used, or to the first table of the list that is not used yet. So there is only one valid encoding of the same
-/// calls.
+/// The list of tables in a message from another node. The requests or responses in the message refer to a table by its
+/// index in this list. The tables must be listed in the order of their first use, so that each message has only one
+/// valid encoding.
 struct ReadBatchTables {
     private let states: [TableState]
     private var used = 0

@@ -1,8 +1,8 @@
 internal import Base
 
-// Wire layout of what a node knows about the bootstrap (`BootstrapView`), field sizes in bytes: number of expected
-// nodes (2), flags (1, bit 0: the record is final), length of the cluster record (4; 0 if there is none), cluster
-// record in its storage format, number of members that have accepted the record (2), their node ids.
+// The wire layout of a node's bootstrap progress (`BootstrapView`), field sizes in bytes: number of expected nodes (2),
+// flags (1, bit 0: the bootstrap is complete), length of the proposed cluster configuration (4; 0 if there is none),
+// that configuration in its storage format, number of members that have accepted it (2), their node ids.
 extension BootstrapView {
     private static let bootstrappedFlag: UInt8 = 1
 

@@ -1,15 +1,16 @@
 internal import Base
 
-// Wire layout of a message with calls (`CallBatch`), field sizes in bytes: envelope, number of tables that the calls
-// refer to (2), states of these tables, number of calls (2), calls.
+// Encodes a batch of requests to another node. The message contains, in this order: a header, the number of tables that
+// the requests refer to (2 bytes), the metadata of these tables, the number of requests (2 bytes), and the requests.
 extension CallBatch {
-    /// The batch of calls encoded as a message to another node. Requires: no more calls than a message may have, and
-    /// calls that together stay below its size limit.
+    /// This batch of requests, encoded as one message to another node. Requires: the batch is within a message's limits
+    /// on the number of requests and on bytes.
     package var encoded: [UInt8] {
         precondition(calls.count <= WireLimits.callsPerBatch, "a batch has more calls than the wire format allows")
         var tables = BatchTables()
         var weight = Envelope.maximumWireBytes + 4
-        // Swift's type `Span` gives access to each call in place. A loop over the array itself would copy each call.
+        // Swift's `Span` reads the elements of `calls` without copying them. A loop over the array itself would copy
+        // each element.
         let all = calls.span
         for index in all.indices {
             weight += all[index].weightBytes
@@ -24,7 +25,8 @@ extension CallBatch {
         }
     }
 
-    /// Decodes a message with calls. One malformed call makes the whole message invalid.
+    /// Decodes a message with a batch of requests from another node. One malformed request makes the whole message
+    /// invalid.
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .calls)
         let envelope = try Envelope(reading: &reader)

@@ -1,11 +1,12 @@
 internal import Base
 
-// Wire layout of a call about a change of the members (`ChangeCall`), field sizes in bytes: kind of the call (1), then
-// its argument. Kinds 1 (add) and 2 (remove) have a node id, kind 3 (cancel) has no argument, and kinds 4 (prepare) and
-// 5 (accept) have the length of a cluster record (4) and the record in its storage format. Earlier versions know only
-// these kinds. Kind 6 (promise) has a ballot (8), kind 7 (accept under a ballot above the first) a ballot (8) and a
-// record like kind 5, and kind 8 (replace) the node id of the member and that of the new node. Kind 9 (progress) has no
-// argument.
+// Wire layout of a request between nodes about a membership change, sizes in bytes: the kind (1), then its arguments.
+// Earlier program versions support only kinds 1 to 5.
+// - 1 (add), 2 (remove): a node id. 8 (replace): the ids of the old and the new node.
+// - 3 (cancel), 9 (progress): no argument.
+// - 4 (prepare), 5 (accept): a length (4), then the proposed cluster configuration in its storage format.
+// - 6 (promise): a Paxos ballot (8).
+// - 7 (accept under a ballot above the first): a Paxos ballot (8), then the arguments of kind 5.
 extension ChangeCall {
     private enum Kind: UInt8 {
         case add = 1
@@ -83,9 +84,9 @@ extension ChangeCall {
     }
 }
 
-// Wire layout of the report how far a member has copied the partitions that it gets by a change of the members, field
-// sizes in bytes: number of these partitions (4), number of copied partitions (4), copied items (8), copied bytes (8),
-// milliseconds that the copying has taken so far (8).
+// During a membership change, a member copies its newly assigned partitions and reports its progress. The report has
+// this wire layout, with field sizes in bytes: partitions to copy in total (4), copied partitions (4), copied items
+// (8), copied bytes (8), milliseconds spent copying (8).
 extension CopyProgress {
     static let wireBytes = 32
 
@@ -109,8 +110,8 @@ extension CopyProgress {
 }
 
 extension [UInt8] {
-    /// Appends the length of a cluster record (4 bytes) and the record in its storage format. If there is no record,
-    /// only the length 0 is appended.
+    /// Appends a cluster configuration (members and replication settings): its length in 4 bytes, then the same
+    /// encoding as on disk. For nil, only the length 0 is appended.
     mutating func appendRecord(_ record: ClusterRecord?) {
         let record = record?.encoded ?? []
         precondition(record.count <= WireLimits.recordBytes, "a cluster record is larger than the wire format allows")
@@ -120,7 +121,7 @@ extension [UInt8] {
 }
 
 extension WireReader {
-    /// Reads the length of a cluster record, and then the record. Returns nil if the length is 0.
+    /// Decodes a cluster configuration that is preceded by its length in bytes. Returns nil if the length is 0.
     mutating func optionalRecord() throws(WireError) -> ClusterRecord? {
         let start = offset
         let length = Int(try integer(UInt32.self, .record))
@@ -136,8 +137,8 @@ extension WireReader {
 
     mutating func ballot() throws(WireError) -> Ballot { Ballot(rawValue: try integer(UInt64.self, .number)) }
 
-    /// Reads a ballot, and the cluster record that was accepted under it. Returns nil if there is no record; then the
-    /// ballot must be 0.
+    /// Decodes the Paxos proposal that a member has accepted: the ballot number, then the proposed cluster
+    /// configuration. Returns nil if the message contains no configuration; the ballot must then be 0.
     mutating func optionalAcceptance() throws(WireError) -> Acceptance? {
         let start = offset
         let ballot = try ballot()

@@ -1,9 +1,9 @@
 internal import Base
 
-// Wire layout of the envelope, the head of a message with calls or answers, field sizes in bytes: cluster id (16), hash
-// of the cluster record (8), length of the sender's node id (1), that id, length of the target's node id (1), that id,
-// store id of the sender (16), boot nonce of the sender (8), number of members with a replaced data directory (2),
-// index (2) and new store id (16) of each.
+// Wire layout of the header of requests and responses between nodes, field sizes in bytes: cluster id (16), hash of the
+// cluster configuration (8), length of the sender's node id (1), that id, length of the receiver's node id (1), that
+// id, id of the sender's data directory (16), random id of the sender's process (8), number of members whose data
+// directory was replaced (2), and for each such member its index (2) and the id of its new directory (16).
 extension Envelope {
     static let maximumWireBytes = 2 * StoreID.byteCount + 16 + 2 * (1 + NodeID.maximumBytes) + 2
         + WireLimits.knownNodes * Replacement.wireBytes

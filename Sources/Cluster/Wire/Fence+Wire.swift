@@ -1,7 +1,9 @@
 internal import Base
 
-// Wire layout of the request for a fence (`FenceRequest`), field sizes in bytes: version (16), flags (1, bit 0: the
-// coordinator knows a version, bit 1: the write only settles the key), known version (16, only if bit 0 is set).
+// Wire layout of `FenceRequest`, which asks a replica to refuse writes of a key that are older than a coming
+// conditional write. Field sizes in bytes: version of the conditional write (16), flags (1), version of the item that
+// the coordinator has read (16, optional). Flag bit 0 means that the last field is present. Bit 1 means that the write
+// changes only the item's version, not its value.
 extension FenceRequest {
     static let maximumWireBytes = 2 * Version.byteCount + 1
     private static let knownFlag: UInt8 = 1
@@ -21,9 +23,9 @@ extension FenceRequest {
     }
 }
 
-// Wire layout of the answer of a replica that grants a fence (`FenceGrant`), field sizes in bytes: flags (1, bit 0: an
-// item follows, bit 1: the replica holds the version that the coordinator knows, bit 2: the replica is recovering),
-// item (only if bit 0 is set).
+// Wire layout of a replica's promise to refuse writes older than a conditional write (`FenceGrant`), field sizes in
+// bytes: flags (1, bit 0: the key's current item follows, bit 1: the coordinator has that item already, bit 2: the
+// replica is recovering from a lost disk), item (only if bit 0 is set).
 extension FenceGrant {
     private static let itemFlag: UInt8 = 1
     private static let knownFlag: UInt8 = 2
@@ -57,8 +59,8 @@ extension FenceGrant {
 }
 
 extension Version {
-    /// A version that no write has. A replica that does not vote yet answers a write with `superseded` and this
-    /// version, to say that it has stored the write. Nodes of earlier versions take this answer for an acknowledgement.
-    /// That does no harm: a cluster with such a node makes no conditional writes.
+    /// A sentinel version that no write has. On the wire, the answer `superseded` with this version means: the write is
+    /// stored, but the replica may have lost data and must not count in the quorum. Nodes with older software count it
+    /// anyway. That is harmless: the rule protects only conditional writes, and a cluster with such a node makes none.
     static let storedByNonvoter = Version(clock: HybridTimestamp(rawValue: 0), writeID: 1)
 }

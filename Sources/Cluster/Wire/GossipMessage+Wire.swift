@@ -53,8 +53,9 @@ extension GossipMessage {
 }
 
 // Wire layout of a node's description of itself (`NodeDescription`), field sizes in bytes: length of the node id (1),
-// node id, length of the address (1), address, store id (16), boot counter (8), boot nonce (8), durable sequence (8),
-// durable sequence when the store was opened (8), flags (1, bit 0: recovering).
+// node id, length of the address (1), address, id of the data directory (16), number of times that the directory was
+// opened (8), random id of this process (8), sequence number of the last durable write (8), the same number at process
+// start (8), flags (1, bit 0: recovering lost data).
 extension NodeDescription {
     static let minimumWireBytes = 2 + 1 + StoreID.byteCount + 32 + 1
     private static let recoveringFlag: UInt8 = 1

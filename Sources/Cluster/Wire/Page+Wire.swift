@@ -14,8 +14,8 @@ extension Page {
         }
     }
 
-    /// Whether the scan page has no more entries than the wire format allows. A page with more is not sent; the caller
-    /// receives the error `overloaded` instead.
+    /// Whether this page of scan results has no more rows than a message between nodes may carry. A larger page is not
+    /// sent; the node that requested it receives the error `overloaded` instead.
     var isWithinLimits: Bool { entries.count <= WireLimits.pageEntries }
 
     func append(to bytes: inout [UInt8]) {

@@ -15,8 +15,8 @@ extension PageRequest {
         17 + prefix.count + (start?.count ?? 0) + (end?.count ?? 0) + (after?.count ?? 0)
     }
 
-    /// Appends the request for one page of a scan to a message. The name of the table is not part of it, because the
-    /// call that contains the request has already named the table.
+    /// Encodes the request for one page of a scan and appends it to a message for another node. The table's name is
+    /// left out, because it comes earlier in the message.
     func append(to bytes: inout [UInt8]) {
         precondition(
             (1...WireLimits.pageEntries).contains(limit) && (1...WireLimits.pageBytes).contains(maximumBytes),
@@ -35,8 +35,8 @@ extension PageRequest {
             | (end != nil ? Self.endFlag : 0) | (after != nil ? Self.afterFlag : 0)
     }
 
-    /// Clients may send bounds of any length. The bytes of a bound beyond the length of the longest possible key make
-    /// no difference to the range of keys, so they are cut off.
+    /// Appends a bound of a scan's key range, with a 2-byte length prefix. A bound longer than any valid key is
+    /// truncated to `WireLimits.boundBytes`, which does not change which keys are in the range.
     private static func append(_ bound: [UInt8], to bytes: inout [UInt8]) {
         let kept = bound.prefix(WireLimits.boundBytes)
         bytes.appendBigEndian(UInt16(kept.count))

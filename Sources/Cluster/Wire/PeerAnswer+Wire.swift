@@ -1,6 +1,6 @@
 internal import Base
 
-/// The first byte of an encoded answer, which identifies its kind.
+/// The first byte of one node's encoded response to another node. The byte identifies the kind of response.
 enum AnswerCode: UInt8 {
     case noVersion = 1
     case version = 2
@@ -17,8 +17,8 @@ enum AnswerCode: UInt8 {
     case roots = 13
     case leaves = 14
     case rows = 15
-    // Nodes of earlier versions do not know the codes of the answers below. They make no conditional writes, and so
-    // need none of these answers.
+    // The following response types are used only for conditional writes and membership changes. Nodes with older
+    // software cannot decode them, but do not need to, because they perform neither operation.
     case granted = 16
     case fenced = 17
     case overtaken = 18
@@ -61,8 +61,8 @@ extension PeerAnswer {
         }
     }
 
-    /// The table whose state the answer contains; nil for an answer without the state of a table. An encoded answer
-    /// refers to the state by its position in the message's list of tables.
+    /// The table metadata that a `.table` response carries; nil for all other responses. On the wire, a message lists
+    /// the metadata of its tables once, and the response contains only an index into that list.
     var table: TableState? {
         if case .table(let state) = self { state } else { nil }
     }

@@ -1,6 +1,6 @@
 internal import Base
 
-/// The first byte of an encoded call, which identifies its operation.
+/// The first byte of an encoded request between nodes. It identifies the operation, such as get or put.
 enum CallCode: UInt8 {
     case version = 1
     case get = 2
@@ -16,8 +16,8 @@ enum CallCode: UInt8 {
     case list = 12
     case promise = 13
     case purge = 14
-    // Nodes of earlier versions do not know the codes of the calls below, and refuse a message with such a call. So
-    // these calls are sent only when every member has announced that it knows them.
+    // Nodes with older software refuse a message that contains one of the following request types. So these requests
+    // are sent only when every member has announced that it supports them.
     case fence = 16
     case settleFences = 17
     case change = 19
@@ -29,8 +29,8 @@ enum CallCode: UInt8 {
 extension PeerCall {
     static let minimumWireBytes = 1 + 4 + 26
 
-    /// The size of the call in bytes, as counted towards the limits of queues and messages. It includes the state of
-    /// the call's table, and never changes for a given call.
+    /// The bytes that this request counts towards the size limits of send queues and of messages to peers. The number
+    /// includes the table metadata sent with the request, and never changes for a given request.
     package var weightBytes: Int {
         Self.minimumWireBytes + trace.requestID.count + operation.weightBytes
     }
@@ -97,8 +97,9 @@ extension PeerCall.Operation {
         }
     }
 
-    /// The table that the encoded call names by its position in the message's list of tables. Nil for a call that
-    /// concerns no table, or that contains the table's name instead.
+    /// The table that this request to a peer refers to. A message lists each table once, and its requests carry an
+    /// index into that list. Nil if the request needs no such index, because it concerns no table or carries the
+    /// table's name.
     var table: TableState? {
         switch self {
         case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
@@ -126,9 +127,9 @@ extension PeerCall.Operation {
         }
     }
 
-    /// Decodes the arguments of a call from the message. `code` is the call's first byte, which tells the operation and
-    /// so which arguments follow. For an operation on a table, the first argument is the table's position in the
-    /// message's list of tables.
+    /// Decodes the arguments of one request in a message from another node. `code`, the request's first byte,
+    /// identifies the operation and so determines which arguments follow. The message lists its tables once (`tables`),
+    /// and a request refers to a table by its index in that list.
     fileprivate init(
         _ code: CallCode, reading reader: inout WireReader, tables: inout ReadBatchTables
     ) throws(WireError) {

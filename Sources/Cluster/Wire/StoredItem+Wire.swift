@@ -1,12 +1,13 @@
 internal import Base
 
 // Wire layout of an item or a tombstone (`StoredItem`), field sizes in bytes: version (16), flags (1, bit 0: tombstone,
-// bit 3: stored by a conditional write), lineage (only if bit 3 is set), length of the value (4), value. The value of a
-// tombstone is empty.
+// bit 3: stored by a conditional write), list of the item's recent writes (only if bit 3 is set), length of the value
+// (4), value. The value of a tombstone is empty.
 extension StoredItem {
     static let minimumWireBytes = Version.byteCount + 1 + 4
     static let tombstoneFlag: UInt8 = 1
-    /// The flag of an item that a conditional write stored. The lineage of the item follows the flags.
+    /// The bit in an encoded item's flags byte that is set if a conditional write stored the item. The flags byte is
+    /// then followed by the item's lineage: the list of writes from which its value was computed.
     static let conditionalFlag: UInt8 = 8
 
     /// The encoded size of the item in bytes, which counts towards the size limit of a message between nodes.
@@ -35,8 +36,8 @@ extension StoredItem {
 }
 
 extension WireReader {
-    /// Reads the lineage of an item: the list of the writes that led to its value. Throws if it does not end with
-    /// `version`, the item's own version.
+    /// Decodes an item's lineage, the list of the writes that led to its value, from a peer's message. Throws unless
+    /// the last write in the list has `version`, the item's own version.
     fileprivate mutating func lineage(of version: Version) throws(WireError) -> Lineage {
         let start = offset
         let header = try bytes(Lineage.headerBytes, .lineage)

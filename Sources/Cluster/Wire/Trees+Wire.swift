@@ -1,6 +1,6 @@
 internal import Base
 
-// Wire encoding of anti-entropy and purge calls.
+// Wire encoding of the messages that nodes send each other for anti-entropy and for purging tombstones.
 
 // Wire layout of the digests that two members compare first in anti-entropy (`TreeDigest`), field sizes in bytes:
 // digest of the partitions that both hold (8), digest of the table catalog (8).
@@ -16,9 +16,9 @@ extension TreeDigest {
     }
 }
 
-// Wire layout of the request for one page of a leaf's rows (`LeafRequest`), field sizes in bytes: partition (2), leaf
-// (1), flags (1, bit 0: the page begins after a given row), place of that row (only if bit 0 is set), maximum number of
-// rows (2).
+// Wire layout of `LeafRequest`, which asks for one page of the rows in a Merkle tree leaf. Field sizes are in bytes:
+// partition (2), leaf (1), flags (1, bit 0: the page begins after a given row), table id and key of that row (only if
+// bit 0 is set), maximum number of rows (2).
 extension LeafRequest {
     private static let afterFlag: UInt8 = 1
 
@@ -45,8 +45,8 @@ extension LeafRequest {
     }
 }
 
-// Wire layout of the place of a row within a leaf (`RowPlace`), field sizes in bytes: table id (8), length of the key
-// (2), key.
+// Wire layout of `RowPlace`, which identifies an item by table and key. Field sizes are in bytes: table id (8), length
+// of the key (2), key.
 extension RowPlace {
     var wireBytes: Int { 10 + key.bytes.count }
 
@@ -61,8 +61,8 @@ extension RowPlace {
     }
 }
 
-// Wire layout of the leaf digests of one partition (`PartitionLeaves`), field sizes in bytes: partition (2), purge mark
-// (8), flags (1, bit 0: recovering), leaf digests (8 each).
+// Wire layout of the Merkle tree leaves of one partition (`PartitionLeaves`), field sizes in bytes: partition (2),
+// timestamp up to which tombstones are purged (8), flags (1, bit 0: the replica is recovering), leaf digests (8 each).
 extension PartitionLeaves {
     static let wireBytes = 2 + 8 + 1 + 8 * KeyPlace.leavesPerPartition
     private static let recoveringFlag: UInt8 = 1
@@ -166,8 +166,8 @@ extension [UInt8] {
         for partition in leaves { partition.append(to: &self) }
     }
 
-    /// Appends the states of all tables to a message. Wire layout, field sizes in bytes: number of tables (4), their
-    /// states. Requires: no more tables than a message may contain.
+    /// Appends the table catalog to a message: the number of tables (4 bytes), then the metadata (`TableState`) of each
+    /// table. Requires: at most `WireLimits.tablesInCatalog` tables.
     mutating func appendCatalog(_ states: [TableState]) {
         appendBigEndian(UInt32(states.count))
         for state in states { state.append(to: &self) }

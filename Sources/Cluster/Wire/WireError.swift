@@ -15,7 +15,8 @@ package enum WireError: Error, Equatable, Sendable {
     case invalid(WireField, offset: Int)
 }
 
-/// The kind of a message between nodes (calls, answers or a heartbeat), stored in the sixth byte of the message.
+/// The kind of a message between nodes: requests, responses, a heartbeat or backup data. It is stored in the sixth byte
+/// of the message.
 package enum WireKind: UInt8, Sendable {
     case calls = 1
     case answers = 2

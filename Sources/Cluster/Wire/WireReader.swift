@@ -128,7 +128,8 @@ extension WireReader {
         }
     }
 
-    /// Reads a purge mark or promise. The highest timestamp is rejected, because no version could exceed it.
+    /// Decodes, from a peer's message, the timestamp up to which tombstones are or will be purged. Throws if it is the
+    /// highest possible timestamp, because new writes need a higher one and would all be rejected.
     mutating func mark() throws(WireError) -> HybridTimestamp {
         let start = offset
         let clock = try integer(UInt64.self, .version)
@@ -136,7 +137,8 @@ extension WireReader {
         return HybridTimestamp(rawValue: clock)
     }
 
-    /// Reads a version. Zero is rejected because it is never issued, the highest clock because nothing could follow it.
+    /// Reads an item's version from the message. Rejects version zero, which no write has, and a version with the
+    /// highest possible timestamp, which no later write could exceed.
     mutating func version() throws(WireError) -> Version {
         let start = offset
         let clock = try integer(UInt64.self, .version)
