@@ -1,6 +1,6 @@
-/// The time that the store has been open, summed over all runs of the process, in milliseconds. It measures the age of
-/// hints. Its row is written beside hints and when the store closes, so a crash loses at most the time since the last
-/// hint was stored.
+/// The time that the store has been open, summed over all runs of the process, in milliseconds. It is the clock by
+/// which the age of hints is measured. The value is saved to disk whenever a hint is stored and when the store closes,
+/// so a crash loses at most the time since the last hint was stored.
 struct CumulativeUptime: Sendable {
     private let earlierMilliseconds: UInt64
     private let openedAtNanoseconds: UInt64

@@ -11,7 +11,8 @@ internal import Cluster
 /// `cache`; `durability` belongs to one thread at a time.
 final class Engine: Sendable {
     let directory: String
-    /// The acknowledged writes that the directory had lost when it was opened; nil if there are none.
+    /// The evidence, found when the data directory was opened, that acknowledged writes are missing from it, such as a
+    /// truncated write-ahead log. Nil if there was no such evidence.
     let lostWrites: LostWrites?
     /// The file `SYNCED` with the number of the last write that was synced to disk, by which a store that opens notices
     /// lost writes. Used by the thread that opens the store, then by the commit thread.
@@ -38,8 +39,8 @@ final class Engine: Sendable {
         self.openFiles = openFiles
         cache = BlockCache(bytes: blockCacheBytes)
         try DataDirectory.prepare(directory)
-        // Deletes the placeholder files that keep disk space from other programs. RocksDB would end the process if a
-        // full disk had no room for the first lines of its text log.
+        // Frees the disk space that the store has reserved with placeholder files. RocksDB writes to its info log when
+        // it opens, and would abort the process if the disk were full.
         var reserve = DiskReserve(directory: directory)
         reserve.release()
         durability = DurabilityFile(directory: directory)
@@ -55,9 +56,9 @@ final class Engine: Sendable {
             guard acceptsLoss || durability.earlier?.hasReplicas == true else {
                 throw .lostWrites(directory: directory, evidence: damage.evidence)
             }
-            // The damaged end of RocksDB's log is about to be dropped. After that, only the file `SYNCED`, which has
-            // the number of the last acknowledged write, shows that writes are lost. It is synced first, so that the
-            // next opening notices the loss, too, if a crash comes before the store has recorded it.
+            // Opening the database discards the damaged end of RocksDB's write-ahead log. The only evidence of the lost
+            // writes is then the file `SYNCED`, which holds the sequence number of the last acknowledged write. That
+            // file is synced first, so that the loss is still detected if the machine crashes now.
             durability.syncEarlierRecord()
             database = try Self.open(directory, cache, openFiles, .existing, log: .untilDamage)
             self.lostWrites = damage
@@ -85,8 +86,8 @@ final class Engine: Sendable {
         }
     }
 
-    /// Finds out whether a damaged log file is the only reason why the database could not be opened. Returns the writes
-    /// after the damage, which are lost then; nil if there is another reason. Changes nothing in the directory.
+    /// Tests whether a database that failed to open can be opened when its write-ahead log is replayed only up to the
+    /// first damaged record. If so, describes the writes that this loses; otherwise returns nil. Changes no files.
     private static func damagedLog(
         in directory: String, after failure: StoreOpenError, _ cache: BlockCache, _ openFiles: Int
     ) -> LostWrites? {
@@ -117,8 +118,8 @@ final class Engine: Sendable {
         return try useDatabase(body)
     }
 
-    /// Calls `body` with the database, and registers damaged data that it meets. Requires: the caller holds the lock
-    /// that keeps the database from being replaced.
+    /// Calls `body` with the database. If `body` fails on damaged data, records the damage for the operator. Requires:
+    /// the caller holds the lock that keeps the database from being reopened.
     private func useDatabase<Output>(_ body: (Database) throws(StoreError) -> Output) throws(StoreError) -> Output {
         guard let database else { throw .closed }
         do throws(StoreError) {
@@ -146,9 +147,9 @@ final class Engine: Sendable {
 
     var blockCacheUsedBytes: UInt64 { cache.usedBytes }
 
-    /// Closes the database and opens it again, which drops every error that RocksDB keeps. If it cannot be opened for
-    /// writing, it is opened read-only, so that reads go on. The column families `damagedFamilies`, which have a
-    /// damaged table file, are no longer compacted. For the commit thread.
+    /// Closes and reopens the database to clear RocksDB's error state. If opening for writing fails, opens it read-only
+    /// so that reads go on, and throws. Compaction is turned off for `damagedFamilies`, the column families with a
+    /// damaged table file. Only the commit thread may call this method.
     func reopen(damagedFamilies: Set<Family>) throws(StoreOpenError) {
         lock.lockForWriting()
         defer { lock.unlock() }
@@ -171,16 +172,16 @@ final class Engine: Sendable {
     }
 }
 
-// Tells readers which tables are being deleted. The rows of a deleted table are removed before the event loop knows of
-// the deletion. So a reader that finds no row checks here whether the row is missing because of that.
+// Tracks which tables are being deleted. A table's rows are deleted before the in-memory table catalog is updated. So a
+// read that finds no row checks here whether to report "table deleted" or "item not found".
 extension Engine {
-    /// Marks a table as being dropped, so that a reader that misses a row can tell why. Called before the batch that
-    /// deletes the table's rows.
+    /// Marks a table as being dropped, so that a read that finds no row reports "table deleted" instead of "item not
+    /// found". Called before the table's rows are deleted.
     func beginDropping(_ table: TableID) {
         droppedTables.withLock { _ = $0.insert(table) }
     }
 
-    /// Ends the marking of a table as being dropped. Called when the batch that deletes the table's rows has failed.
+    /// Removes a table from the set of tables being dropped, because the write that deletes its rows has failed.
     func cancelDropping(_ table: TableID) {
         droppedTables.withLock { _ = $0.remove(table) }
     }

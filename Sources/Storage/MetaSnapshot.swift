@@ -1,20 +1,21 @@
 internal import Cluster
 
-/// Rows of the `meta` family that both the event loop and the commit thread keep in memory: all of them, as read when
-/// the store is opened, or those that one batch changed.
+/// A copy of the store's metadata from the column family `meta`. It holds either all metadata, as read when the store
+/// opens, or only the changes of one commit. The event loop and the commit thread use it to keep the metadata in
+/// memory.
 struct MetaSnapshot: Sendable {
     var storeID: StoreID?
-    /// The contents of the rows in which the node stores what it knows about its cluster. Empty bytes stand for a
-    /// removed row, except in the row with the members and the replication settings, which may be empty.
+    /// The encoded value of each row of cluster metadata. An empty value means that the row was deleted, except in the
+    /// row with the member list and replication settings, which can exist and be empty.
     var cluster: [ClusterRow: [UInt8]] = [:]
-    /// The clocks up to which each partition rejects late writes and has purged its tombstones. Partitions in which no
-    /// purge has ever begun are left out.
+    /// Two timestamps for each partition: up to one it rejects late writes, and up to the other it has purged its
+    /// tombstones. Partitions in which no purge has ever begun are left out.
     var purgeMarks: [PartitionID: PurgeMark] = [:]
     /// The counts and bytes of the hints for each member, keyed by the member's index.
     var hintTotals: [MemberIndex: HintTotals] = [:]
 
-    /// The fence of each key that has one: the version below which writes of the key are refused. In the changes of a
-    /// batch, version zero means that the fence is removed.
+    /// For each key, the version below which this replica has promised to refuse writes, to protect a conditional write
+    /// of that key. In a snapshot that lists only changes, version zero means that the promise is removed.
     var fences: [RowPlace: Version] = [:]
 
     mutating func merge(_ changes: MetaSnapshot) {
@@ -25,8 +26,9 @@ struct MetaSnapshot: Sendable {
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
     }
 
-    /// The clocks up to which each partition rejects late writes and has purged its tombstones. They are returned as an
-    /// array indexed by partition, because every write looks them up.
+    /// Returns two timestamps for each partition: the one up to which its tombstones are purged, and the one up to
+    /// which it rejects writes as too old. The result is an array indexed by partition, because every write needs a
+    /// fast lookup.
     func purgeMarks(partitions: Int) -> [PurgeMark] {
         (0..<partitions).map { purgeMarks[PartitionID($0)] ?? PurgeMark() }
     }

@@ -1,30 +1,32 @@
-/// Limits of the storage of one node: sizes of commits, pages, the leaf journal and RocksDB's buffers, and the disk
-/// space that is kept free.
+/// The limits of one node's storage, such as the sizes of write batches, scan results and RocksDB's buffers, and the
+/// disk space that is kept free.
 enum StorageLimits {
-    // The limits of one commit batch: the number of its commands, and their bytes.
+    // The maximum number of queued writes, and of their bytes, that are committed in one RocksDB write batch.
     static let operationsPerBatch = 1024
     static let bytesPerBatch = 8 << 20
 
-    /// The bytes that each write adds to the size of the commit queue, besides the length of its keys and values.
+    /// The estimated overhead of one queued write, in bytes. It counts toward the size limit of the commit queue, in
+    /// addition to the write's keys and values.
     static let operationOverheadBytes = 128
     /// RocksDB compacts a table file soon if many of its rows are deletions: at least `deletionsPerWindow` among
     /// `deletionWindowRows` successive rows.
     static let deletionWindowRows = 4_096
     static let deletionsPerWindow = 1_024
-    /// The most rows that one purge may remove in a commit, and the most hints that may be removed by one command.
+    /// The most tombstones or hints that a caller may ask the store to remove at once. It limits the size of a RocksDB
+    /// write batch.
     static let rowsPerCommand = 65_536
-    /// The bytes that each row of a purge, and each hint to be removed, adds to the size of its command in the commit
-    /// queue, besides the length of its key.
+    /// A queued removal of a tombstone or hint counts as this many bytes, plus the length of its key, towards the size
+    /// limit of the store's write queue.
     static let rowOverheadBytes = 32
 
-    // The limits of the journal in which commits record their changes of Merkle tree leaves. At its size limit, the
-    // following batches write these leaves to their own rows, some in each batch, and the old entries are deleted. A
-    // journal of that size has about 195,000 changes, which the store replays when it is opened.
+    // Each Merkle tree leaf is stored in a RocksDB row. Commits do not update these rows, but append the changes to a
+    // journal, which is replayed when the store opens. When the journal reaches this size (about 195,000 changes), the
+    // rows are brought up to date, a few per commit, and the journal is trimmed.
     static let leafJournalBytes = 8 << 20
     static let leafRecordsPerBatch = 64
 
-    // The limits of the cache of recently written versions, with which most writes are accepted or refused without a
-    // lookup in RocksDB: at most 32,768 slots, each with a key of at most 128 bytes, about 8 MiB.
+    // The size of the cache of recently written versions: at most 32,768 keys of at most 128 bytes each, about 8 MiB.
+    // The cache saves most RocksDB lookups that check whether a write is newer than the stored item.
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128
 
@@ -32,20 +34,21 @@ enum StorageLimits {
     static let pageEntries = 10_000
     static let pageBytes = 16 << 20
 
-    // Limits on one answer that lists a leaf's entries, and on one page of hints read from the disk.
+    // The most rows that one read of a Merkle tree leaf returns, and the most hints and bytes that one read of stored
+    // hints returns.
     static let leafRows = 4096
     static let hintRows = 4096
     static let hintBytes = 16 << 20
 
-    /// How many damaged blocks and records on the disk the store remembers and reports to the operator. A disk with
-    /// more of them is beyond repair.
+    /// The maximum number of corrupt RocksDB blocks and rows that the store tracks and reports to the operator. A disk
+    /// with more damage than this is considered beyond repair.
     static let damagedPlaces = 1024
     static let damagedRows = 10_000
-    /// When the scrub meets a damaged block, it reads this many of the following rows one by one, to find out which of
-    /// them are damaged. A block of items has 2 KiB, so these rows reach beyond it.
+    /// When a RocksDB iterator fails at a corrupt block, the store reads up to this many of the following items one by
+    /// one to find out which are unreadable. A block of 2 KiB holds fewer items, so these reads cover the whole block.
     static let rowsAroundDamage = 512
-    /// A column family with a damaged table file is copied in steps of this size, after each of which waiting writes
-    /// are committed.
+    /// To get rid of a damaged table file, the store copies the readable rows to a new column family. It copies this
+    /// many bytes at a time, and commits waiting writes in between.
     static let copiedBytesPerStep = 1 << 20
 
     // Sizes and counts with which the store configures RocksDB, such as the sizes of its memtables.
@@ -58,16 +61,16 @@ enum StorageLimits {
     static let backgroundJobs: Int32 = 2
     static let manifestFileBytes = 4 << 20
     static let bytesPerSync: UInt64 = 1 << 20
-    /// The level at which RocksDB writes only header lines to its own log file: InfoLogLevel::HEADER_LEVEL, which the C
-    /// interface of RocksDB does not name.
+    /// RocksDB's least verbose log level, `InfoLogLevel::HEADER_LEVEL`, which logs only startup information such as the
+    /// version and the options. The C API has no constant for it.
     static let headerLogLevel = 5
 
-    // A file system with fewer bytes than this limit counts as small: RocksDB's buffers, log and table files on it are
-    // smaller in proportion.
+    // On a file system smaller than this many bytes, RocksDB's write buffers, write-ahead log and table files are
+    // scaled down in proportion to the file system's size, so that they do not fill the disk.
     static let fullSizeDiskBytes: UInt64 = 2 << 30
     static let smallestWriteBufferBytes = 64 << 10
-    /// How many times larger a small file system is than the largest table file that RocksDB writes on it. A compaction
-    /// needs free space for about eight table files; half of the disk reserve has room for sixteen.
+    /// On a small file system, a RocksDB table file is limited to the file system's size divided by this number.
+    /// Sixteen such files fit into half of the disk space kept free for compactions; a compaction needs about eight.
     static let tableFileShare: UInt64 = 256
     static let tableFileBytes: UInt64 = 64 << 20
     static let manifestPreallocationBytes = 64 << 10
@@ -75,17 +78,18 @@ enum StorageLimits {
     // Limits for the disk reserve: the free disk space that items may not use, so that deletes and compactions still
     // work when the disk is full.
     static let diskReserveBytes: UInt64 = 256 << 20
-    /// The size of a small file system divided by that of its disk reserve, the free space that items may not use.
+    /// The file system's size is divided by this number to get the space kept free for deletes and compactions. The
+    /// result is capped at `diskReserveBytes`.
     static let diskReserveShare: UInt64 = 8
-    /// The disk space that is kept free for deletes and compactions on a file system with less than 64 MiB, but at most
-    /// a quarter of the file system. It does not shrink further, because a compaction needs room for several table
-    /// files, and each of them can hold some large items however small the file system is.
+    /// The minimum disk space kept free for deletes and compactions, capped at a quarter of the file system. It matters
+    /// only on file systems smaller than 64 MiB, where the usual eighth would be too little to compact several files
+    /// with large items.
     static let smallestDiskReserveBytes: UInt64 = 8 << 20
-    /// The most bytes of the disk reserve (the space that items may not use) that placeholder files occupy, so that
-    /// other programs cannot use them. The store deletes these files when it needs the space.
+    /// The maximum total size of the placeholder files with which the store reserves disk space for deletes and
+    /// compactions. Other programs cannot fill that space, and the store deletes the files when it needs the space.
     static let heldReserveBytes: UInt64 = 32 << 20
-    /// The longest time for which the commit thread waits until compactions have freed enough space of a full disk for
-    /// a delete.
+    /// The longest time that a delete waits on a full disk for compactions to free the space needed to write its
+    /// tombstone.
     static let roomWaitMilliseconds: UInt64 = 2_000
     /// The number of levels in RocksDB's tree of table files.
     static let levels = 7
@@ -102,7 +106,7 @@ enum StorageLimits {
     /// each column family. The store keeps as many placeholder files, and deletes them when RocksDB needs their disk
     /// space and inodes.
     static let filesToReopen: UInt64 = 16
-    /// Placeholder files keep disk space from other programs. When the disk is full, the store deletes them to make
-    /// room for deletes and compactions, except this many, whose space RocksDB needs when it is opened again.
+    /// The store reserves disk space with placeholder files, and deletes them to make room when the disk is full. This
+    /// many are spared, so that space is left for reopening RocksDB.
     static let filesKeptToReopen: UInt64 = 4
 }

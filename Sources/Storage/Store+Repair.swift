@@ -3,38 +3,39 @@ package import Cluster
 // The parts of the store that repair uses: Merkle trees for anti-entropy, tombstone purges, and hints.
 
 extension Store {
-    /// The anti-entropy digests of this node, indexed by partition: each is the XOR of the digests of all entries that
-    /// the partition has in live tables. They include every write whose completion handler was called.
+    /// The root digests of this node's Merkle trees, indexed by partition. Each is the XOR of the hashes of the
+    /// partition's items and tombstones, excluding deleted tables. The digests reflect every write that the store has
+    /// reported as complete.
     package var roots: [UInt64] { leaves.roots }
 
-    /// The digests of one partition's leaves, indexed by leaf. Anti-entropy compares them with those of another
-    /// replica, to find the leaves that differ.
+    /// The digests of the leaves of one partition's Merkle tree, indexed by leaf. Anti-entropy compares them with those
+    /// of another replica, to find the leaves that differ.
     package func leaves(of partition: PartitionID) -> [UInt64] { leaves.leaves(of: partition) }
 
     package func tombstones(of partition: PartitionID) -> UInt64 { leaves.tombstones(of: partition) }
 
-    /// The clocks up to which a partition rejects late writes and has purged its tombstones. They include all changes
-    /// whose commit the event loop has processed.
+    /// Returns two timestamps of a partition: client writes with versions up to the first are rejected, and tombstones
+    /// up to the second have been purged. A change shows here once its commit has been reported to the event loop.
     package func mark(of partition: PartitionID) -> PurgeMark { meta.purgeMarks[partition] ?? PurgeMark() }
 
-    /// The counts and bytes of the hints for each member that a hint was ever stored for, keyed by member index. They
-    /// include all changes whose commit the event loop has processed.
+    /// The number and size of this node's hints, by the member that they are for. Members that never had a hint are
+    /// absent. The values are updated when the event loop receives the result of a disk commit.
     package var hintTotals: [MemberIndex: HintTotals] { meta.hintTotals }
 
-    /// How long the store has been open, added up over all runs of the process; the age of hints is measured with it.
-    /// After a crash it may lack the time since the last hint was stored, but no earlier time.
+    /// How long this node's database has been open, added up over all runs of the process. The age of hints is measured
+    /// with it. A crash can set the value back, but never below its value when the last hint was stored.
     package var uptimeMilliseconds: UInt64 { uptime.milliseconds }
 }
 
 // Fences.
 extension Store {
-    /// The fence of each key that has one: the version below which writes of the key are refused. Includes every commit
-    /// whose result the event loop has processed.
+    /// For each key with a pending conditional write, the version below which this store refuses writes of the key. A
+    /// change appears here once it is committed and the event loop has been notified.
     package var fences: [RowPlace: Version] { meta.fences }
 
-    /// Stores a fence durably: from now on, all writes of its key below the version `fence` are refused. The highest
-    /// clock that the store knows rises at once to that of the fence, so that this node creates no version that the
-    /// fence refuses.
+    /// Durably records that this replica refuses writes of one key with versions below `fence`, to protect a pending
+    /// conditional write. Advances the store's logical clock to the timestamp of `fence` at once, so that this node's
+    /// own new writes are not refused.
     package func submit(fence: Version, at place: RowPlace, completion: @escaping (WriteResult) -> Void) {
         raiseHighestClock(to: fence.clock)
         post(.shared(.fence(fence, place)), completion)
@@ -42,9 +43,9 @@ extension Store {
 }
 
 extension Store {
-    /// Durably promises to reject late writes of a partition up to the clock `promise`, because tombstones of that age
-    /// are about to be purged. The highest clock that the store knows rises at once to `promise`, so that this node
-    /// creates no version that it would reject.
+    /// Durably records that this replica rejects a partition's writes with timestamps up to `promise`, because
+    /// tombstones of that age are about to be removed. Advances the store's logical clock to `promise` at once, so that
+    /// this node's own new writes are not rejected.
     package func submit(
         promise: HybridTimestamp, partition: PartitionID, completion: @escaping (WriteResult) -> Void
     ) {
@@ -52,8 +53,9 @@ extension Store {
         post(.exclusive(.promise(promise, partition: partition)), completion)
     }
 
-    /// Raises the clock up to which a partition's tombstones are purged, and removes the rows that the purge names.
-    /// Requires: these rows are in that partition. Accepted while the disk is full, because it frees space.
+    /// Removes the rows listed in `purge`, and raises the timestamp up to which the partition's tombstones count as
+    /// purged. Requires: the rows are in that partition. A purge is accepted even on a full disk, because it frees
+    /// space.
     package func submit(_ purge: Purge, completion: @escaping (WriteResult) -> Void) {
         precondition(purge.rows.count <= StorageLimits.rowsPerCommand, "a purge names more rows than a batch may hold")
         raiseHighestClock(to: purge.mark)
@@ -73,8 +75,9 @@ extension Store {
         post(.shared(.hint(hint)), completion)
     }
 
-    /// Removes hints that were delivered, were superseded or have expired. If a newer hint has meanwhile taken the
-    /// place of one of them, the newer hint stays. Accepted while the disk is full, because it frees space.
+    /// Removes hints that were delivered, were superseded or have expired. If a newer hint for the same key and member
+    /// has been stored meanwhile, the newer hint stays. The store allows this removal even while the disk is full,
+    /// because it frees space.
     package func settle(_ hints: [HintSettlement], completion: @escaping (WriteResult) -> Void) {
         precondition(hints.count <= StorageLimits.rowsPerCommand, "more hints were settled than a batch may hold")
         post(.shared(.settlements(hints)), completion)

@@ -7,25 +7,23 @@ package import Cluster
 package final class Store {
     package private(set) var storeID: StoreID
     package let bootCounter: UInt64
-    /// The states of all table names, deleted ones included, as read when the store was opened. They are read again
-    /// when the database is reopened after a failure, and the node then merges them into its catalog.
+    /// The table catalog as it was on the disk when the store was opened, deleted tables included. It is read again
+    /// when the database is reopened after a failure, and the node then merges it into its in-memory catalog.
     package private(set) var tables: [TableState]
-    /// The small rows that the store keeps in memory, too, so that reading them never needs the disk: store id, list of
-    /// members, progress of tombstone purges, counts of hints, and the versions below which writes of single keys are
-    /// refused. They include all changes whose commit the event loop has processed.
+    /// An in-memory copy of the store's metadata, such as the data directory's id, the member list and the hint counts.
+    /// The event loop reads it without disk access, and updates it when it receives the result of a commit.
     private(set) var meta: MetaSnapshot
-    /// The highest clock known to the store, above which the node creates new versions. It is at least the clock of
-    /// every version submitted, and so of every version stored, and at least every clock up to which the store rejects
-    /// late writes because tombstones are purged.
+    /// The timestamp that this node's new versions must exceed. No stored or queued version has a higher timestamp. It
+    /// is also at least the cutoff of every tombstone purge, because writes up to such a cutoff are rejected.
     package private(set) var highestClock: HybridTimestamp
-    /// RocksDB's sequence number after the last batch that may have changed items, tables or hints. Nodes report this
-    /// number to one another. It goes back only if the disk was rolled back.
+    /// RocksDB's sequence number after the last write batch that may have changed items, tables or hints. The node
+    /// reports it to its peers, which conclude from a decrease that the disk was rolled back to an earlier state.
     package private(set) var durableSequence: UInt64
     package private(set) var state: StoreState
     package var onStateChange: ((StoreState) -> Void)?
-    /// The sign that the data directory had lost acknowledged writes when it was opened, such as the name of a log file
-    /// that was cut; nil if there was no such sign. If other members hold copies of the writes, the store then has a
-    /// new store id, as a replaced disk has, so that the node recovers its data from them.
+    /// A description of the evidence, found at startup, that acknowledged writes were lost, such as a truncated
+    /// write-ahead log; nil if none was found. If other members hold replicas, the data directory then gets a new id.
+    /// The node is thus treated as if its disk had been replaced, and recovers its data from those members.
     package let lostWrites: String?
     /// Called with the names of RocksDB's log files that another program removed or cut while the store was open.
     /// Nothing is lost: the store has written their rows to other files.
@@ -34,8 +32,8 @@ package final class Store {
     /// handlers of the batch's writes are called afterwards.
     package var commitObserver: ((CommitReport) -> Void)?
 
-    /// The sizes and durations of a commit batch, for the trace of a write whose completion handler is running. Nil
-    /// while no such handler runs, and if the commit thread refused every write of the batch.
+    /// The sizes and durations of the RocksDB write batch that was just committed. The completion handlers of its
+    /// writes read them for tracing. Nil outside these handlers, and if every write of the batch was refused.
     package private(set) var lastCommit: CommitReport?
 
     private let engine: Engine
@@ -47,16 +45,17 @@ package final class Store {
     private let maximumQueueBytes: Int
     private let wake: @Sendable () -> Void
     private let thread: WorkerThread
-    /// The completion handlers of the commands that the commit thread has not answered yet, oldest first.
+    /// The completion handlers of the writes that were queued for the commit thread and have no result yet, oldest
+    /// first.
     private var completions: [(WriteResult) -> Void] = []
     /// The writes that were refused because the commit queue was full or the store closing. The next
     /// `deliverCompletions` calls their completion handlers.
     private var refused: [(refusal: WriteRefusal, completion: (WriteResult) -> Void)] = []
     private var isOpen = true
 
-    /// Opens the data directory, or creates it; replays RocksDB's log, reads the table catalog and the Merkle trees,
-    /// counts this opening, and starts the commit thread. Blocks meanwhile. `wake` is called from the commit thread and
-    /// from `submit`; it must make the loop call `deliverCompletions` soon.
+    /// Opens or creates the data directory, and blocks until the store is ready. Replays RocksDB's log, reads the table
+    /// catalog and the Merkle trees, increments the boot counter on the disk, and starts the thread that commits
+    /// writes. That thread and `submit` call `wake`, which must make the event loop call `deliverCompletions` soon.
     package init(
         directory: String, nodeID: NodeID, options: StoreOptions, wake: @escaping @Sendable () -> Void
     ) throws(StoreOpenError) {
@@ -145,14 +144,15 @@ package final class Store {
         completions.append(contentsOf: repeatElement(next, count: writes.count))
     }
 
-    /// Stores a table state in the catalog. The result `.committed` means that this state, or a later one of the same
-    /// table name, is durable. If the state deletes a table, or replaces it by a new one of the same name, the rows of
-    /// the old table are removed by then.
+    /// Stores the creation or deletion of a table, `state`, in the table catalog. The result `.committed` means that
+    /// this change, or a later one for the same table name, is durable. If a table is deleted, or replaced by a new one
+    /// of the same name, its rows are removed before `completion` is called.
     package func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void) {
         post(.exclusive(.table(state)), completion)
     }
 
-    /// Removes the names of deleted tables from the catalog, except those whose state has changed since.
+    /// Removes the catalog entries of deleted tables. An entry stays if it no longer equals the one in `deletions`, for
+    /// example because the table was created again.
     package func submit(forgetting deletions: [TableState], completion: @escaping (WriteResult) -> Void) {
         post(.exclusive(.forget(deletions)), completion)
     }
@@ -164,8 +164,8 @@ package final class Store {
         post(.exclusive(.clusterRow(row, bytes)), completion)
     }
 
-    /// Gives the data directory a new store id, after another member has noticed that the disk was rolled back. The
-    /// property `storeID` changes when the new id is durable.
+    /// Gives the data directory a new id, so that the cluster treats it as a replaced disk. Called when another member
+    /// has noticed that the disk was rolled back. The property `storeID` changes when the new id is durable.
     package func submit(storeID: StoreID, completion: @escaping (WriteResult) -> Void) {
         post(.exclusive(.storeID(storeID)), completion)
     }
@@ -176,15 +176,16 @@ package final class Store {
 
     package var clusterRecord: [UInt8]? { meta.cluster[.record] }
 
-    /// The exact size of a table on this node, including every write whose completion handler was called.
+    /// Returns the number and the bytes of a table's items and tombstones on this node, in total and per partition. The
+    /// numbers are exact and include every completed write.
     package func summary(of table: TableID) -> TableSummary { leaves.summary(of: table) }
 
-    /// The counts and bytes of a table's entries on this node, summed over all partitions. Metrics and the list of
-    /// tables need no more, and for a thousand tables the numbers of each partition would take eight megabytes.
+    /// Returns the number and size of a table's items and tombstones on this node, summed over all partitions. It needs
+    /// less memory than `summary(of:)`, whose per-partition results take eight megabytes for a thousand tables.
     package func total(of table: TableID) -> EntrySums { leaves.total(of: table) }
 
-    /// The digest and the counts of a table's entries in each partition on this node. A coordinator that counts the
-    /// items of a table asks every member for them.
+    /// Returns, for each partition, the digest of the table's rows on this node and the numbers of items, tombstones
+    /// and bytes. A coordinator collects these from every member to count the table's items.
     package func sums(_ table: TableID) -> [PartitionSums] {
         summary(of: table).partitions.map {
             PartitionSums(hash: $0.digest, live: $0.live, tombstones: $0.tombstones, bytes: $0.bytes)
@@ -201,7 +202,7 @@ package final class Store {
     /// The damaged blocks and records of the data directory that this process has found and that are not repaired yet.
     package var damagedPlaces: [DamagedPlace] { engine.damage.places }
 
-    /// The number of damaged blocks and records found in the data directory since the store was opened.
+    /// The number of corrupt SST blocks and corrupt rows found since the store was opened.
     package var damageFound: UInt64 { engine.damage.found }
 
     /// The rows that are damaged and not restored yet.
@@ -210,11 +211,12 @@ package final class Store {
     /// The number of damaged rows that were restored since the store was opened.
     package var restoredRows: UInt64 { engine.damage.restoredRows }
 
-    /// Returns the damaged blocks and records of the data directory that were found since the last call.
+    /// Returns the corrupt table file blocks and corrupt rows that the store has found since this method was last
+    /// called.
     package func takeNewDamage() -> [DamagedPlace] { engine.damage.takeUnreported() }
 
-    /// Whether the commit queue is more than three quarters full. The node then refuses new writes of its clients, and
-    /// keeps the rest of the queue for writes that other coordinators have accepted.
+    /// Whether the queue of writes that wait for the disk is more than three quarters full. The node then refuses new
+    /// writes from its own clients, and keeps the remaining room for replica writes from other coordinators.
     package var isOverloaded: Bool { commands.weight > maximumQueueBytes / 4 * 3 }
 
     /// Commits the queued writes, calls their completion handlers, and closes the database. Blocks meanwhile.
@@ -228,8 +230,8 @@ package final class Store {
         precondition(completions.isEmpty, "the commit thread left a command unanswered")
     }
 
-    /// Raises the highest clock that the store knows to `clock`, if `clock` is higher. The node gives new versions
-    /// clocks above the highest known one, unless that is ahead of the wall clock by more than the allowed skew.
+    /// Raises the highest hybrid logical timestamp that the store has seen to at least `clock`. New writes get
+    /// timestamps above that maximum, unless it is ahead of the wall clock by more than the allowed clock skew.
     func raiseHighestClock(to clock: HybridTimestamp) { highestClock = max(highestClock, clock) }
 
     func post(_ command: CommitCommand, _ completion: @escaping (WriteResult) -> Void) {

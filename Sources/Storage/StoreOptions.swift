@@ -12,14 +12,14 @@ package struct StoreOptions: Sendable {
     package var sync = Sync.always
     /// The number of partitions of the key space, which is fixed when the data directory is created.
     package var partitions = 256
-    /// The limit on the bytes of commands that wait for the commit thread, mainly their keys and values. The commands
-    /// that the thread has already taken may hold as many bytes again.
+    /// The maximum total size, in bytes, of the writes that are queued for the thread that commits them to RocksDB.
+    /// Writes that the thread has already taken from the queue do not count, so memory use can reach twice this limit.
     package var maximumQueueBytes = 64 << 20
     /// The free disk space, in bytes, that items may not use, because deletes and compactions need it when the disk is
     /// full. Nil means 256 MiB, or an eighth of a file system smaller than 2 GiB.
     package var diskReserveBytes: UInt64?
 
-    /// The number of table files that RocksDB keeps open; it opens and closes others when it reads them.
+    /// The maximum number of table files (SST files) that RocksDB keeps open. Other files are opened on demand.
     package var openFiles = 512
 
     /// The limit on the size of all pending hints for other members together, in bytes.

@@ -2,8 +2,8 @@
 /// need no scan.
 package struct TableSummary: Equatable, Sendable {
     package let total: EntrySums
-    /// The digest, counts and bytes of the table's entries in each partition, indexed by partition. Members compare
-    /// them when the items of a table are counted.
+    /// For each partition, the digest, number and bytes of the table's items and tombstones. When a client asks for the
+    /// table's item count, these values are compared between replicas.
     package let partitions: [EntrySums]
 
     package var live: Int { Int(total.live) }

@@ -1,7 +1,8 @@
 internal import Cluster
 
-// Commands that change the table catalog, the id of the data directory, or what the node knows about its cluster. They
-// are rare, and always synced to the disk at once, even if the node syncs other writes only at intervals.
+// Storage writes that change metadata: the table catalog, the id of the data directory, or cluster state such as the
+// member list. They are rare, and are always synced to the disk at once, even if the node syncs other writes only at
+// intervals.
 
 extension CommitBatch {
     /// Adds a table's catalog entry, which says whether the table exists or is deleted, to the commit batch. An entry
@@ -22,8 +23,8 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Adds to the commit batch that the names of deleted tables are removed from the catalog. A name stays if the
-    /// state of its table has changed since the removal was requested.
+    /// Adds deletes to the RocksDB write batch that remove the tombstones of dropped tables from the table catalog.
+    /// Skips a table that has changed since the removal was requested, for example because it was created again.
     mutating func stage(
         forgetting deletions: [TableState], against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -34,16 +35,14 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Whether a change to the table catalog, such as creating or deleting a table, can join the changes that the
-    /// commit batch already holds. It cannot if one of them concerns the same table name or removes a table's rows, or
-    /// if the new change concerns an existing table, whose rows it may remove.
+    /// Whether a change to the table catalog may share a commit batch with the catalog changes already in it. A batch
+    /// changes each table name only once. A change that may remove a table's rows needs a batch of its own.
     func mayStage(_ table: TableState, against state: CommitState) -> Bool {
         staged.droppedTable == nil && staged.tables[table.name] == nil && state.catalog.live(table.name) == nil
     }
 
-    /// Adds to the commit batch the new contents of a row in which the node stores what it knows about its cluster.
-    /// Empty bytes remove the row, except for the cluster record (the members and their shared settings), which is
-    /// stored even if it is empty.
+    /// Adds one row of cluster metadata to the pending RocksDB write batch. If `bytes` is empty, the row is deleted
+    /// instead. Only the row with the cluster configuration is never deleted: it gets an empty value.
     mutating func stage(_ row: ClusterRow, _ bytes: [UInt8], in database: Database) -> WriteResult {
         let meta = database.handle(.meta)
         if bytes.isEmpty, row != .record {

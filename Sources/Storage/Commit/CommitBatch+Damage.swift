@@ -4,10 +4,9 @@ internal import Cluster
 // Repairing rows that are damaged on the disk: each is replaced by the row that other replicas hold.
 
 extension CommitBatch {
-    /// Adds the repair of a damaged row to the commit batch. The stored counts and digest of the row's key range (its
-    /// Merkle tree leaf) date from before the damage. If recomputing them with the row that other replicas sent gives
-    /// the same values, that row is the lost one and is accepted. Otherwise it is accepted only if a quorum of other
-    /// replicas answered.
+    /// Adds a write to the batch that replaces a damaged row by a copy from other replicas. The copy is accepted if a
+    /// quorum of replicas answered, or if it equals the lost row. It is taken as equal if it gives the row's Merkle
+    /// tree leaf the same digest, row counts and size as before the damage.
     mutating func stage(
         _ restoration: Restoration, against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -17,9 +16,9 @@ extension CommitBatch {
         if (try? database.item(address, tier: .disk)) != nil { return .committed }
         let leaf = LeafAddress(
             table: place.table, place: KeyPlace(key: place.key, partitions: options.partitions))
-        // For a conditional write, this replica may have promised to refuse writes of the key below some version (a
-        // fence). A damaged row is not restored from an item below that version. Once the conditional write is decided,
-        // the other replicas hold an item at or above it, which can be restored.
+        // While a conditional write of the key is pending, this replica refuses all versions below that write's
+        // version, even to repair a damaged row. A later repair attempt succeeds, once the other replicas can supply
+        // that version or a higher one.
         let fence = fence(at: place, against: state)
         if let fence, restoration.item?.version ?? .zero < fence {
             return .refused(.damaged("a conditional write of a damaged row is not settled yet"))
@@ -42,8 +41,9 @@ extension CommitBatch {
             ItemRecord.append(item, header: header, to: &record)
             rows.put(database.handle(.items), key: itemKey, value: record)
             rows.put(database.handle(.index), key: indexKey, value: [])
-            // The cache of versions need not keep the repaired entry: the repair has a commit batch of its own, so no
-            // other command looks the entry up before it is on the disk.
+            // Caching the item's version may evict another key's version, which `store` returns. That result is
+            // ignored: only later writes in the same write batch would need it, and the repair of a damaged row is
+            // alone in its batch.
             _ = versions.store(header, of: address, hash: hash)
         } else {
             rows.delete(database.handle(.items), key: itemKey)
@@ -58,8 +58,9 @@ extension CommitBatch {
 }
 
 extension Database {
-    /// Computes the counts and the digest of a Merkle tree leaf, a range of keys, from all of its entries that can be
-    /// read, to check the repair of a damaged entry. That entry, `excluded`, is left out.
+    /// Recomputes the number, size and digest of the readable items and tombstones in a Merkle tree leaf, leaving out
+    /// the damaged item `excluded`. With these totals, the caller can check whether a replacement equals the item as it
+    /// was before the damage.
     fileprivate func readableSums(
         of leaf: LeafAddress, except excluded: ItemAddress
     ) throws(StoreError) -> EntrySums {

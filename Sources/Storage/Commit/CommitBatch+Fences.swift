@@ -1,12 +1,12 @@
 internal import Cluster
 
-// Fences. Before a conditional write, its coordinator asks the replicas of the key to refuse all older writes, so that
-// no other write can come between the item that it reads and the one that it writes.
+// A fence is a version below which a replica refuses writes of one key. The coordinator of a conditional write first
+// sets a fence on the replicas, so that no other write can take effect between its read and its write.
 
 extension CommitBatch {
-    /// Adds a fence to the commit batch: the promise to a conditional write to refuse writes of its key below
-    /// `version`. Refuses the fence if the key has an item at or above that version, or a higher fence, or if writes of
-    /// that version are rejected because tombstones of their age are being purged.
+    /// Prepares a conditional write: adds to the write batch this replica's promise to refuse writes of the key below
+    /// `version`. The promise is denied if the key's stored version is at least `version`, if a promise for a higher
+    /// version of the key exists, or if `version` is as old as tombstones that are being purged.
     mutating func judge(
         fence version: Version, at place: RowPlace, against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -33,16 +33,17 @@ extension CommitBatch {
         return .committed
     }
 
-    /// The fence of a key: the version of the conditional write for which older writes are refused. Nil if there is
-    /// none.
+    /// Returns a key's fence: the version below which this replica refuses writes of the key, to protect a conditional
+    /// write. Nil if the key has none.
     func fence(at place: RowPlace, against state: CommitState) -> Version? {
         if state.fences.isEmpty, staged.meta.fences.isEmpty { return nil }
         let fence = staged.meta.fences[place] ?? state.fences[place]
         return fence == .zero ? nil : fence
     }
 
-    /// Adds to the commit batch the removal of a key's fence, the version below which its writes are refused. The fence
-    /// is obsolete once a write at or above it is stored, or once this node no longer holds the table or the partition.
+    /// Adds to this write batch the removal of a key's fence: the version below which writes of the key are refused, to
+    /// protect a pending conditional write. The fence is obsolete once a write of at least that version is stored, or
+    /// once this node no longer holds the table or the partition.
     mutating func removeFence(at place: RowPlace, in database: Database) {
         rows.delete(database.handle(.meta), key: MetaRow.fenceKey(place))
         staged.setFence(.zero, at: place)

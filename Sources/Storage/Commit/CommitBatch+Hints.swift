@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-// Storing hints, and removing those that were delivered, superseded or have expired. The counters of the hints for a
-// member change in the same batch as its hints, so that they agree after a crash.
+// Stores hints, and removes those that were delivered, were superseded or have expired. The stored number and size of
+// each member's hints are updated in the same RocksDB write batch, so they still match the hints after a crash.
 
 extension CommitBatch {
     mutating func judge(_ hint: Hint, against state: CommitState, in database: Database) -> WriteResult {
@@ -30,8 +30,9 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Removes hints that were delivered, superseded or have expired, and counts them by this reason. All are looked up
-    /// before the first is removed, so that a look-up that fails leaves the batch unchanged.
+    /// Adds deletions of hints to this write batch, and updates the counters of delivered, superseded and expired
+    /// hints. All the hints are read before the first is deleted, so that a read error leaves the write batch
+    /// unchanged.
     mutating func settle(
         _ settlements: [HintSettlement], against state: CommitState, in database: Database
     ) -> WriteResult {
@@ -56,8 +57,8 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Adds to the commit batch the rows with the per-member counters of hints that it changed, and the row with the
-    /// store's uptime, by which the age of hints is measured.
+    /// If this write batch stores or removes hints, adds the updated hint counters of the affected members to the
+    /// batch. Also adds the store's total uptime, which is the clock by which the age of hints is measured.
     func stageHintTotals(in database: Database) {
         guard !staged.meta.hintTotals.isEmpty else { return }
         let meta = database.handle(.meta)
@@ -67,7 +68,8 @@ extension CommitBatch {
         rows.put(meta, key: MetaRow.uptime, value: MetaRow.number(uptime.milliseconds))
     }
 
-    /// Looks up a stored hint: first among the changes of this commit batch, then in RocksDB.
+    /// Returns the hint at `address`, or nil if there is none. Looks first in the write batch that is being built,
+    /// because its changes are not in RocksDB yet, and then in RocksDB.
     private mutating func heldHint(
         at address: HintAddress, row: [UInt8], in database: Database
     ) throws(StoreError) -> Hint? {

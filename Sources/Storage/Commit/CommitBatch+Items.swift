@@ -1,7 +1,8 @@
 internal import Base
 internal import Cluster
 
-// Decides which of the writes of items in a commit batch are accepted, and adds their rows to the batch.
+// Checks each write of an item against the stored state, such as the key's current version, and adds the accepted
+// writes to the RocksDB write batch.
 
 extension CommitBatch {
     mutating func judge(_ write: ReplicaWrite, against state: CommitState, in database: Database) -> WriteResult {
@@ -49,17 +50,17 @@ extension CommitBatch {
         return .committed
     }
 
-    /// Returns the refusal for a write of the key at `place`, or for the preparation of a conditional write, if its
-    /// table is deleted or its stored row is damaged; returns nil otherwise. A damaged row takes no writes until it has
-    /// been restored from other replicas, because the restoration would overwrite them.
+    /// Checks whether the item with the table and key in `place` may be written. Returns nil if so, and a refusal if
+    /// the table is deleted or the item's row is damaged. A damaged row takes no writes until it has been restored from
+    /// other replicas, because restoring it would overwrite those writes.
     func refusal(of place: RowPlace, against state: CommitState) -> WriteResult? {
         guard state.liveTables.contains(place.table) else { return .tableDeleted }
         guard !damagedRows.isEmpty, damagedRows.contains(place) else { return nil }
         return .refused(.damaged("the stored row of the key is damaged and not restored yet"))
     }
 
-    /// Returns the answer to a command that is refused because a lookup in the database has failed. If the lookup met
-    /// damaged data, the damaged place is recorded for the operator.
+    /// Returns the result for a write that is refused because a RocksDB read that it needed has failed. If the read
+    /// found corrupt data, the location of that data is recorded for the operator.
     func refusal(after error: StoreError) -> WriteResult {
         damage.note(error)
         if case .damaged = error { return .refused(.damaged("\(error)")) }
@@ -74,9 +75,9 @@ extension CommitBatch {
         return xxh3(itemKey)
     }
 
-    /// Looks up the version, flags and sizes of the entry that is stored under a key, to decide whether a write
-    /// replaces it. Searches the cache of recently written entries, then the entries of the current commit batch that
-    /// the cache did not keep, then RocksDB. Requires: `itemKey` is the entry's row key.
+    /// Looks up the version, flags and sizes of the item or tombstone at `address`, to decide whether a write replaces
+    /// it. Searches the cache of recently written versions, then the batch of writes that is being built, then RocksDB.
+    /// Requires: the property `itemKey` holds the RocksDB key for `address`.
     mutating func heldHeader(
         of address: ItemAddress, hash: UInt64, in database: Database
     ) throws(StoreError) -> EntryHeader? {

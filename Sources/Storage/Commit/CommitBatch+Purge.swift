@@ -6,9 +6,9 @@ internal import Cluster
 // writes only at intervals.
 
 extension CommitBatch {
-    /// Adds to the batch this replica's promise to reject late writes and hints of one partition with versions up to
-    /// `promise`, because tombstones of that age are about to be removed. A promise that is not above the current one
-    /// changes nothing and counts as committed.
+    /// Adds a new cutoff timestamp, `promise`, for a partition to the write batch. This replica then rejects writes and
+    /// hints with versions up to the cutoff, so that tombstones of that age can be purged safely. If the current cutoff
+    /// is at least as high, changes nothing and returns `.committed`.
     mutating func stage(
         promise: HybridTimestamp, of partition: PartitionID, against state: CommitState, in database: Database
     ) -> WriteResult {

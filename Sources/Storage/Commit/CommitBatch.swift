@@ -1,42 +1,42 @@
 internal import Cluster
 
-/// The batch that the commit thread is working on: the rows to write, the changes to the state in memory, and one
-/// result for each command. The same value is used for one batch after another, so that its buffers keep their
-/// capacity.
+/// A group of storage operations that the store's writer thread commits together. It holds the rows to write, the
+/// changes to the state in memory, and each operation's result. It is reused for every batch, so that its buffers keep
+/// their capacity.
 ///
-/// Each command is accepted or refused by what is on the disk and by the earlier commands of the same batch.
-/// Invariants: for each key only a greater version is written; an item's row, its index row and the digest of its
-/// Merkle tree leaf are in one batch, and so are hints and their counters; nothing outside this value changes before
-/// the rows are durable.
+/// Each operation is checked against the data on disk and the earlier operations of the batch. Invariants: a key's
+/// version only increases; an item's row, its index row and the digest of its Merkle tree leaf are written atomically,
+/// and so are hints and their counters; nothing outside this struct changes before the rows are durable.
 struct CommitBatch {
     let rows = WriteBatch()
     var staged = StagedChanges()
     var report = CommitReport()
     private(set) var results: [WriteResult] = []
     private var judged = 0
-    /// The size of all commands of the commit batch in bytes, which is limited.
+    /// The total size in bytes of the writes in this batch. It is tracked to keep the batch within its size limit.
     private(set) var weightBytes = 0
-    /// The size of the values and hints that the commit batch deletes. From it the store estimates how much disk space
-    /// a compaction would free.
+    /// The bytes of the item values and hints that this batch of writes deletes. The store uses the number to estimate
+    /// how much disk space a compaction would free.
     var deletedBytes = 0
 
-    /// A cache of the versions of recently written entries, including those in this commit batch. It is emptied when a
-    /// batch fails, because it then has versions that were not written.
+    /// A cache of the versions of recently written items and tombstones, including those in the current RocksDB write
+    /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
     var versions = VersionTable()
-    /// The row key, in the column family `items`, of the entry that the current command reads or writes. All commands
-    /// use the same buffer, which saves allocations.
+    /// A buffer for the RocksDB key, in the column family `items`, of the item that is being read or written. It is
+    /// reused for every item to save allocations.
     var itemKey: [UInt8] = []
-    /// The row key, in the column family `index`, of the entry that the current command reads or writes. All commands
-    /// use the same buffer, which saves allocations.
+    /// A scratch buffer for encoding an item's RocksDB key in the column family `index`. It is reused from item to item
+    /// to save allocations.
     var indexKey: [UInt8] = []
-    /// The encoded value of the row, an item or a hint, that is being added to the commit batch. All commands use the
-    /// same buffer, which saves allocations.
+    /// A scratch buffer for encoding the item or hint that is being added to the RocksDB write batch. It is reused for
+    /// every write, which saves allocations.
     var record: [UInt8] = []
 
     let options: StoreOptions
     let uptime: CumulativeUptime
     let damage: DamageRegister
-    /// The rows known to be damaged when the batch began. Writes to them are refused until they are restored.
+    /// The rows known to be damaged on the disk when the commit batch began. Writes to them are refused until they are
+    /// restored from other replicas.
     private(set) var damagedRows: Set<RowPlace> = []
 
     init(options: StoreOptions, uptime: CumulativeUptime, damage: DamageRegister) {
@@ -45,7 +45,8 @@ struct CommitBatch {
         self.damage = damage
     }
 
-    /// Begins a commit batch of at most `commands` commands. Requires: the previous batch has ended.
+    /// Begins a batch of writes that are committed to RocksDB together. `commands` is the number of queued writes, and
+    /// is used to reserve memory. Requires: the previous batch has ended.
     mutating func begin(nowNanoseconds: UInt64, commands: Int) {
         precondition(rows.isEmpty && results.isEmpty, "a batch was begun before the last one had ended")
         report.startNanoseconds = nowNanoseconds
@@ -54,8 +55,8 @@ struct CommitBatch {
         results.reserveCapacity(min(commands, StorageLimits.operationsPerBatch))
     }
 
-    /// Counts a command of size `bytes` towards the limits of the batch. Returns false when the batch has no room for
-    /// the command; the first command always has room.
+    /// Counts one storage write of size `bytes` towards the batch's limits on the number and total size of writes.
+    /// Returns false if the write does not fit. The first write of a batch always fits.
     mutating func reserve(_ bytes: Int) -> Bool {
         guard results.count < StorageLimits.operationsPerBatch else { return false }
         guard results.isEmpty || weightBytes + bytes <= StorageLimits.bytesPerBatch else { return false }
@@ -90,9 +91,9 @@ struct CommitBatch {
         }
     }
 
-    /// Adds to the commit batch the rows that follow from all its commands together: the counts and digests of the
-    /// changed Merkle tree leaves, the counters of hints, the store's uptime and the highest timestamp of any version.
-    /// Called once, after the last command.
+    /// Adds updated totals to the RocksDB write batch: the counts and digests of the changed Merkle tree leaves, the
+    /// hint counters, the store's uptime and the highest timestamp of any version. It is called once per batch, after
+    /// all writes have been added.
     mutating func stageTotals(against state: CommitState, journal: inout LeafJournal, in database: Database) {
         if !staged.leaves.isEmpty {
             journal.stage(staged.leaves, in: rows, of: database, stored: state.leaves.sums)
@@ -102,9 +103,9 @@ struct CommitBatch {
         rows.put(database.handle(.meta), key: MetaRow.clock, value: MetaRow.number(staged.highestClock.rawValue))
     }
 
-    /// Turns the results of the commit batch into failures, because RocksDB could not write its rows. Only refusals
-    /// stay as they are. A write that was skipped because its key has a newer version (`superseded`) fails, too: that
-    /// version perhaps belongs to the same batch, and so was not written.
+    /// Marks the writes of this batch as failed, because RocksDB could not store the batch. Writes that were already
+    /// rejected keep their result. A write that was skipped in favour of a newer version of its key fails too, because
+    /// that version may have been in this batch.
     mutating func fail(_ failure: RocksFailure) {
         report.failed = true
         results = results.map { $0.isCertain ? $0 : .failed(failure.message) }
@@ -112,20 +113,21 @@ struct CommitBatch {
         versions.removeAll()
     }
 
-    /// Empties the commit batch and returns no results for its commands, because they will be committed again.
+    /// Discards this batch without reporting results, because its writes will be retried in a new batch.
     mutating func cancel() {
         rows.clear()
         versions.removeAll()
         _ = takeOutcome(nowNanoseconds: report.startNanoseconds)
     }
 
-    /// Removes all rows and changes from the commit batch, because its only command is refused.
+    /// Drops all uncommitted changes from this write batch. Called when the batch holds only one storage operation, and
+    /// that operation is refused.
     mutating func discard() {
         rows.clear()
         staged.removeAll()
     }
 
-    /// Returns the results of all commands of the batch, committed or failed, and empties it for the next commit.
+    /// Returns the result of every write in this batch, committed or failed, and empties the batch for reuse.
     mutating func takeOutcome(nowNanoseconds: UInt64) -> CommitOutcome {
         var outcome = CommitOutcome()
         if judged > 0 {
@@ -143,8 +145,8 @@ struct CommitBatch {
 }
 
 extension WriteResult {
-    /// Whether a command's result stays true if RocksDB then fails to write the rows of its batch. That holds for
-    /// refusals only.
+    /// Whether this result of a write remains valid even if RocksDB fails to store the batch that the write belongs to.
+    /// True only if the write was rejected regardless of the stored item, for example because its table is deleted.
     fileprivate var isCertain: Bool {
         switch self {
         case .expired, .tableDeleted, .refused: true

@@ -1,23 +1,24 @@
 internal import Cluster
 
-/// A change that the event loop requests from the commit thread. Each command gets one result, in the order in which
-/// the commands were submitted.
+/// A storage operation, such as writing an item or a hint, that the event loop queues for the thread that writes to
+/// RocksDB. Each operation gets one result, and the results arrive in the order of submission.
 enum CommitCommand: Sendable {
     case shared(Shared)
     case exclusive(Exclusive)
 
-    /// A command that the commit thread may commit together with others, in one batch with one sync.
+    /// A queued write to the store that may be committed together with others, in one RocksDB batch with one sync.
     enum Shared: Sendable {
         case item(ReplicaWrite)
-        /// A command refers to its hint instead of containing it, because a hint is larger than an item and would
-        /// enlarge every element of the command queue.
+        /// Stores a hint. The case is `indirect` because a hint is large: held inline, it would enlarge every element
+        /// of the queue of writes that wait to be committed.
         indirect case hint(Hint)
         case settlements([HintSettlement])
         case fence(Version, RowPlace)
     }
 
-    /// A command that shares no batch with commands of other kinds. It changes state, such as the table catalog, that
-    /// decides whether later commands are accepted. Only creations and deletions of tables are batched together.
+    /// A queued storage write that gets a RocksDB write batch of its own, because it can affect whether later writes
+    /// are accepted. For example, deleting a table makes later writes to that table fail. As an exception, several
+    /// creations and deletions of tables may share a batch.
     enum Exclusive: Sendable {
         case table(TableState)
         case forget([TableState])
@@ -30,10 +31,9 @@ enum CommitCommand: Sendable {
 
     static let allQuarters: UInt64 = 4
 
-    /// How many quarters of the disk reserve, the space that items may not use, must stay free for the command to be
-    /// accepted. All four for a command that adds data; one for a delete, which frees space later, and for what the
-    /// node must store about its cluster; none for a command that removes rows, so that a table can be deleted even
-    /// when tombstones have filled the disk.
+    /// How many quarters of the disk space reserve must stay free for this write to be accepted: 4 if it adds data, 1
+    /// for tombstones and metadata, and 0 if it removes rows. So a table can be deleted even when tombstones have
+    /// filled the disk.
     var reserveQuarters: UInt64 {
         switch self {
         case .shared(let command): command.reserveQuarters
@@ -41,7 +41,8 @@ enum CommitCommand: Sendable {
         }
     }
 
-    /// The size of the command in bytes, as counted towards the byte limits of the commit queue and of a batch.
+    /// The size of this queued storage write in bytes. It counts towards the size limits of the write queue and of one
+    /// RocksDB write batch.
     var weightBytes: Int {
         switch self {
         case .shared(let command): command.weightBytes
@@ -102,9 +103,10 @@ extension CommitCommand.Exclusive {
         }
     }
 
-    /// Whether this command raises the durable sequence: the number of the last synced write, which members report to
-    /// each other to detect a rolled-back disk. Storing another member's number does not raise it. [Otherwise: two idle
-    /// nodes store each other's new numbers for ever.]
+    /// Whether this storage operation raises the write sequence number that the node reports to its peers. The peers
+    /// store that number to detect a rollback of the node's disk. Writes of cluster metadata do not raise it.
+    /// [Otherwise: storing a peer's number raises the node's own, so two idle nodes store each other's new numbers for
+    /// ever.]
     var raisesDurableSequence: Bool {
         switch self {
         case .table, .forget, .purge, .restoration: true

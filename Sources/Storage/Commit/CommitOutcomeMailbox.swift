@@ -1,8 +1,8 @@
 internal import Base
 
-/// Passes the results of commit batches from the commit thread to the event loop. Its size is bounded: since the event
-/// loop last emptied it, it has received at most one result for each submitted command and one message for each change
-/// of the store's state.
+/// A queue that passes the results of writes from the commit thread to the event loop. It needs no size limit of its
+/// own: it holds at most one result for each outstanding write, and one message for each change of the store's state,
+/// such as a disk failure, since the loop last emptied it.
 final class CommitOutcomeMailbox: Sendable {
     private let outcomes = Locked<[CommitOutcome]>([])
     private let wake: @Sendable () -> Void
@@ -19,8 +19,8 @@ final class CommitOutcomeMailbox: Sendable {
         wake()
     }
 
-    /// Removes the results of all commit batches from the mailbox and returns them, oldest first. Called on the event
-    /// loop.
+    /// Removes and returns all results that the commit thread has queued for the event loop, one per batch of writes,
+    /// oldest first. Called on the event loop.
     func takeAll() -> [CommitOutcome] {
         outcomes.withLock { outcomes in
             let taken = outcomes

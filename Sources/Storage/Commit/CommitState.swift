@@ -1,16 +1,16 @@
 internal import Cluster
 
-/// The contents of the database that the commit thread keeps in memory to decide which commands it accepts. Belongs to
-/// that thread; only `leaves`, the counts and digests of the Merkle tree leaves, is shared.
+/// The metadata, such as the table catalog, that the commit thread caches to decide whether to accept a write. Only
+/// that thread may use it, except for `leaves`, the Merkle tree leaves, which other threads also read.
 ///
-/// Invariant: between batches it equals what is on the disk. It changes in `apply`, after a batch is durable, and in
-/// `reload`, after the database was reopened.
+/// Invariant: between write batches, the cache equals what is on the disk. It changes in `apply`, after a batch is
+/// durable, and in `reload`, after the database was reopened.
 final class CommitState {
     private(set) var catalog: Catalog
     private(set) var liveTables: Set<TableID>
     private(set) var highestClock: HybridTimestamp
-    /// For each partition, the committed timestamps up to which tombstones are removed or about to be removed. They
-    /// decide which late writes are rejected, because such a write could bring a deleted item back.
+    /// For each partition, the timestamps up to which tombstones are purged or about to be purged, as stored on disk.
+    /// Writes with older timestamps are rejected, because they could bring a deleted item back.
     private(set) var purgeMarks: [PurgeMark]
     /// The committed counts and sizes of the hints for each member. They show whether a new hint fits into the disk
     /// space that hints may take.
@@ -18,9 +18,10 @@ final class CommitState {
     /// The fence of each key that has one: the version below which writes of the key are refused. Most of the time, no
     /// key has a fence.
     private(set) var fences: [RowPlace: Version]
-    /// The highest timestamp of all fences that this store has ever granted. A fence is a promise to a conditional
-    /// write to refuse older writes of its key. A write that arrives after a newer one of its key is normally
-    /// acknowledged, but not below this timestamp: a conditional write has perhaps checked its condition without it.
+    /// The highest timestamp of any conditional write whose prepare phase this replica has accepted. Normally, a write
+    /// that arrives after a newer write of its key is skipped but still acknowledged. If it is older than this
+    /// timestamp, it does not count as acknowledged, because a conditional write may have checked its condition without
+    /// seeing it.
     private(set) var fencedClock: HybridTimestamp
     let leaves: SharedLeaves
 
@@ -54,7 +55,8 @@ final class CommitState {
         if !changes.leaves.isEmpty { leaves.apply(changes.leaves) }
     }
 
-    /// Replaces the whole state in memory by the contents of a reopened database.
+    /// Reloads the metadata that is cached for committing writes, such as the table catalog and the Merkle tree leaves,
+    /// after RocksDB has been reopened.
     func reload(_ loaded: LoadedState) {
         catalog = Catalog(loaded.tables)
         liveTables = catalog.liveIDs

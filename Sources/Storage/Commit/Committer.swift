@@ -1,12 +1,12 @@
 internal import Base
 internal import Cluster
 
-/// The commit thread: the only thread that writes to the database. It takes every command that waits, decides which
-/// ones to accept, writes these as one batch with one sync, and sends the results to the event loop (group commit).
+/// The commit thread: the only thread that writes to the database. It takes all queued writes, decides which ones to
+/// accept, stores these as one RocksDB batch with one sync (group commit), updates the state in memory, and sends the
+/// results to the event loop.
 ///
-/// All batches go the same way: decide, write, apply to memory, report. Invariants: nothing is readable before it is
-/// durable; between batches, the state in memory equals the disk; after a write has failed, none is tried until the
-/// database has been reopened.
+/// Invariants: nothing is readable before it is durable; between batches, the state in memory matches the disk; after a
+/// RocksDB write has failed, no other is tried until the database has been reopened.
 final class Committer {
     struct Dependencies: Sendable {
         let engine: Engine
@@ -26,8 +26,8 @@ final class Committer {
 
     private let state: CommitState
     private var batch: CommitBatch
-    /// The in-memory state of the leaf journal, a log of the new counts and digests of changed Merkle tree leaves. It
-    /// is updated before a batch is written, so after a failed write it is ahead of the disk and is read again.
+    /// The in-memory state of the journal that logs changes of Merkle tree leaves on the disk. This state is updated
+    /// before a batch is written, so it must be reloaded from the disk if the write fails.
     private var journal: LeafJournal
     private var health: WriteHealth
     /// The time of the oldest write since the last periodic sync of RocksDB's log; nil when no write needs that sync.
@@ -73,7 +73,7 @@ final class Committer {
         return health.takeStateChange() ?? .writable
     }
 
-    /// The body of the commit thread. Returns once the command queue is closed and empty.
+    /// The main loop of the thread that commits queued writes to RocksDB. Returns once the queue is closed and empty.
     func run() {
         stopTimingRocksCallsOfThisThread()
         tickIfDue()
@@ -90,8 +90,8 @@ final class Committer {
         }
     }
 
-    /// The longest time that the commit thread sleeps: until its next periodic check or the next sync of RocksDB's log,
-    /// whichever comes first. It does not sleep while it copies a column family.
+    /// The longest time that the commit thread sleeps while waiting for writes, so that its periodic checks and syncs
+    /// of RocksDB's log run on time. It is 0 while the thread rebuilds a damaged column family between batches.
     private var maximumSleepMilliseconds: Int {
         if copy != nil { return 0 }
         guard unsyncedSinceNanoseconds != nil, case .interval(let milliseconds) = options.sync else {
@@ -103,7 +103,8 @@ final class Committer {
 
 // Batches.
 extension Committer {
-    /// Commits all waiting commands, in the order in which they were submitted, in batches of bounded size.
+    /// Commits the queued storage writes in `commands` to RocksDB, in the order in which they were submitted, in
+    /// batches of bounded size.
     private func commit(_ commands: [CommitCommand]) {
         var next = 0
         while next < commands.count {
@@ -119,8 +120,8 @@ extension Committer {
         }
     }
 
-    /// Commits the first of the waiting commands together in one batch, until the batch is full or a command needs a
-    /// batch of its own. Returns the number of commands whose results are sent.
+    /// Commits writes from the front of the queue in one RocksDB batch. Stops when the batch is full or the next write
+    /// needs a batch of its own. Returns the number of writes whose results were reported.
     private func commitTogether(_ commands: ArraySlice<CommitCommand>) -> Int {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
@@ -136,9 +137,9 @@ extension Committer {
         return finishBatch(database, synced: options.sync == .always, raisesDurableSequence: true)
     }
 
-    /// Commits the changes to the table catalog at the head of the command queue together, as many as fit into one
-    /// batch. Returns the number of commands whose results are sent. A node that recovers from a lost disk stores a
-    /// whole catalog, which would otherwise take one sync for each table name.
+    /// Commits the table catalog changes at the start of `commands` in one RocksDB write batch, as many as fit. Returns
+    /// the number of changes that were committed or refused. Batching avoids a disk sync for each table when a node
+    /// that lost its disk stores the whole catalog again.
     private func commitTables(_ commands: ArraySlice<CommitCommand>) -> Int {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
@@ -155,8 +156,9 @@ extension Committer {
         return finishBatch(database, synced: true, raisesDurableSequence: true)
     }
 
-    /// Whether a command that cannot be accepted is refused at once. Returns false if the disk only lacks room for all
-    /// commands of the current batch together; the command then waits for the next batch.
+    /// Whether a queued write that the store has refused must fail now instead of being retried. False if disk space is
+    /// lacking and the current RocksDB write batch already holds other writes: the refused write may fit alone, so it
+    /// is retried in the next batch.
     private func fits(_ refusal: WriteRefusal) -> Bool {
         guard refusal == .diskFull, !health.isShortOfSpace else { return true }
         guard batch.results.isEmpty else { return false }
@@ -164,8 +166,8 @@ extension Committer {
         return true
     }
 
-    /// Commits a command in a batch of its own. Returns 1 if its result is sent, and 0 if the command must be committed
-    /// again, because the database had to be reopened.
+    /// Commits a queued storage write that needs a batch of its own. Returns the number of finished writes: 1 if it
+    /// succeeded or failed for good, and 0 if it must be retried because the database had to be reopened.
     private func commitAlone(_ command: CommitCommand.Exclusive) -> Int {
         beginBatch([.exclusive(command)])
         let database = engine.commitThreadDatabase
@@ -177,19 +179,21 @@ extension Committer {
         return finishBatch(database, synced: true, raisesDurableSequence: command.raisesDurableSequence)
     }
 
-    /// Returns the open database. There is none after an attempt to reopen it has failed; every command is then refused
-    /// before this method is called, so a missing database is a bug and ends the process.
+    /// Returns the open database, or ends the process if it is nil. It is nil only after a failed attempt to reopen it,
+    /// and callers must then refuse all storage writes without calling this method.
     private static func require(_ database: Database?) -> Database {
         guard let database else { preconditionFailure("a command was judged without a database") }
         return database
     }
 
-    /// Begins a commit batch. If the disk is full and one of `commands` frees space, makes room for that command first.
+    /// Begins a RocksDB write batch for the queued writes in `commands`. Some disk space is reserved for writes that
+    /// must work on a full disk, such as deletes. If the disk is full and the batch has such a write, that space is
+    /// released first.
     private func beginBatch(_ commands: ArraySlice<CommitCommand>) {
         let now = monotonicNanoseconds()
         health.checkDisk(nowNanoseconds: now) { engine.isInPlace }
-        // After a compaction has failed, RocksDB may refuse the next commit batch. The commit thread's periodic check
-        // finds that out, and reopens the database before the batch is written.
+        // After a failed flush or compaction, RocksDB may refuse writes. So the store's periodic health check runs
+        // early, before the next write to RocksDB, and reopens the database if necessary.
         if health.fault == nil, let database = engine.commitThreadDatabase, database.backgroundErrors > harmlessErrors {
             tick(nowNanoseconds: now)
         }
@@ -199,9 +203,9 @@ extension Committer {
         batch.begin(nowNanoseconds: now, commands: commands.count)
     }
 
-    /// Prepares a full disk for commands that free space: reopens the database if it refuses writes, and deletes the
-    /// files that keep space in reserve. If that is not enough, waits for a while until compactions have removed
-    /// deleted rows from the table files.
+    /// Makes room on a full disk, because even a deletion needs space to be written. Reopens RocksDB if it refuses
+    /// writes, and deletes the placeholder files that reserve space for this case. If that is not enough, waits a
+    /// limited time for compactions to free more space.
     private func makeRoom(nowNanoseconds: UInt64) {
         if health.fault != nil || harmlessErrors > 0 { tick(nowNanoseconds: nowNanoseconds) }
         health.releaseReserve()
@@ -222,12 +226,11 @@ extension Committer {
         return compactions.isUnderWay || database.isCompacting
     }
 
-    /// Writes the commit batch and sends the results of its commands. Returns their number.
+    /// Commits the current batch of writes to RocksDB and reports the result of each. Returns the number of results.
     ///
-    /// If RocksDB refuses the write because a compaction has just met a damaged table file, and the database can be
-    /// reopened at once, sends no results and returns 0. The caller then commits the same commands again, because
-    /// nothing is wrong with them. They are checked anew against the contents of the reopened database, so no command
-    /// takes effect twice.
+    /// If RocksDB refuses the batch because a compaction has just found a corrupt SST file, and the database can be
+    /// reopened at once, this method reports nothing and returns 0. The caller then retries the same writes. They are
+    /// checked again against the reopened database, so no write takes effect twice.
     private func finishBatch(_ database: Database?, synced: Bool, raisesDurableSequence: Bool) -> Int {
         let count = batch.results.count
         if let database, !batch.rows.isEmpty, let failure = writeBatch(to: database, synced: synced) {
@@ -239,8 +242,8 @@ extension Committer {
             batch.fail(failure)
         }
         var outcome = batch.takeOutcome(nowNanoseconds: monotonicNanoseconds())
-        // The sequence number of the last write is read from the database that is open now. The one in `database` is
-        // perhaps closed, because the commit thread can reopen the database after a failed commit.
+        // A failed write can cause RocksDB to be closed and reopened, so the parameter `database` may be a closed
+        // handle by now. RocksDB's latest sequence number is therefore read through the current handle.
         if raisesDurableSequence, outcome.report != nil {
             outcome.durableSequence = engine.commitThreadDatabase?.sequence
         }
@@ -250,7 +253,8 @@ extension Committer {
         return count
     }
 
-    /// Writes the commit batch and applies its changes to the state in memory. Returns the failure, if there was one.
+    /// Writes the current batch of changes to RocksDB and, on success, updates the store's in-memory state to match.
+    /// Returns RocksDB's error, or nil on success.
     private func writeBatch(to database: Database, synced: Bool) -> RocksFailure? {
         batch.stageTotals(against: state, journal: &journal, in: database)
         let droppedTable = batch.staged.droppedTable
@@ -301,8 +305,8 @@ extension Committer {
     }
 }
 
-// Syncing RocksDB's log at intervals, for writes that were committed without a sync, and saving the uptime when the
-// store closes.
+// These methods sync RocksDB's log periodically, for writes that were committed without a sync. When the store closes,
+// they also save its total uptime, by which the age of hints is measured.
 extension Committer {
     private func syncLogIfDue() {
         guard let since = unsyncedSinceNanoseconds, case .interval(let milliseconds) = options.sync,
@@ -322,9 +326,9 @@ extension Committer {
         }
     }
 
-    /// Saves, when the store closes, how long it has been open in all runs together. The age of hints is measured by
-    /// this uptime as well as by the wall clock. If the disk refuses the write, the uptime since the last save is lost,
-    /// which makes hints seem younger by the first measure only.
+    /// Saves the store's total uptime across restarts when the store closes. The age of hints is measured by this
+    /// uptime and by the wall clock. If the write fails, the uptime since the last save is lost, but hints still age by
+    /// the wall clock.
     private func saveUptime() {
         guard health.state == .writable, let database = engine.commitThreadDatabase else {
             return syncLog()
@@ -354,9 +358,9 @@ extension Committer {
             checkBackgroundErrors(of: database)
             outcome.restoredLogs = restoreLogs(of: database)
         }
-        // The count of deleted bytes, which triggers a compaction, is set to 0 only once the disk has plenty of room.
-        // [Otherwise: the disk has just enough room for a moment and the count is reset. The disk fills up again, and
-        // no compaction frees the space of the deleted rows.]
+        // Deleted bytes are counted to trigger a compaction on a full disk. The count is reset only when the disk has
+        // plenty of room. [Otherwise: the count is reset when the disk barely has room. The disk fills up again, and
+        // with a count of 0 no compaction frees the space of the deleted rows.]
         if !health.isShortOfSpace, health.disk.hasRoom(leavingQuarters: 2 * CommitCommand.allQuarters) {
             compactions.reset()
         }
@@ -364,8 +368,8 @@ extension Committer {
         if harmlessErrors > 0 { compactions.countUnknown() }
         if health.fault != nil || harmlessErrors > 0 { outcome.reopened = reopenIfPossible(nowNanoseconds: now) }
         if harmlessErrors == 0 { compact(nowNanoseconds: now) }
-        // The placeholder files, which keep disk space from other programs, are not created again while a compaction
-        // frees space on a full disk, because the compaction needs their space itself.
+        // The store reserves disk space with placeholder files, which it deletes when the disk is full. It does not
+        // create them again while a compaction runs on a full disk, because the compaction needs that space.
         if engine.isInPlace, !(compactions.isUnderWay && health.isShortOfSpace) {
             health.holdReserve(unflushedBytes: engine.commitThreadDatabase?.unflushedBytes ?? 0)
         }
@@ -424,10 +428,9 @@ extension Committer {
         }
     }
 
-    /// Opens the database again after a failure, if that can succeed, and returns the part of its contents that stays
-    /// in memory. This drops the errors that RocksDB keeps, and replays its log into new table files, so that what a
-    /// failed sync left only in the page cache reaches the disk another way. Returns nil if the database was not
-    /// reopened.
+    /// Reopens RocksDB after a failure, if that can succeed. Returns the list of tables and the metadata as reloaded
+    /// from disk, or nil if RocksDB was not reopened. Reopening clears RocksDB's error state and replays its
+    /// write-ahead log into new table files. This makes data durable that a failed sync left only in the page cache.
     private func reopenIfPossible(nowNanoseconds: UInt64) -> CommitOutcome.Reopened? {
         let unflushedBytes = engine.commitThreadDatabase?.unflushedBytes ?? 0
         guard health.shouldReopen(
@@ -453,8 +456,8 @@ extension Committer {
         }
     }
 
-    /// Replaces what the commit thread keeps in memory by the contents of the reopened database, and accepts writes
-    /// again.
+    /// Accepts writes again after RocksDB was reopened. First replaces the metadata cached in memory, such as the list
+    /// of tables, with `loaded`, which was read from the reopened database.
     private func resume(with loaded: LoadedState) {
         state.reload(loaded)
         journal = loaded.journal
@@ -493,8 +496,8 @@ extension Committer {
         let place = DamagedPlace(reason: failure.message)
         engine.damage.note(place)
         guard let family = place.file.flatMap(database.family), damagedFamilies.insert(family).inserted else { return }
-        // The failed database is reopened at once, not only at the next regular attempt: the damaged column family is
-        // no longer compacted then, so the same damage cannot stop the database again.
+        // A compaction has met a damaged file, so RocksDB refuses writes until it is reopened. Reopening needs no
+        // backoff: it turns off compactions of the damaged column family, so the failure cannot recur.
         health.reopenSoon()
     }
 
@@ -555,8 +558,8 @@ extension Committer {
         batch.rows.copied = nil
     }
 
-    /// Puts the finished copy of a damaged column family into use, by opening the database again. From then on the
-    /// column family is compacted again.
+    /// Ends the repair of a damaged column family whose readable rows were copied to a new one: reopens the database,
+    /// which switches to the copy. Compactions of these rows then work again.
     private func finishCopy() {
         var outcome = CommitOutcome()
         outcome.reopened = reopen()

@@ -1,8 +1,8 @@
 /// Decides when the commit thread compacts the database on a full disk, which frees the space of deleted rows. RocksDB
 /// itself does so only after many more writes, and a full disk takes none.
 struct CompactionSchedule {
-    /// The bytes of the rows that were deleted since the last compaction. Nil if nobody knows how much a compaction
-    /// would free: after the store was opened, a table was dropped, or the last compaction has failed.
+    /// An estimate of the disk space that a compaction would free: the bytes of the rows deleted since the last one.
+    /// Nil if the amount is unknown, as it is after the store is opened, a table is dropped, or a compaction fails.
     private var deletedBytes: Int?
     /// When the compaction that is running now began; nil while none is running.
     private var beganNanoseconds: UInt64?
@@ -13,21 +13,23 @@ struct CompactionSchedule {
 
     mutating func countUnknown() { deletedBytes = nil }
 
-    /// Sets the count of deleted bytes to 0, so that no compaction is due, because the disk has plenty of room.
+    /// Clears the count of deleted bytes that would trigger a compaction to free disk space. Called when the disk has
+    /// plenty of room.
     mutating func reset() {
         deletedBytes = 0
         beganNanoseconds = nil
     }
 
-    /// Makes the next compaction due at once, because the disk has no room even for deletes.
+    /// Skips the usual pause before the next compaction that frees disk space. Called when the disk is too full even
+    /// for deletes.
     mutating func hurry() {
         deletedBytes = nil
         endedNanoseconds = 0
     }
 
-    /// Whether to compact the database on a full disk now. The pause after a compaction is as long as the compaction
-    /// was. It is ten times as long if the next one would free less than `usefulBytes`, because the disk would still
-    /// refuse writes after it.
+    /// Whether to start another compaction to free space on a full disk. The gap between two compactions is at least as
+    /// long as the first of them took. The gap is ten times as long if fewer than `usefulBytes` bytes were deleted
+    /// since the last compaction, because freeing so little would not let writes resume.
     func isDue(nowNanoseconds: UInt64, usefulBytes: UInt64) -> Bool {
         let isUseful = deletedBytes.map { UInt64($0) >= usefulBytes } ?? true
         return deletedBytes != 0 && nowNanoseconds >= endedNanoseconds + durationNanoseconds * (isUseful ? 1 : 10)

@@ -15,9 +15,9 @@ struct DiskReserve {
 
     init(directory: String) { folder = directory + "/" + Self.folder }
 
-    /// Creates files of `fileBytes` each that together occupy at most `bytes` of the disk, to keep that space from
-    /// other programs, and removes any further ones. Looks at each file, because a second process that was started by
-    /// mistake on the same directory may have removed some.
+    /// Reserves up to `bytes` of disk space by creating placeholder files of `fileBytes` each, and deletes surplus
+    /// placeholder files. Checks that each file still exists, because a second process started by mistake on the same
+    /// directory may have deleted some.
     mutating func hold(_ bytes: UInt64, fileBytes: UInt64) {
         (heldBytes, heldFiles) = (0, 0)
         if bytes > 0 { mkdir(folder, 0o755) }
@@ -39,8 +39,8 @@ struct DiskReserve {
         return stat(path, &status) == 0 && status.st_size > 0 ? UInt64(status.st_size) : nil
     }
 
-    /// Creates a file that occupies `bytes` of the disk, to keep that space from other programs, and returns its size.
-    /// Returns nil if the disk has no room for it.
+    /// Creates a file of size `bytes` to reserve disk space, which the store can free when the disk is full. Returns
+    /// the file's size, or nil if the space cannot be allocated.
     private static func allocate(_ path: String, _ bytes: UInt64) -> UInt64? {
         #if canImport(Glibc)
         let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)

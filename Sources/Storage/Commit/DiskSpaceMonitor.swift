@@ -1,19 +1,19 @@
 internal import Cluster
 
-/// Tracks how much space and how many inodes the file system has left, and decides which commands they suffice for. It
-/// reads them every 100 ms, or when a quarter of the reserve has been written since.
+/// Tracks the free bytes and inodes of the file system, and decides whether a write has room.
 ///
-/// The reserve is space that items may not use. RocksDB needs it to write table files from its buffers and to compact
-/// them, and deletes need it on a full disk. Half of it is occupied by files of `DiskReserve`.
+/// Some disk space, the reserve, is closed to items, so that flushes, compactions and deletes still work on a full
+/// disk. Placeholder files occupy up to half of the reserve, so that other programs cannot take it. The free space is
+/// read every 100 ms, or sooner when a quarter of the reserve's size has been written.
 struct DiskSpaceMonitor {
     private let directory: String
     private let fixedReserveBytes: UInt64?
     private var reserve: DiskReserve
     /// The free and total space of the file system when it was last read. Nil when the file system does not report it.
     private(set) var space: DataDirectory.Space?
-    /// Whether the disk counts as full, so that commands that add data are refused. Once full, it counts as full until
-    /// the free space is a quarter larger than the reserve that items may not use; otherwise the state of the store
-    /// could change many times a second.
+    /// Whether the disk counts as full, so that writes that add data are refused. It becomes false again only when the
+    /// free space reaches 125 % of the space reserved for deletes and compactions. Without this margin, the value could
+    /// flip many times a second.
     private(set) var isFull = false
     private var refreshedAtNanoseconds: UInt64 = 0
     private var bytesSinceRefresh = 0
@@ -34,8 +34,8 @@ struct DiskSpaceMonitor {
         return min(StorageLimits.diskReserveBytes, max(smallest, total / StorageLimits.diskReserveShare))
     }
 
-    /// The disk space that the store can use: what the file system reports as free, and the space of the store's own
-    /// placeholder files, which it can delete at any time.
+    /// The bytes of disk space that the store can use: the file system's free space, plus the size of the files that
+    /// the store created only to reserve space and can delete at any time.
     var availableBytes: UInt64 { (space?.freeBytes ?? 0) + reserve.heldBytes }
 
     var availableFiles: UInt64 {
@@ -43,24 +43,25 @@ struct DiskSpaceMonitor {
         return overflows ? .max : sum
     }
 
-    /// Whether the disk has room for `bytes` more in the current commit batch and still keeps free the given number of
-    /// quarters of the disk reserve, the space that items may not use. True when the free space is unknown: RocksDB
-    /// then reports a full disk itself.
+    /// Whether `bytes` more can be written to the disk while enough space stays free. `quarters` gives that space in
+    /// quarters of the configured free-space reserve: 4 means the whole reserve, and 0 means none. True when the free
+    /// space is unknown: RocksDB then reports a full disk itself.
     func hasRoom(leavingQuarters quarters: UInt64, bytes: Int = 0) -> Bool {
         guard space != nil, reserveBytes > 0, quarters > 0 else { return true }
-        // The written bytes count twice, because RocksDB writes every row to its log and later to a table file.
+        // A write needs twice its size in disk space: RocksDB stores each row in its write-ahead log and later in a
+        // table file.
         let writtenBytes = 2 * UInt64(bytesSinceRefresh + bytes)
-        // Deletes must work even after other programs have filled the disk. Only the space that the store has set aside
-        // in placeholder files is left then, and it does not grow with a large disk reserve. So for commands that add
-        // no items, each quarter of the reserve counts as at most half of the largest size of these files.
+        // A write is accepted only if a minimum of disk space stays free. For deletes, that minimum is capped at half
+        // of `heldReserveBytes`, the most space that the store reserves with placeholder files. So even after other
+        // programs have filled the disk, the store can remove those files and accept deletes.
         let isForItems = quarters >= CommitCommand.allQuarters
         let quarterBytes = min(reserveBytes / 4, isForItems ? .max : StorageLimits.heldReserveBytes / 2)
         return availableBytes >= quarterBytes * quarters + writtenBytes
             && availableFiles >= StorageLimits.filesToReopen / 2 * quarters
     }
 
-    /// Whether the disk has room for a copy of a damaged column family, whose table files take `bytes`, without using
-    /// the disk reserve.
+    /// Whether the disk has room to repair a damaged column family by copying its readable rows. `bytes` is the size of
+    /// the family's table files. The copy must leave `reserveBytes` of the disk free.
     func hasRoom(forCopyOf bytes: UInt64) -> Bool { space == nil || availableBytes >= reserveBytes + bytes / 4 * 5 }
 
     /// Whether the disk has enough free space to open the database. RocksDB then writes the rows that are only in its
@@ -74,10 +75,10 @@ struct DiskSpaceMonitor {
     /// log and a new manifest.
     private static func flushBytes(_ unflushedBytes: UInt64) -> UInt64 { unflushedBytes / 4 * 5 + 256 << 10 }
 
-    /// Creates placeholder files that occupy half of the disk reserve, the space that items may not use, so that other
-    /// programs cannot take it. Leaves free what RocksDB needs for its next flush, but deletes no existing placeholder
-    /// file for that. [Otherwise: another program fills the disk bit by bit, and the store gives up one file after
-    /// another.]
+    /// Creates placeholder files that occupy up to half of the disk space reserved for deletes and compactions, so that
+    /// other programs cannot take it. New files are created only if room remains for RocksDB's next flush. Existing
+    /// files are kept even if that room is missing. [Otherwise: another program slowly fills the disk, and gets the
+    /// space of each placeholder file that is deleted.]
     mutating func holdReserve(unflushedBytes: UInt64) {
         let wanted = min(reserveBytes / 2, StorageLimits.heldReserveBytes)
         let needed = Self.flushBytes(unflushedBytes)
@@ -87,10 +88,10 @@ struct DiskSpaceMonitor {
         readSpace()
     }
 
-    /// Deletes three quarters of the placeholder files that keep disk space from other programs, so that deletes and
-    /// compactions can use the space. The next call of `holdReserve` creates them again. The last quarter is kept for
-    /// opening the database again. [Otherwise: a compaction fails because another program takes the space in the same
-    /// moment. RocksDB deletes the unfinished files only when it is opened again, for which a full disk has no room.]
+    /// Frees disk space for deletes and compactions by removing three quarters of the placeholder files that reserve
+    /// it. The next call of `holdReserve` creates them again. The last quarter stays reserved for reopening the
+    /// database. [Otherwise: another program takes the freed space and a compaction fails. RocksDB deletes that
+    /// compaction's files only when it is reopened, which is impossible on a full disk.]
     mutating func releaseReserve() {
         if reserve.heldFiles > StorageLimits.filesKeptToReopen {
             let fileBytes = reserve.heldBytes / reserve.heldFiles
@@ -99,8 +100,8 @@ struct DiskSpaceMonitor {
         readSpace()
     }
 
-    /// Deletes all placeholder files, which keep disk space from other programs, because RocksDB needs the space when
-    /// the database is opened again.
+    /// Deletes the filler files with which the store reserves disk space for itself. RocksDB needs that space to reopen
+    /// the database.
     mutating func releaseWholeReserve() {
         if reserve.heldFiles > 0 { reserve.release() }
         readSpace()
@@ -112,13 +113,13 @@ struct DiskSpaceMonitor {
         bytesSinceRefresh = 0
     }
 
-    /// Records that the disk is full, because a command was refused for lack of space.
+    /// Records that the disk is full. Called when a write has been refused for lack of space.
     mutating func markFull() { isFull = true }
 
     mutating func countWritten(bytes: Int) { bytesSinceRefresh += bytes }
 
-    /// Reads the free disk space again if the last reading is too old or much was written since. Returns whether a new
-    /// reading was made.
+    /// Measures the free disk space again if the last measurement is too old, or if more than a quarter of
+    /// `reserveBytes` was written since. Returns whether it measured.
     mutating func refresh(nowNanoseconds: UInt64) -> Bool {
         let isFresh =
             nowNanoseconds - refreshedAtNanoseconds < UInt64(StorageLimits.diskCheckMilliseconds) * 1_000_000

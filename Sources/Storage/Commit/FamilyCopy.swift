@@ -1,22 +1,22 @@
 internal import Base
 internal import Cluster
 
-/// Copies the items or their index into a new column family, because a table file of the old one is damaged and RocksDB
-/// can no longer merge it with others: every compaction fails at the damaged block.
+/// Copies the column family `items` or `index` into a new one, to get rid of a damaged table file on which every
+/// compaction fails.
 ///
-/// The commit thread copies some rows after each batch. `WriteBatch.copied` makes every later change in the copy as
-/// well, so the copy is exact once the last row has been copied. An item that cannot be read is unknown in the copy,
-/// too, and not absent: the row stays a damaged one until other replicas restore it.
+/// The commit thread copies some rows after each batch of writes. New writes go to both column families (see
+/// `WriteBatch.copied`), so the copy is up to date when it ends. An unreadable item is copied as a "lost" marker, so
+/// that it counts as damaged, not as absent, until other replicas restore it.
 struct FamilyCopy {
     enum Progress {
         case unfinished, complete
-        /// The column family cannot be copied: some of its rows cannot be read, and no other column family has their
-        /// keys.
+        /// The damaged column family cannot be repaired by copying it into a new one. Some rows are unreadable, and
+        /// their keys cannot be recovered from another column family.
         case impossible
     }
 
-    /// The column families that can be copied although some of their rows cannot be read: the index lists the keys of
-    /// all items, and the items determine the rows of the index.
+    /// The column families that can be rebuilt when one of their table files is damaged. Both have a row for each item,
+    /// so the keys of unreadable rows in one can be found in the other.
     static let possibleFamilies: Set<Family> = [.items, .index]
 
     let family: Family
@@ -36,8 +36,8 @@ struct FamilyCopy {
         handle = try database.beginCopy(of: family)
     }
 
-    /// Copies the next rows of the damaged column family to the new one, about `maximumBytes` of them, and syncs them
-    /// to the disk.
+    /// Copies about `maximumBytes` of further rows into the column family that will replace the damaged one, and syncs
+    /// them to disk.
     mutating func copyRows(_ database: Database, maximumBytes: Int) throws(RocksFailure) -> Progress {
         defer { rows.clear() }
         let items = database.rows(.items, lower: last.isEmpty ? [] : last + [0], upper: RowKey.end)
@@ -62,8 +62,9 @@ struct FamilyCopy {
         return progress
     }
 
-    /// Adds the item with the row key `last` to the copy of the damaged column family: the item itself, or its index
-    /// row if the index is being copied.
+    /// Adds the item that is being copied to the new column family that will replace a damaged one. `last` holds the
+    /// item's RocksDB key. If the family is `index`, which lists the keys of each Merkle tree leaf, `value` is not
+    /// written.
     private func add(_ value: [UInt8]) {
         if family == .items { return rows.put(handle, key: last, value: value) }
         guard let table = RowKey.table(of: last.span), let key = RowKey.itemKey(of: last.span) else { return }
@@ -71,8 +72,8 @@ struct FamilyCopy {
         rows.put(handle, key: RowKey.index(leaf, key.bytes), value: [])
     }
 
-    /// Copies the items in and after a damaged block, which an iterator cannot pass. Their keys are read from the
-    /// index.
+    /// Continues copying `items` into a new column family after a damaged block has stopped RocksDB's iterator. Takes
+    /// the next keys from the column family `index`, which lists all keys, and looks up each item separately.
     private mutating func copyAroundDamage(_ database: Database) throws(RocksFailure) -> Progress {
         guard family == .items, let places = try? database.places(after: last) else { return .impossible }
         for place in places {

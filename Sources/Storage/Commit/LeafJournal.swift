@@ -17,18 +17,20 @@ struct LeafJournal: Sendable {
     /// the checkpoint began belongs to the next one.
     private struct Checkpoint {
         var pending: [LeafAddress]
-        /// The number of the first journal entry that was written after the checkpoint began. The checkpoint deletes
-        /// the older entries when it ends, because their values are then in the rows of the Merkle tree leaves.
+        /// The sequence number of the oldest entry that stays in the journal of Merkle tree changes after this
+        /// checkpoint. A checkpoint saves each changed leaf in its own database row, and then deletes the older journal
+        /// entries.
         let firstKept: UInt64
     }
 
     private var oldest: UInt64 = 0
     private var next: UInt64 = 0
-    /// The size in bytes of the leaf journal's entries that were written since the last checkpoint began. When it
-    /// reaches a limit, the next checkpoint begins.
+    /// The bytes added to the journal of Merkle tree changes since the last checkpoint began. At a limit, the next
+    /// checkpoint begins: it writes the changes to the rows of the tree's leaves and trims the journal.
     private var bytes = 0
-    /// The Merkle tree leaves that have changed since the last checkpoint of the journal began. The next checkpoint
-    /// writes the counts and digest of each to the leaf's own row.
+    /// The Merkle tree leaves that have changed since the last checkpoint began. On disk, their new item counts and
+    /// digests are so far only in this journal. The next checkpoint writes these values to each leaf's own RocksDB row,
+    /// so that the journal can be trimmed.
     private var dirty: Set<LeafAddress> = []
     private var checkpoint: Checkpoint?
     private let limitBytes: Int
@@ -37,8 +39,9 @@ struct LeafJournal: Sendable {
         self.limitBytes = limitBytes
     }
 
-    /// Adds an entry that was found on the disk when the store was opened to the leaf journal in memory. Entries must
-    /// be added in ascending order of their numbers.
+    /// Rebuilds the in-memory state of the journal of Merkle tree changes when the store opens. Call it for each
+    /// journal row on the disk, in ascending order of `number`. `bytes` is the size of the row, and `changed` lists the
+    /// leaves that it updates.
     mutating func add(existing number: UInt64, bytes: Int, changed: [LeafAddress]) {
         if self.bytes == 0 { oldest = number }
         precondition(number >= next, "journal entries were added out of order")
@@ -47,9 +50,10 @@ struct LeafJournal: Sendable {
         dirty.formUnion(changed)
     }
 
-    /// Adds to a commit batch a journal entry with the new counts and digests of the Merkle tree leaves that the batch
-    /// changes. While a checkpoint runs, also writes the values of some journaled leaves to their own rows. `stored`
-    /// returns the committed counts and digest of a leaf that the batch does not change.
+    /// Adds the new counts and digests of the Merkle tree leaves in `changed` to a RocksDB write batch. They go into
+    /// one journal row, which is cheaper than updating each leaf's own row. Once the journal is large, each call also
+    /// updates the rows of some leaves, so that old journal rows can be deleted. `stored` returns the committed counts
+    /// and digest of a leaf that is not in `changed`.
     mutating func stage(
         _ changed: [LeafAddress: EntrySums], in batch: WriteBatch, of database: Database,
         stored: (LeafAddress) -> EntrySums
@@ -64,15 +68,15 @@ struct LeafJournal: Sendable {
         next += 1
         bytes += entry.count
         if bytes >= limitBytes, checkpoint == nil { beginCheckpoint() }
-        // A checkpoint writes each Merkle tree leaf that the journal names to the leaf's own row. Each batch does that
-        // for at least twice as many leaves as it adds to the journal. So the checkpoint outpaces new changes, and the
-        // journal stays bounded.
+        // Updates of Merkle tree leaves are appended to a journal first. A checkpoint later writes each leaf to its own
+        // row, so that the journal can be trimmed. During a checkpoint, each batch writes at least twice as many leaves
+        // as it appends to the journal, so the journal's size stays bounded.
         let count = max(StorageLimits.leafRecordsPerBatch, 2 * changed.count)
         advanceCheckpoint(by: count, in: batch, of: database) { changed[$0] ?? stored($0) }
     }
 
-    /// Forgets the changes of a deleted table's Merkle tree leaves, so that no checkpoint of the journal writes their
-    /// rows again.
+    /// Discards the pending changes of a deleted table's Merkle tree leaves, so that writing them later does not
+    /// recreate rows of that table.
     mutating func drop(_ table: TableID) {
         dirty = dirty.filter { $0.table != table }
         checkpoint?.pending.removeAll { $0.table == table }
@@ -88,9 +92,8 @@ struct LeafJournal: Sendable {
         by count: Int, in batch: WriteBatch, of database: Database, sums: (LeafAddress) -> EntrySums
     ) {
         guard var running = checkpoint else { return }
-        // Swift copies an array that is changed while two variables refer to it. The property `checkpoint` is therefore
-        // set to nil while leaves are removed from the array `pending`: only the variable `running` refers to the array
-        // then, and nothing is copied.
+        // Avoids a copy-on-write: with `checkpoint` set to nil, `running` holds the only reference to the array
+        // `pending`, so Swift shortens the array in place.
         checkpoint = nil
         for address in running.pending.suffix(count) {
             var record: [UInt8] = []

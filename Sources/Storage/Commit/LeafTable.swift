@@ -5,8 +5,8 @@ internal import Cluster
 struct LeafTable: Sendable {
     private let partitionCount: Int
     private var tables: [TableID: TableLeaves] = [:]
-    /// The root of each partition, which replicas compare in anti-entropy: the XOR of the digests of all entries that
-    /// the partition has in all tables.
+    /// The Merkle root of each partition, which replicas compare in anti-entropy: the XOR of the digests of the
+    /// partition's items and tombstones in all tables.
     private(set) var roots: [UInt64]
     /// The number of tombstones in each partition, over all tables. A partition without tombstones needs no purge.
     private var tombstones: [UInt64]
@@ -21,8 +21,8 @@ struct LeafTable: Sendable {
         tables[address.table]?.leaves[address.place] ?? EntrySums()
     }
 
-    /// Whether the partition that a leaf's address names exists. An address that was read from a damaged row may name
-    /// one that does not.
+    /// Whether the partition number in the address of a Merkle tree leaf is in range. An address read from a damaged
+    /// row may be out of range.
     func hasPlace(for address: LeafAddress) -> Bool { address.place.partition.index < partitionCount }
 
     mutating func set(_ sums: EntrySums, of address: LeafAddress) {
@@ -49,13 +49,13 @@ struct LeafTable: Sendable {
     }
 }
 
-// The contents of a partition or a leaf over all tables, for anti-entropy and purges: digests, the number of
-// tombstones, and the tables that have entries there.
+// Queries of the Merkle trees that combine all tables, for anti-entropy and the removal of old tombstones: digests,
+// tombstone counts, and which tables have rows in a leaf.
 extension LeafTable {
     func tombstones(of partition: PartitionID) -> UInt64 { tombstones[partition] }
 
-    /// The digests of one partition's leaves over all tables, indexed by leaf. Two replicas compare them to find the
-    /// leaves that differ.
+    /// The digests of one partition's Merkle tree leaves over all tables, indexed by leaf. Two replicas compare them to
+    /// find the leaves that differ.
     func leaves(of partition: PartitionID) -> [UInt64] {
         var digests = [UInt64](repeating: 0, count: KeyPlace.leavesPerPartition)
         for table in tables.values where !table.partitions[partition].isEmpty {
@@ -67,8 +67,8 @@ extension LeafTable {
         return digests
     }
 
-    /// The tables that have an entry in the leaf, in ascending order. To list the leaf's entries, only these tables are
-    /// read.
+    /// Returns the tables that have an item or a tombstone in the given Merkle tree leaf, in ascending order. A listing
+    /// of the leaf's keys can skip all other tables.
     func tables(at place: KeyPlace) -> [TableID] {
         tables.filter { $0.value.leaves[place]?.isEmpty == false }.keys.sorted()
     }
@@ -83,8 +83,8 @@ private struct TableLeaves: Sendable {
         self.partitions = Array(repeating: EntrySums(), count: partitions)
     }
 
-    /// Sets the counts and the digest of one leaf, and adjusts the totals of its partition and of its table. Returns
-    /// the values that the leaf had before.
+    /// Sets the counts and the digest of one Merkle tree leaf, and adjusts the totals of its partition and of its
+    /// table. Returns the values that the leaf had before.
     mutating func set(_ sums: EntrySums, of place: KeyPlace) -> EntrySums {
         precondition(place.partition.index < partitions.count, "a leaf lies in a partition that does not exist")
         let partition = place.partition

@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-/// The counts and digests of all leaves in memory, readable from any thread. Only the commit thread changes them, after
-/// the change is durable.
+/// The counts and digests of all Merkle tree leaves in memory, readable from any thread. Only the commit thread changes
+/// them, after the change is durable.
 final class SharedLeaves: Sendable {
     private let table: Locked<LeafTable>
 

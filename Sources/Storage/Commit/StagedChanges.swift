@@ -1,25 +1,28 @@
 internal import Cluster
 
-/// The changes that the commands of a running batch make to the state in memory. They become visible when the batch is
-/// durable, and are dropped when its write fails.
+/// Collects the changes that a batch of writes makes to the store's in-memory state, such as its Merkle trees. The
+/// changes are applied once the batch is durable, and are dropped if RocksDB fails to write the batch.
 struct StagedChanges {
-    /// The version, flags and sizes of entries that this commit batch writes and that the cache of versions did not
-    /// keep. Later commands of the same batch look them up here. Most batches have no such entries.
+    /// The version, flags and sizes of items in this uncommitted write batch, so that a later write of the same key in
+    /// the batch can see them. An item is listed only if the store's cache of item versions did not keep it, which is
+    /// rare.
     private var headers: [ItemAddress: EntryHeader] = [:]
     private(set) var leaves: [LeafAddress: EntrySums] = [:]
     private(set) var highestClock = HybridTimestamp(rawValue: 0)
-    /// The highest clock of the fences that the commit batch grants. A fence is a replica's promise to refuse writes of
-    /// one key below a version; a conditional write asks for it first.
+    /// The highest timestamp of the conditional writes that are prepared in this commit batch. Preparing a write, as in
+    /// Paxos, stores this replica's promise to refuse older writes of the same key.
     private(set) var fencedClock = HybridTimestamp(rawValue: 0)
-    /// The hints that the commit batch stores or removes. A removed hint has the value nil.
+    /// The hints for hinted handoff that the current RocksDB write batch stores or removes. Nil stands for a removal.
     private var hints: [HintAddress: Hint?] = [:]
-    /// The rows of the `meta` family that the commit batch changes, with their new contents.
+    /// The new values that this write batch stores in the column family `meta`, which holds the store's metadata.
     private(set) var meta = MetaSnapshot()
-    /// The new states of tables that the commit batch stores in the catalog.
+    /// The creations and deletions of tables that this batch of writes stores in the table catalog, by table name.
     private(set) var tables: [TableName: TableState] = [:]
-    /// The deleted tables whose names the commit batch removes from the catalog.
+    /// The tables that were deleted earlier, and whose deletion markers this write batch removes from the stored list
+    /// of tables.
     private(set) var forgottenTables: [TableState] = []
-    /// The deleted or replaced table whose rows the commit batch removes; nil if it removes none.
+    /// The table whose rows this write batch removes, because the table was deleted or a newer table has taken its
+    /// name; nil if there is none.
     private(set) var droppedTable: TableID?
 
     mutating func removeAll() {
@@ -37,17 +40,18 @@ struct StagedChanges {
 
 // Items.
 extension StagedChanges {
-    /// Returns the version, flags and sizes of an entry that this commit batch writes, if the cache of versions did not
-    /// keep them; nil for all other entries.
+    /// Returns the metadata (version, flags and sizes) that `keep` has saved for an item written earlier in this
+    /// uncommitted batch; nil if none was saved. Only metadata that does not fit into the cache `VersionTable` is saved
+    /// in this way.
     func header(of address: ItemAddress) -> EntryHeader? { headers.isEmpty ? nil : headers[address] }
 
-    /// Remembers the version, flags and sizes of an entry that this commit batch writes, because the cache of versions
-    /// did not keep them and later commands of the batch need them.
+    /// Keeps the version, flags and sizes of an item that the current RocksDB batch writes, because later writes of
+    /// that item in the same batch need them. Used when the cache of item versions has not kept them.
     mutating func keep(_ header: EntryHeader, of address: ItemAddress) { headers[address] = header }
 
-    /// Adds a written entry to the changes of the commit batch. It replaces `held`, the stored entry of the same key,
-    /// if there is one. `stored` returns the committed counts and digest of a leaf; it is called when the batch has not
-    /// changed the leaf yet.
+    /// Updates the digest, row counts and byte total of a key's Merkle tree leaf for a write in the pending RocksDB
+    /// batch. `held` is the item or tombstone that the write replaces, if any. `stored` returns these numbers of a leaf
+    /// as they were before the batch.
     mutating func replace(
         _ held: EntryHeader?, by header: EntryHeader, at address: ItemAddress, leaf: LeafAddress,
         stored: (LeafAddress) -> EntrySums
@@ -59,8 +63,8 @@ extension StagedChanges {
         leaves[leaf] = sums
     }
 
-    /// Adds the removal of a purged entry to the changes of the commit batch. Requires: the batch has no other change
-    /// of the entry.
+    /// Subtracts a purged row from the counts and the digest of its Merkle tree leaf. Requires: the current RocksDB
+    /// write batch contains no other change of that row.
     mutating func remove(
         _ held: EntryHeader, at address: ItemAddress, leaf: LeafAddress, stored: (LeafAddress) -> EntrySums
     ) {
@@ -69,8 +73,9 @@ extension StagedChanges {
         leaves[leaf] = sums
     }
 
-    /// Records among the changes of the commit batch that a damaged row was restored: the restored entry (nil if the
-    /// other replicas hold none), and the new counts and digest of its leaf.
+    /// Records that the current batch of writes repairs a damaged row. `header` has the version of the intact copy from
+    /// other replicas; it is nil if they hold none. `sums` are the counts and the digest of the row's Merkle tree leaf
+    /// after the repair.
     mutating func restore(_ header: EntryHeader?, sums: EntrySums, of leaf: LeafAddress) {
         if let header { raiseClock(to: header.version.clock) }
         leaves[leaf] = sums
@@ -85,15 +90,15 @@ extension StagedChanges {
     /// does not change it.
     func hint(at address: HintAddress) -> Hint?? { hints[address] }
 
-    /// Records among the changes of the commit batch that a hint is stored. `stored` has the counts and bytes of the
-    /// hints for the same member before this batch.
+    /// Records that the pending write batch stores `hint`, and updates the number and total size of the hints for its
+    /// target node. `stored` has these totals from before the batch.
     mutating func store(_ hint: Hint, replacing held: Hint?, at address: HintAddress, stored: HintTotals) {
         hints[address] = .some(hint)
         meta.hintTotals[hint.target, default: stored].store(hint, replacing: held)
     }
 
-    /// Records among the changes of the commit batch that a hint is removed. `stored` has the counts and bytes of the
-    /// hints for the same member before this batch.
+    /// Records that the current batch of writes removes the hint `held`, and updates the hint statistics (counts and
+    /// bytes) of the member that the hint is for. `stored` has these statistics as they were before the batch.
     mutating func remove(
         _ held: Hint, at address: HintAddress, fate: HintSettlement.Fate, stored: HintTotals
     ) {
@@ -104,16 +109,17 @@ extension StagedChanges {
 
 // Rows of `meta`.
 extension StagedChanges {
-    /// Records the new state of a table among the changes of the commit batch. Requires: the batch removes the rows of
-    /// no other table.
+    /// Records that the write batch being built creates, changes or deletes a table. `dropped` is the table whose rows
+    /// are removed as a result, if any. Requires: the batch does not already remove the rows of a table.
     mutating func setTable(_ state: TableState, dropping dropped: TableID?) {
         tables[state.name] = state
         droppedTable = dropped
     }
 
     mutating func forget(_ deletions: [TableState]) { forgottenTables = deletions }
-    /// Records in the commit batch a key's new fence, the version below which its writes are refused; zero removes it.
-    /// The store's highest clock rises with it, so that this node makes no versions that its own fence refuses.
+    /// Adds a rule to the batch being committed: writes of the key at `place` are refused if their version is below
+    /// `version`. Version zero removes the rule. Also advances the clock from which this node creates versions, so that
+    /// its own new writes are not refused.
     mutating func setFence(_ version: Version, at place: RowPlace) {
         meta.fences[place] = version
         fencedClock = max(fencedClock, version.clock)
@@ -124,8 +130,9 @@ extension StagedChanges {
 
     mutating func setStoreID(_ id: StoreID) { meta.storeID = id }
 
-    /// Records up to which clock a partition rejects late writes, and up to which its tombstones are purged. The
-    /// store's highest clock rises to the former, so that this node makes no versions that its own replica rejects.
+    /// Records the progress of a partition's tombstone purge: writes with timestamps up to `mark.promised` are
+    /// rejected, and tombstones up to `mark.purged` are removed. Also advances the store's logical clock to
+    /// `mark.promised`, so that this node's own new writes are not rejected as too old.
     mutating func setPurgeMark(_ mark: PurgeMark, of partition: PartitionID) {
         meta.purgeMarks[partition] = mark
         raiseClock(to: mark.promised)

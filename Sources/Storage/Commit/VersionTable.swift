@@ -1,10 +1,10 @@
 internal import Base
 internal import Cluster
 
-/// A cache of the versions of recently written entries, so that most writes can be accepted or refused without a
-/// RocksDB lookup. It is set-associative with four slots a set; a new entry replaces the oldest of its set. Entries
-/// with long keys are not cached. It agrees with what is on the disk or in the current commit batch. Only the commit
-/// thread uses it.
+/// A cache of the current versions of recently written keys, so that the store can usually tell without a RocksDB
+/// lookup whether a write is newer than the stored item. The cache is four-way set-associative; a new key replaces the
+/// oldest of its set. Long keys are not cached. A cached version always matches the disk or the batch being committed.
+/// Only the commit thread uses the cache.
 struct VersionTable {
     typealias Entry = (address: ItemAddress, header: EntryHeader)
 
@@ -18,8 +18,9 @@ struct VersionTable {
     /// The hash of the row key in each slot of this cache of versions. Hashes are compared first, because comparing row
     /// keys takes longer.
     private var hashes: [UInt64]
-    /// For each slot of this cache of versions, the number of the commit batch that wrote the entry in the slot. It
-    /// shows which entries are not on the disk yet and must not be forgotten.
+    /// For each slot of this cache of item versions, the sequence number of the batch of writes that last updated the
+    /// slot. A version from the current batch is not on the disk yet, so it cannot simply be discarded to free its
+    /// slot.
     private var batches: [UInt64]
     private var nextVictim: [UInt8]
     private let sets: Int
@@ -38,13 +39,13 @@ struct VersionTable {
         slot(of: address, hash: hash).flatMap { slots[$0]?.header }
     }
 
-    /// Begins a new commit batch. All entries that are in the cache of versions at this moment are on the disk, so the
-    /// cache is free to drop them.
+    /// Tells this cache of item versions that a new commit batch begins. All versions cached so far are on the disk by
+    /// now, so they can be evicted safely.
     mutating func beginBatch() { batch += 1 }
 
-    /// Adds an entry that the current commit batch writes to the cache of versions. Returns an entry of the same batch
-    /// that the cache does not keep, if there is one: the entry that was replaced, or the new one if its key is too
-    /// long. The caller must remember it until the batch is on the disk.
+    /// Caches the version of an item that the current batch writes. Returns a key and version of this batch that the
+    /// cache cannot hold, if any: one that was evicted to make room, or the new one if its key is too long. That
+    /// version is not on disk yet, so the caller must keep it until the batch is written.
     mutating func store(_ header: EntryHeader, of address: ItemAddress, hash: UInt64) -> Entry? {
         if let slot = slot(of: address, hash: hash) {
             slots[slot]?.header = header

@@ -13,8 +13,8 @@ struct WriteHealth {
     /// opened.
     private(set) var lastFailure: String?
     private var reopening = ReopeningSchedule()
-    /// Whether reopening the failed database could have succeeded when the file system was last checked: the data
-    /// directory was in place, writable, and had room.
+    /// Whether the data directory existed, was writable and had free space at the last check. When this changes to
+    /// true, the store tries at once to reopen a failed database, without the usual delay between attempts.
     private var hadChance = true
     private var reportedState = StoreState.writable
 
@@ -24,9 +24,9 @@ struct WriteHealth {
         self.disk = disk
     }
 
-    /// The reason to refuse a command now; nil if the command may be written. `bytes` is the size of the current batch
-    /// with the command. `reserveQuarters` is how many quarters of the disk reserve, the space that items may not use,
-    /// the command must leave free.
+    /// Returns why the store must refuse a write now, such as a full disk; nil if it can accept the write. `bytes` is
+    /// the size of the current batch including the write. Some disk space is reserved for compactions and deletes;
+    /// `reserveQuarters` is how much of it the write must leave free, from 0 (none) to 4 (all).
     func refusal(reserveQuarters: UInt64, bytes: Int = 0) -> WriteRefusal? {
         if let fault { return fault }
         if disk.space?.isReadOnly == true {
@@ -79,12 +79,12 @@ struct WriteHealth {
 // Reopening a failed database. A failed database still serves reads, so it is closed only when it can probably be
 // opened again.
 extension WriteHealth {
-    /// Allows the next attempt to reopen the failed database at once, because the cause of its failure is known.
+    /// Resets the backoff between attempts to reopen the failed database, so that the next attempt may run at once.
     mutating func reopenSoon() { reopening.reset() }
 
     /// Whether to reopen the failed database now. The file system must accept a new file and have room for
-    /// `unflushedBytes`, the rows that RocksDB writes to new table files when it opens. To make room, the store's
-    /// placeholder files are deleted.
+    /// `unflushedBytes`, which RocksDB flushes to SST files when it opens. To make room, this method deletes the files
+    /// that the store keeps only to reserve disk space.
     mutating func shouldReopen(unflushedBytes: UInt64, nowNanoseconds: UInt64, isInPlace: Bool) -> Bool {
         var hasChance =
             isInPlace && disk.space?.isReadOnly != true && disk.hasRoomToOpen(unflushedBytes: unflushedBytes)
@@ -92,7 +92,8 @@ extension WriteHealth {
             disk.releaseWholeReserve()
             hasChance = DataDirectory.takesFiles(directory)
         }
-        // The obstacle to reopening the database, such as a full disk, is gone. So the next attempt need not wait.
+        // If the obstacle to reopening the database, such as a full disk, has just disappeared, the retry backoff is
+        // reset so that the next attempt starts at once.
         if hasChance, !hadChance { reopening.reset() }
         hadChance = hasChance
         guard hasChance, reopening.isDue(nowNanoseconds: nowNanoseconds) else { return false }
@@ -101,9 +102,9 @@ extension WriteHealth {
     }
 }
 
-// The free disk space, by which the store decides whether to accept commands that add data.
+// Tracks the free disk space, so that the store can refuse writes that add data when the disk is nearly full.
 extension WriteHealth {
-    /// Whether the disk is full, so that only commands that free space are accepted.
+    /// Whether the disk is full. The store then accepts only writes that free space, such as deletes.
     var isShortOfSpace: Bool { fault == .diskFull || disk.isFull }
 
     mutating func markFull() { disk.markFull() }

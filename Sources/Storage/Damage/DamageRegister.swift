@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-/// The damaged places of the data directory (blocks of files, or single records) that any read, write or compaction of
-/// this process has met. Each place is reported to the operator once. Every thread may use it.
+/// A thread-safe list of the corrupt file blocks and rows that reads, writes and compactions have found since the
+/// process started. It ensures that each corrupt block or row is reported to the operator only once.
 final class DamageRegister: Sendable {
     private struct Entries {
         var places: [DamagedPlace] = []
@@ -14,8 +14,8 @@ final class DamageRegister: Sendable {
 
     private let entries = Locked(Entries())
 
-    /// Registers the damage on the disk that made a read fail, unless it is known already. Does nothing if the read
-    /// failed for another reason.
+    /// If `error` reports corrupt data, adds its location to the list of damage to report to the operator. Ignores
+    /// other errors, and locations that are listed already.
     func note(_ error: StoreError) {
         if case .damaged(let reason) = error { note(DamagedPlace(reason: reason)) }
     }
@@ -38,7 +38,8 @@ final class DamageRegister: Sendable {
         }
     }
 
-    /// Calls `body`, which reads the row at `place`, and registers the row if it turns out to be damaged.
+    /// Calls `body`, which reads the row that `place` identifies. If `body` throws a corruption error, adds the row to
+    /// the list of damaged rows and rethrows.
     func reading<Output>(
         _ place: RowPlace, _ body: () throws(StoreError) -> Output
     ) throws(StoreError) -> Output {
@@ -57,9 +58,9 @@ final class DamageRegister: Sendable {
         }
     }
 
-    /// Removes repaired places from the list of damaged places on the disk. A place in a table file is repaired when
-    /// the file no longer exists; a place that names only a row, when all damaged rows are restored. Called at the end
-    /// of each scrub.
+    /// Removes repaired damage from the list of known disk damage. Damage in a RocksDB table file is repaired when the
+    /// file no longer exists. Damage with no known file is repaired when no damaged row is left. Called after each
+    /// background check of all rows (scrub).
     func removeRepaired(in directory: String) {
         entries.withLock { entries in
             let hasRows = !entries.rows.isEmpty
@@ -80,8 +81,8 @@ final class DamageRegister: Sendable {
     /// been repaired.
     var found: UInt64 { entries.withLock { $0.found } }
 
-    /// Returns the damaged blocks and records that were found on the disk since the last call, to report them to the
-    /// operator.
+    /// Returns the corrupt RocksDB blocks and rows that were found since this method last ran, so that they can be
+    /// reported to the operator.
     func takeUnreported() -> [DamagedPlace] {
         entries.withLock { entries in
             let taken = entries.unreported

@@ -1,7 +1,7 @@
-/// A place in the data directory that could not be read, because a checksum or the structure of a record is wrong.
+/// The location of corrupt data on disk: a block with a wrong checksum, or a row that cannot be decoded.
 package struct DamagedPlace: Hashable, Sendable {
-    /// The name of the damaged table file and the offset of the damaged block in it. Nil if the block is intact and a
-    /// record in it is wrong, or if RocksDB did not name them.
+    /// The name of the damaged SST file and the offset of the damaged block in it. Both are nil if RocksDB's error does
+    /// not name them, or if the block is intact but a value stored in it is invalid.
     package let file: String?
     package let offset: UInt64?
     /// The failure of the read as a sentence, with the path of the damaged file if it is known.

@@ -11,15 +11,16 @@ final class DurabilityFile {
     static let name = "SYNCED"
 
     let path: String
-    /// The last run's record of acknowledged writes, from the file `SYNCED`. Nil if there is no such record: in a new
-    /// directory, in one of an earlier version, and after an operator has removed the file to accept a loss.
+    /// The contents of the file `SYNCED` at startup. They tell how far the previous process had acknowledged writes, so
+    /// that lost writes are detected. Nil without the file: the data directory is new or from an older release, or an
+    /// operator has removed the file to accept a loss.
     let earlier: DurabilityRecord?
     private var record = DurabilityRecord()
-    /// RocksDB's sequence number after the last write that was synced to the disk. When the store closes, it shows
-    /// whether all acknowledged writes are synced.
+    /// RocksDB's sequence number after the last write that was synced to the disk. A shutdown is recorded as clean only
+    /// if this equals the sequence number after the last committed write.
     private var syncedSequence: UInt64 = 0
-    /// The descriptor of the open file `SYNCED`. Negative until the store is open, so that a failed opening leaves the
-    /// file unchanged.
+    /// The descriptor of the file `SYNCED`, which records how far writes were acknowledged, to detect lost writes at
+    /// the next start. It is negative until the store is open, so that a failed start leaves the file unchanged.
     private var descriptor: Int32 = -1
 
     init(directory: String) {
@@ -40,8 +41,9 @@ final class DurabilityFile {
         return count == bytes.count ? DurabilityRecord(decoding: bytes) : nil
     }
 
-    /// Syncs the file `SYNCED`, in which the previous run of the node recorded its acknowledged writes. Called before
-    /// the damaged end of RocksDB's log is dropped, so that the loss is noticed even after a crash.
+    /// Syncs the file `SYNCED`, which holds the sequence number of the last write acknowledged before this restart.
+    /// Called before the damaged end of RocksDB's write-ahead log is dropped. The file is then the only evidence that
+    /// writes were lost, so it must survive a crash.
     func syncEarlierRecord() {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return }
@@ -49,8 +51,8 @@ final class DurabilityFile {
         close(file)
     }
 
-    /// Begins to record in the file `SYNCED` the number of the last acknowledged write, so that the next opening
-    /// notices if writes are gone. `sequence` is RocksDB's last sequence number.
+    /// Begins to track the sequence number of the last acknowledged write in the file `SYNCED`. When the database is
+    /// next opened, that number shows whether writes were lost. `sequence` is RocksDB's last sequence number.
     func begin(sequence: UInt64, hasReplicas: Bool, syncsAtIntervals: Bool) {
         syncedSequence = sequence
         record = DurabilityRecord(
@@ -58,8 +60,9 @@ final class DurabilityFile {
             syncsAtIntervals: syncsAtIntervals)
         openFile()
         write()
-        // The last run may have left the entry "closed properly" in the file `SYNCED`. The new contents are synced now,
-        // so that the old entry cannot come back after a crash of the machine and hide that unsynced writes were lost.
+        // The file `SYNCED` was just rewritten to show that the store is open. Without a sync, a machine crash could
+        // bring back its old contents. These may indicate a clean shutdown, so the next start would not notice that
+        // unsynced writes were lost.
         if descriptor >= 0 { fsync(descriptor) }
     }
 
@@ -91,7 +94,8 @@ final class DurabilityFile {
         record.newestLog = files.logs.last?.number ?? 0
         record.manifestNumber = files.manifest?.number ?? 0
         record.manifestBytes = files.manifest?.bytes ?? 0
-        // The file `SYNCED` is created again if somebody has removed it, or if the disk had no room for it before.
+        // Creates the file `SYNCED`, which records which writes were acknowledged, if it is missing: somebody may have
+        // removed it, or the disk may have been too full to create it.
         if access(path, F_OK) != 0 { openFile() }
         write()
     }
@@ -106,8 +110,9 @@ final class DurabilityFile {
         descriptor = -1
     }
 
-    /// Writes the record of acknowledged writes over the older one in the file `SYNCED`. If that fails, the older
-    /// record stays, which is true but names fewer writes.
+    /// Updates the sequence number of the last acknowledged write in the file `SYNCED`, which serves to detect lost
+    /// writes after a restart. Errors are ignored: the file then keeps a lower number, which cannot cause a false
+    /// alarm.
     private func write() {
         guard descriptor >= 0 else { return }
         _ = record.encoded.withUnsafeBytes { pwrite(descriptor, $0.baseAddress, $0.count, 0) }

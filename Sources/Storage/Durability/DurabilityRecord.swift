@@ -1,14 +1,14 @@
 internal import Base
 
-/// Which writes a store has acknowledged, and in which log files of RocksDB they are, as kept in the file `SYNCED` of
-/// the data directory. The next opening compares RocksDB's log with this record, and so notices acknowledged writes
-/// that are gone.
+/// The contents of the file `SYNCED` in the data directory: the sequence number of the last acknowledged write, and the
+/// RocksDB log files that must exist. When the store opens, it compares them with RocksDB's log to detect the loss of
+/// acknowledged writes.
 ///
-/// The file is written after every commit and not synced, which costs a microsecond. It survives a crash of the
-/// process. After a crash of the machine the disk may hold an older version of it, which names fewer writes.
+/// The file is written after every commit without an fsync, so writing it takes only a microsecond. It survives a crash
+/// of the process. After a crash of the machine it may be out of date and cover fewer writes.
 struct DurabilityRecord: Equatable {
-    /// RocksDB's sequence number after the last acknowledged write. If the next opening finds a lower one, writes are
-    /// lost.
+    /// RocksDB's sequence number after the last acknowledged write. If the database has a lower number when it is next
+    /// opened, acknowledged writes have been lost.
     var writtenSequence: UInt64 = 0
     /// Identifies the last start of the machine, to notice a restart; 0 if the system does not tell it.
     var machineRun: UInt64 = 0
@@ -18,10 +18,11 @@ struct DurabilityRecord: Equatable {
     /// The size in bytes of the oldest log file that the database needs. RocksDB never shrinks a log, so a smaller file
     /// was cut by somebody else.
     var oldestLogBytes: UInt64 = 0
-    /// The number of the newest RocksDB log file, which the report of lost writes names; 0 if it is not known.
+    /// The file number of RocksDB's newest write-ahead log; 0 if unknown. If the next start finds that acknowledged
+    /// writes are missing, its message names this file.
     var newestLog: UInt64 = 0
-    /// The number and the size of RocksDB's manifest when the oldest log file that the database needs was determined.
-    /// Once the manifest has changed, RocksDB may no longer need that log file.
+    /// The file number and size of RocksDB's MANIFEST at the time when the store noted its oldest needed write-ahead
+    /// log file. If the MANIFEST has changed since, RocksDB may have deleted that log file without losing writes.
     var manifestNumber: UInt64 = 0
     var manifestBytes: UInt64 = 0
     /// Whether the store was closed properly, with all its writes synced. A restart of the machine after that loses
@@ -34,10 +35,11 @@ struct DurabilityRecord: Equatable {
     var syncsAtIntervals = false
 }
 
-// The encoding of the file `SYNCED`, field sizes in bytes: magic (8); flags (8; bit 0: closed, bit 1: other members
-// hold copies, bit 2: synced at intervals); the last acknowledged sequence number, the last start of the machine,
-// number and size of the oldest log file needed, number of the newest log file, number and size of the manifest (8
-// each); the XXH3 hash of everything before it (8). Integers are big-endian.
+// The file `SYNCED` lets a starting node detect lost writes. Its layout, with sizes in bytes: magic (8); flags (8; bit
+// 0: closed cleanly, bit 1: other members hold copies, bit 2: writes are synced only at intervals); the last
+// acknowledged sequence number, the machine's boot id, number and size of the oldest write-ahead log needed, number of
+// the newest log, number and size of RocksDB's manifest (8 each); the XXH3 hash of all preceding bytes (8). Integers
+// are big-endian.
 extension DurabilityRecord {
     private static let magic = Array("HEDGSYN1".utf8)
     static let encodedBytes = 80
@@ -53,8 +55,8 @@ extension DurabilityRecord {
         return bytes
     }
 
-    /// Decodes the contents of the file `SYNCED`. Returns nil if they are incomplete or damaged, as a crash of the
-    /// machine may leave them.
+    /// Decodes the file `SYNCED`, which records how much RocksDB has written so that lost writes can be detected.
+    /// Returns nil if the bytes are incomplete or damaged, as they may be after a crash of the machine.
     init?(decoding bytes: [UInt8]) {
         guard bytes.count == Self.encodedBytes, Array(bytes.prefix(8)) == Self.magic,
             bytes.span.bigEndian(at: Self.encodedBytes - 8) == xxh3(Array(bytes.dropLast(8)))

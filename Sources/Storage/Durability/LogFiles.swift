@@ -4,8 +4,8 @@ internal import Glibc
 internal import Darwin
 #endif
 
-/// The files of a data directory that tell whether RocksDB's log is complete: the log files, such as `000012.log`, and
-/// the manifest, which grows whenever rows of the log have reached table files.
+/// The file numbers and sizes of RocksDB's write-ahead logs, such as `000012.log`, and of its manifest. Comparing them
+/// with earlier values detects a lost or truncated log: RocksDB itself deletes a log only after changing the manifest.
 struct LogFiles: Equatable {
     struct File: Equatable {
         let number: UInt64

@@ -14,7 +14,8 @@ internal import Darwin
 struct LogScan {
     struct Gap: Equatable {
         let log: UInt64
-        /// The offset in RocksDB's log file of the first batch after the missing ones.
+        /// The byte offset, in a write-ahead log file of RocksDB, of the first write batch after a gap in the sequence
+        /// numbers.
         let offset: Int
     }
 
@@ -26,25 +27,26 @@ struct LogScan {
     private static let headerBytes = 7
     private static let batchHeaderBytes = 12
 
-    /// The sequence number of the first batch in the log files that were read, by which the log file with a damaged row
-    /// is found; nil while no batch has been found.
+    /// The sequence number of the first write batch found in RocksDB's log files; nil if none was found yet. It helps
+    /// to determine which log file is damaged.
     private(set) var firstSequence: UInt64?
-    /// The sequence number that follows the last complete batch in RocksDB's log. If it is above that of the last
-    /// acknowledged write, the end of the log is not missing. Nil while no batch has been found.
+    /// The sequence number that follows the last complete write batch found in RocksDB's write-ahead log; nil if none
+    /// was found yet. It is used to check that the log does not end before the last acknowledged write.
     private(set) var nextSequence: UInt64?
-    /// The first place in RocksDB's log where batches are missing; nil if none are.
+    /// The first gap found in the sequence of write batches in RocksDB's write-ahead log; nil if no batch is missing.
     private(set) var gap: Gap?
     private var batchHeader: [UInt8] = []
     /// Whether a block that ends in zeros was found in the current log file. RocksDB leaves such a block only at the
     /// end of a log, so if a batch follows the block, batches between them are missing.
     private var hasHole = false
-    /// The highest sequence number that the next batch in RocksDB's log can have if no batch is missing before it; nil
-    /// if any number is possible.
+    /// The sequence number expected of the next write batch in RocksDB's log. A higher number means that batches are
+    /// missing. Nil if there is no earlier batch to compare with.
     private var expected: UInt64?
 
-    /// Reads one of RocksDB's log files to find missing batches. The files must be read in the order of their numbers.
-    /// `continuing` tells whether the first batch must follow the last batch of the previous file. If the file cannot
-    /// be read or ends in the middle of a batch, the rest is ignored: RocksDB reports that when it opens the database.
+    /// Reads one file of RocksDB's write-ahead log and looks for gaps in the sequence numbers, which reveal lost
+    /// writes. The files must be read in the order of their numbers. If `continuing` is true, a gap between the
+    /// previous file and this one counts too. An unreadable or truncated remainder of the file is ignored: RocksDB
+    /// reports it when it opens the database.
     mutating func read(log number: UInt64, in directory: String, continuing: Bool) {
         hasHole = false
         if !continuing { expected = nil }
@@ -68,8 +70,8 @@ struct LogScan {
             let length = Int(block[start + 4]) | Int(block[start + 5]) << 8
             let payload = start + Self.headerBytes
             guard let type = RecordType(rawValue: block[start + 6]), payload + length <= count else { return false }
-            // A block of the log that ends in zeros was overwritten with zeros, or allocated and never written. Later
-            // blocks may still hold batches.
+            // The rest of this block of RocksDB's write-ahead log was overwritten with zeros, or allocated and never
+            // written. Reading continues, because later blocks may still hold write batches.
             if type == .empty {
                 hasHole = true
                 return count == Self.blockBytes
@@ -86,8 +88,9 @@ struct LogScan {
     private mutating func endBatch(log: UInt64, offset: Int) {
         guard batchHeader.count == Self.batchHeaderBytes else { return }
         let sequence = littleEndian(batchHeader[0..<8])
-        // After a damaged log, RocksDB begins the next one with an empty batch, which bears the last sequence number.
-        // It counts as one row here, so that the number expected next is right.
+        // A gap in the sequence numbers of the write-ahead log means that writes were lost. A write batch uses one
+        // number for each row. After recovering from a damaged log, RocksDB writes an empty batch that repeats the last
+        // used number. That batch is treated as one row long, so that no false gap is found after it.
         let rows = max(1, littleEndian(batchHeader[8..<12]))
         if gap == nil, hasHole || sequence > expected ?? .max { gap = Gap(log: log, offset: offset) }
         expected = sequence + rows

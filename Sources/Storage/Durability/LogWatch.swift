@@ -3,13 +3,14 @@
 struct LogWatch {
     private var files: LogFiles?
 
-    /// Lists RocksDB's log files again, and records which of them the database needs. Returns the names of the needed
-    /// files that somebody has removed or cut since the last call. The rows of those files are still in memory.
+    /// Lists RocksDB's write-ahead log files and records which of them are needed for crash recovery. Returns the names
+    /// of the needed files that were deleted or truncated since the previous check. Their rows are still in the
+    /// memtables.
     mutating func check(_ database: Database, in directory: String, _ durability: DurabilityFile) -> [String] {
         guard let now = LogFiles(in: directory) else { return [] }
-        // When RocksDB has flushed rows, it no longer needs the older logs. It records the oldest log that it still
-        // needs first in the manifest, then in memory. So the number read from memory here agrees with the manifest
-        // that was listed before, unless a flush is still running.
+        // After a flush, RocksDB updates the number of the oldest log file that it needs: first in its manifest, then
+        // in memory. The number is read from memory here, so it is trusted to match the manifest only while no flush is
+        // running.
         let isFlushing = database.property("rocksdb.num-running-flushes") > 0
         let oldestNeeded = database.property("rocksdb.min-log-number-to-keep")
         durability.recordLogs(now, oldestNeeded: oldestNeeded, isSettled: oldestNeeded > 0 && !isFlushing)

@@ -1,19 +1,21 @@
 internal import Cluster
 
-/// Acknowledged writes that are missing from a data directory, found before the database is opened.
+/// The finding, made at startup, that the data directory has lost or may have lost acknowledged writes, for example
+/// because RocksDB's log was truncated.
 struct LostWrites: Equatable {
     /// The evidence that writes are missing, such as the name of a log file that was cut; worded as a part of a
     /// sentence for the operator.
     let evidence: String
-    /// Whether acknowledged writes are certainly missing. False if the machine stopped before RocksDB's log was synced:
-    /// writes are lost then only if there were some after the last sync.
+    /// True if acknowledged writes are certainly missing, false if they only may be. The loss is uncertain if the
+    /// machine stopped without a final sync of RocksDB's log, because there may have been no write since the last sync.
     let isCertain: Bool
 }
 
 extension LostWrites {
-    /// Finds out whether acknowledged writes are missing from the data directory, by comparing RocksDB's log with the
-    /// record that the last run of the node has left. `openedSequence` opens the database and returns its last sequence
-    /// number; it is called only if the log alone does not show that the acknowledged writes are there.
+    /// Checks whether acknowledged writes are missing from the data directory. Compares RocksDB's write-ahead log with
+    /// `record`, in which the node's previous run saved how much it had written. `openedSequence` opens the database
+    /// and returns its last sequence number; it is called only if the log alone does not show that the writes are
+    /// there.
     static func find(
         in directory: String, since record: DurabilityRecord, openedSequence: () -> UInt64?
     ) -> LostWrites? {
@@ -21,8 +23,9 @@ extension LostWrites {
         let isSameRun = record.machineRun != 0 && record.machineRun == DurabilityFile.machineRun
         let mayLackTail = record.syncsAtIntervals && !record.isClosed && !isSameRun
         guard let files = LogFiles(in: directory) else { return nil }
-        // RocksDB removes a log file when all its rows have reached table files, and changes the manifest before that.
-        // So the log file that the last run recorded as needed must still exist if the manifest has not changed since.
+        // Before this restart, the node saved the number of the oldest write-ahead log that RocksDB still needed.
+        // RocksDB changes its manifest before it removes a log. So if the manifest is unchanged, that log must still
+        // exist, or writes were lost.
         let isSameManifest = files.manifest?.number == record.manifestNumber
             && files.manifest?.bytes == record.manifestBytes && record.oldestLog > 0
         if isSameManifest {
@@ -50,8 +53,8 @@ extension LostWrites {
         guard scan.nextSequence ?? 0 <= acknowledged, let opened = openedSequence(), opened < acknowledged else {
             return nil
         }
-        // The lost writes were in the newest log file. Its number can be higher than the recorded one, because RocksDB
-        // has perhaps begun further log files since the number was recorded.
+        // Acknowledged writes are missing at the end of RocksDB's log, so the report names the newest log file. That
+        // file may be newer than `record.newestLog`, the last one that the node's previous run recorded.
         let newest = files.logs.last { $0.number >= record.newestLog }
         let evidence = newest == nil && !isSameManifest
             ? "the log file \(LogFiles.name(record.newestLog)) or a later one is missing"
@@ -81,8 +84,8 @@ extension LostWrites {
 }
 
 extension ClusterRecord {
-    /// Whether other members hold copies of this node's items, according to the stored cluster record. False during the
-    /// bootstrap, when there are no items yet.
+    /// Whether the stored cluster configuration has a replication factor above 1, so that other members hold copies of
+    /// this node's items. False before the cluster is bootstrapped, when there are no items yet.
     static func hasReplicas(stored bytes: [UInt8]?) -> Bool {
         bytes.flatMap(ClusterRecord.init(stored:)).map { $0.quorums.replicas > 1 } ?? false
     }

@@ -1,15 +1,15 @@
 internal import Base
 internal import Cluster
 
-/// A stored entry (an item or a tombstone) without its value: enough to decide whether a newer write replaces it, and
-/// to update the counts and the digest of its leaf.
+/// The metadata of a stored item or tombstone, without the value. It suffices to decide whether a write is newer, and
+/// to update the Merkle tree.
 struct EntryHeader: Equatable {
     let version: Version
     let isTombstone: Bool
-    /// Whether a conditional write stored the entry. Its record then also lists the versions from which it was
-    /// computed.
+    /// Whether a conditional write stored this item or tombstone. If so, the stored row also lists the item's recent
+    /// earlier versions.
     let isConditional: Bool
-    /// The XXH3 hash of the entry's value, which is empty for a tombstone.
+    /// The XXH3 hash of the item's value. For a tombstone, it is the hash of an empty value.
     let checksum: UInt64
     let valueBytes: Int
 
@@ -38,8 +38,9 @@ struct EntryHeader: Equatable {
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum)
     }
 
-    /// The amounts that one entry adds to the counts and the digest of its leaf. The entry's digest is XXH3 of, in this
-    /// order: table id (8), key length (2), key, version (16), flags (1), checksum (8). Numbers in brackets are bytes.
+    /// Returns what this item or tombstone adds to the counts and the digest of its Merkle tree leaf. Its digest is the
+    /// XXH3 hash of these fields (sizes in bytes): table id (8), key length (2), key, version (16), flags (1), checksum
+    /// (8).
     func sums(_ address: ItemAddress) -> EntrySums {
         let key = address.key.bytes
         var bytes: [UInt8] = []

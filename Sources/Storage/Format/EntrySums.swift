@@ -1,14 +1,14 @@
 internal import Base
 
-/// The counts, the size and the digest of all entries of a leaf, a partition or a table. The order in which entries are
-/// added and removed does not matter, so these sums stay exact without a scan. Two replicas with equal digests hold
-/// equal entries.
+/// The number of items, the number of tombstones, and their total size and digest, for one Merkle tree leaf, partition
+/// or table. Writes update these totals in any order, so they stay exact without a scan. Two replicas with equal
+/// digests hold the same items and tombstones.
 package struct EntrySums: Hashable, Sendable {
-    /// The XOR of the digests of all entries of the leaf, partition or table.
+    /// The XOR of the digests of all items and tombstones in one Merkle tree leaf, partition or table.
     package var digest: UInt64
     package var live: UInt64
     package var tombstones: UInt64
-    /// The length of the keys and values of all entries, without the overhead of their encoding.
+    /// The total length of the keys and values of the counted items and tombstones, without encoding overhead.
     package var bytes: UInt64
 
     package init(digest: UInt64 = 0, live: UInt64 = 0, tombstones: UInt64 = 0, bytes: UInt64 = 0) {
@@ -27,8 +27,8 @@ package struct EntrySums: Hashable, Sendable {
         bytes += other.bytes
     }
 
-    /// Subtracts the counts, the size and the digest of `other`, for example of an entry that is removed from a leaf.
-    /// Requires: `other` was added before.
+    /// Subtracts the counts, size and digest in `other` from these totals, for example when an item is removed from a
+    /// Merkle tree leaf. Requires: `other` was added before.
     mutating func remove(_ other: EntrySums) {
         precondition(
             live >= other.live && tombstones >= other.tombstones && bytes >= other.bytes,
@@ -40,8 +40,8 @@ package struct EntrySums: Hashable, Sendable {
     }
 }
 
-// The encoding of a leaf's counts and digest in a row of the column family `leaves`, field sizes in bytes: digest (8),
-// number of items (8), number of tombstones (8), size of keys and values (8).
+// The encoding of a Merkle tree leaf's counts and digest in a row of the column family `leaves`, field sizes in bytes:
+// digest (8), number of items (8), number of tombstones (8), size of keys and values (8).
 extension EntrySums {
     static let encodedBytes = 32
     /// Every count and size in the row of a Merkle tree leaf is below this bound, or the row is damaged. The bound

@@ -1,13 +1,11 @@
 internal import Base
 internal import Cluster
 
-// The value of a row of `hints`: the time of storing, by the wall clock in milliseconds since 1970 (8) and by the
-// store's cumulative uptime in milliseconds (8); the request that the write served: trace id (16), span id (8), trace
-// flags (1), length of the request id (1), request id; then an item record, as in a row of `items`. Numbers in brackets
-// are bytes.
-//
-// The record does not say whether the write was the repair of a replica, because every replayed hint is accepted or
-// rejected like a late write of a client.
+// The encoding of a stored hint, with field sizes in bytes:
+// - When the hint was stored, in milliseconds: Unix time (8), the store's total uptime (8).
+// - The request that caused the write: trace id (16), span id (8), trace flags (1), length of the request id (1),
+//   request id.
+// - The item, encoded as in the column family `items`.
 
 enum HintRecord {
     private static let headerBytes = 42

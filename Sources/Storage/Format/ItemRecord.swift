@@ -1,10 +1,11 @@
 internal import Base
 internal import Cluster
 
-// The value of a row of `items`: version (16), flags (1, bit 0: tombstone, bit 3: conditional, bit 7: lost), lineage
-// (only for a conditional write: the versions from which it was computed), checksum (8), then the value. Numbers in
-// brackets are bytes. The checksum is XXH3 of the value. It is stored so that answers to version requests and leaf
-// digests need not hash the value again, and to detect damage that RocksDB's own block checksums missed.
+// The value of a row in the column family `items`, field sizes in bytes: version (16), flags (1), lineage, checksum
+// (8), the item's value. Flag bit 0 means tombstone, bit 3 conditional write, and bit 7 placeholder for an item lost to
+// disk damage. Only a conditional write has a lineage: the versions from which it was computed. The checksum is XXH3 of
+// the item's value. It saves hashing the value again when replicas are compared, and it detects damage that RocksDB's
+// own block checksums missed.
 
 enum ItemRecord {
     static let headerBytes = Version.byteCount + 1 + 8
@@ -13,8 +14,8 @@ enum ItemRecord {
     private static let conditionalFlag: UInt8 = 8
     private static let lostFlag: UInt8 = 0x80
 
-    /// The record of an item that could not be read when its table file was replaced. The item is unknown, not absent:
-    /// decoding this record fails, so that the row counts as damaged until other replicas restore it.
+    /// The marker stored in place of an unreadable item when a damaged RocksDB file is replaced. Decoding the marker
+    /// fails on purpose, so the item counts as damaged, not as absent, until other replicas restore it.
     static let lost =
         [UInt8](repeating: 0, count: Version.byteCount) + [lostFlag] + [UInt8](repeating: 0, count: 8)
 
@@ -36,17 +37,17 @@ enum ItemRecord {
         bytes.append(contentsOf: item.value)
     }
 
-    /// Encodes the fields of an entry from which its digest is computed: version, tombstone flag and checksum. The
-    /// versions from which a conditional write was computed are not among them, because the version alone identifies
-    /// the write.
+    /// Encodes the fields of an item that enter its anti-entropy digest: version, tombstone flag and checksum. The list
+    /// of predecessor versions that a conditional write stores is left out, because the version alone identifies a
+    /// write.
     static func appendHeader(_ header: EntryHeader, to bytes: inout [UInt8]) {
         header.version.append(to: &bytes)
         bytes.append(header.isTombstone ? tombstoneFlag : 0)
         bytes.appendBigEndian(header.checksum)
     }
 
-    /// Decodes the version and the other data of an item record, except its value, which is therefore not checked
-    /// against its checksum.
+    /// Decodes the metadata of a stored item, such as its version and flags. The item's value is not read, so its
+    /// checksum is not verified.
     static func header(_ record: Span<UInt8>) throws(Damage) -> EntryHeader {
         guard record.count >= headerBytes, let version = Version(bytes: record) else {
             throw .tooShort(bytes: record.count)

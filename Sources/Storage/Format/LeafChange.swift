@@ -15,7 +15,8 @@ struct LeafChange: Equatable {
         sums.append(to: &bytes)
     }
 
-    /// Decodes a leaf journal entry. Returns nil if its bytes are not a sequence of valid leaf changes.
+    /// Decodes one entry of the journal of Merkle tree changes: the new counts and digests of several leaves. Returns
+    /// nil if the bytes are malformed.
     static func decode(_ bytes: Span<UInt8>) -> [LeafChange]? {
         guard bytes.count % encodedBytes == 0 else { return nil }
         var changes: [LeafChange] = []

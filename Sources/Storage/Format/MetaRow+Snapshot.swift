@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-// The rows of the column family `meta` that the store keeps in memory: what the node knows about its cluster, the store
-// id, how far the tombstones of each partition are purged, and the counts of hints for each member.
+// The rows of the column family `meta` that are also kept in memory: the cluster's configuration and members, the id of
+// the data directory, the time up to which each partition's tombstones are purged, and the hint counts for each member.
 
 extension MetaRow {
     private static let memberPrefix = Array("member/".utf8)
@@ -34,8 +34,9 @@ extension MetaRow {
     static func storeID(_ id: StoreID) -> [UInt8] { number(id.high) + number(id.low) }
 }
 
-// The row in `meta` that holds a partition's purge mark. Its value is the promised clock (8 bytes), up to which late
-// writes are rejected, then the purged clock (8 bytes), up to which tombstones have been removed.
+// Encodes the row of the column family `meta` that tracks the purge of a partition's tombstones. Its value is two
+// timestamps of 8 bytes each. Client writes with versions up to the first are rejected, and tombstones up to the second
+// have been removed.
 extension MetaRow {
     private static let markPrefix = Array("mark/".utf8)
 
@@ -90,15 +91,15 @@ extension MetaRow {
     }
 }
 
-// The row with the totals of one target's hints: stored, delivered, superseded, expired, pending, pending bytes (8
-// each). While hints are pending, the time since which there has always been at least one follows (8); rows of an
-// earlier program version lack it.
+// Encodes the statistics of the hints for one member. Each field has 8 bytes: the numbers of stored, delivered,
+// superseded, expired and pending hints, and the size of the pending hints in bytes. If hints are pending, one more
+// field holds the time at which their number last rose from zero. Earlier program versions did not write that field.
 extension MetaRow {
     private static let totalsPrefix = Array("hints/".utf8)
     private static let totalsBytes = 48
     private static let waitingTotalsBytes = 56
-    /// The upper bound of the stored total size of the hints that wait for one member; a row with a larger total is
-    /// damaged. The bound keeps the sum over all members within 64 bits.
+    /// The largest valid value of the counter of undelivered hint bytes for one member. A larger value on disk is
+    /// treated as corruption. The limit keeps the sum of all members' counters within 64 bits.
     private static let maximumPendingBytes: UInt64 = 1 << 47
 
     static let hintTotals = (lower: totalsPrefix, upper: totalsPrefix + [0xFF, 0xFF, 0xFF])

@@ -8,20 +8,21 @@ internal import Cluster
 //   store       16 bytes  the store id, random, created with the directory
 //   partitions  4 bytes   the partition count that keys in `index` and `leaves` are computed with
 //   boot        8 bytes   how often the directory was opened
-//   clock       8 bytes   the highest version clock committed or promised
+//   clock       8 bytes   the timestamp that new versions must exceed
 //   uptime      8 bytes   how long the store was open in all runs together, in milliseconds: see CumulativeUptime
-//   cluster     bytes     the cluster record; the module Cluster encodes it and the next four
-//   next-cluster bytes    the next cluster record, which this node has accepted
+//   cluster     bytes     the member list and settings; the module Cluster encodes this row and the next four
+//   next-cluster bytes    the proposed next value of `cluster`, which this node has accepted
 //   member/ID   bytes     the last known state of the member ID
 //   recovery    bytes     whether the store is recovering from the loss of data
-//   time        bytes     cluster time, and how far the node's wall clock differed from it
-//   fenced      8 bytes   the highest clock of all fences of conditional writes that the store ever granted
+//   time        bytes     the median of the members' clocks, and how far the node's wall clock differed from it
+//   fenced      8 bytes   the highest timestamp that any `fence/` row has ever held
 //   fence/T/K   16 bytes  the version of the conditional write for which the store refuses older writes of the key K
 //                         (as in the item) in the table T (8 bytes)
-//   mark/P      16 bytes  the purge mark of partition P (2 bytes): clocks promised and purged (8 each)
+//   mark/P      16 bytes  the timestamps up to which partition P (2 bytes) rejects late writes, and up to which
+//                         its tombstones are removed (8 each)
 //   hints/T     56 bytes  the totals of the hints for member T (2 bytes): stored, delivered, superseded, expired,
 //                         pending, pending bytes, since when one has been pending (8 each); 48 when none is
-//   leaves/N    bytes     entry N (8 bytes) of the leaf journal: changes of leaf records that may not be in `leaves`
+//   leaves/N    bytes     entry N (8 bytes) of the journal of Merkle tree changes that may not be in `leaves`
 //                         yet; see LeafJournal
 //   table/NAME  17 bytes  the latest state of the table NAME, deleted ones included: generation (8), flags (1,
 //                         bit 0: deleted), time of its creation or deletion in milliseconds since 1970 (8)

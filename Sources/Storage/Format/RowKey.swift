@@ -1,12 +1,11 @@
 internal import Base
 internal import Cluster
 
-// The keys of the families `items`, `index`, `leaves` and `hints`. Numbers in brackets are bytes; numbers are
-// big-endian.
+// The RocksDB keys of the column families `items`, `index`, `leaves` and `hints`. Integers are big-endian.
 //
-// The keys of `items`, `index` and `leaves` begin with the table id, so that a table is one range of keys. An item key
-// is UTF-8 and so has no byte FF, and a leaf number is below 64. A table id followed by three bytes FF therefore sorts
-// after all of the table's rows.
+// Keys of the first three begin with the table id, so a table is one range of keys. The table id followed by FF FF FF
+// is an upper bound of that range. No key reaches it: after the table id comes either UTF-8, which has no byte FF, or a
+// partition (2 bytes) and a Merkle tree leaf number below 64.
 
 enum RowKey {
     static let tableBytes = 8
@@ -28,7 +27,8 @@ enum RowKey {
         bytes.append(contentsOf: key)
     }
 
-    /// Row key of the column family `leaves`: table id (8 bytes), partition (2 bytes), leaf number (1 byte).
+    /// Returns the RocksDB key under which the digest of a Merkle tree leaf is stored in the column family `leaves`:
+    /// table id (8 bytes), partition (2 bytes), leaf number (1 byte).
     static func leaf(_ address: LeafAddress) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(indexPrefixBytes)
@@ -42,7 +42,8 @@ enum RowKey {
         bytes.append(address.place.leaf)
     }
 
-    /// Row key of the column family `index`: the row key of the leaf in `leaves`, then the item key.
+    /// Row key of the column family `index`: table id (8 bytes), partition (2 bytes), number of the Merkle tree leaf (1
+    /// byte), item key.
     static func index(_ address: LeafAddress, _ key: [UInt8]) -> [UInt8] {
         var bytes: [UInt8] = []
         appendIndex(address, key, to: &bytes)
@@ -61,13 +62,13 @@ enum RowKey {
         hintPrefix(address.target) + item(address.place.table, address.place.key.bytes)
     }
 
-    /// The range of row keys that holds the hints for one target: all of them if `place` is nil, otherwise those after
-    /// the hint at `place`.
+    /// Returns the range of RocksDB keys of the hints to be delivered to the member `target`. If `place` names a table
+    /// and an item key, the range begins just after the hint for that item.
     static func hints(of target: MemberIndex, after place: RowPlace?) -> (lower: [UInt8], upper: [UInt8]) {
         let prefix = hintPrefix(target)
         let upper = prefix + [UInt8](repeating: 0xFF, count: tableBytes + 1)
-        // A zero byte appended to a key gives the next possible key in the order of bytes. So the range begins just
-        // after the hint at `place`.
+        // Appending a zero byte to a RocksDB key gives the smallest key that sorts after it. So the returned key range
+        // begins just after the hint for the table and item key in `place`.
         return (place.map { hint(HintAddress(target: target, place: $0)) + [0] } ?? prefix, upper)
     }
 
@@ -129,8 +130,8 @@ struct LeafAddress: Hashable {
     let table: TableID
     let place: KeyPlace
 
-    /// Combines table, partition and leaf into one number, which is faster to hash than three. Every write looks up the
-    /// leaf of its key several times.
+    /// Hashes the table id, the partition and the index of the Merkle tree leaf as one number, which is faster than
+    /// hashing three. Speed matters because every write uses this value as a dictionary key several times.
     func hash(into hasher: inout Hasher) {
         hasher.combine(table.rawValue ^ UInt64(place.partition.rawValue) << 8 ^ UInt64(place.leaf))
     }

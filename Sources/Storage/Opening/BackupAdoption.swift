@@ -6,13 +6,13 @@ internal import Glibc
 internal import Darwin
 #endif
 
-/// Detaches a data directory from its cluster, so that its node bootstraps a new one with the same tables and items.
-/// For directories that were restored from copies: other members may know a later state of them.
+/// Prepares a data directory that was restored from a backup for bootstrapping a new cluster. Tables, items, tombstones
+/// and versions are kept. The directory gets a new id. The old cluster's membership data, hints and promises to refuse
+/// old writes are removed.
 ///
-/// It replaces the store id and removes all that is known of the members, all hints, and the promises to refuse old
-/// writes. Items, tombstones and tables keep their versions. It also removes the purge marks: the clocks up to which
-/// tombstones were purged, and up to which a missing row counts as deleted. [Otherwise: A was copied while it lacked a
-/// row, and B after a later purge. A adopts B's mark, and takes the row for a deleted one.]
+/// The timestamps up to which tombstones were purged are removed, too, because a node treats an older row that it lacks
+/// as deleted. [Otherwise: node A was backed up while it lacked a row, and node B after a later purge. A adopts B's
+/// purge timestamp, and treats the row that it never received as deleted.]
 package struct BackupAdoption {
     package let nodeID: String
     package let liveTables: Int

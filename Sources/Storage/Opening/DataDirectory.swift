@@ -37,8 +37,8 @@ enum DataDirectory {
         return stat(path, &status) == 0 && status.st_mode & 0o007 != 0
     }
 
-    /// Denies other users access to a data directory that an earlier version or an operator has created. A
-    /// directory with other files, such as /tmp, keeps its permissions, and so does one that belongs to another user.
+    /// Removes the permissions of group and others from an existing data directory. Does nothing if the directory has
+    /// files but no database, as /tmp would, or if it belongs to another user.
     private static func restrict(_ path: String, _ status: stat) {
         guard status.st_mode & 0o077 != 0, hasDatabase(path) || fileNames(path)?.allSatisfy(isDotName) == true else {
             return

@@ -32,9 +32,9 @@ enum DroppedTableCleanup {
         guard !dropped.isEmpty else { return }
         let batch = WriteBatch()
         for table in dropped.sorted() {
-            // The table files that hold only rows of a deleted table are unlinked first; then a deletion of all the
-            // table's rows is written. An unlinked file may have held an earlier such deletion, which hid older rows in
-            // other files. The deletion that is written now hides them again.
+            // The order matters: first unlink the RocksDB files that hold only rows of the deleted table, then write a
+            // range deletion. An unlinked file may have held an earlier range deletion, so rows in other files can
+            // reappear. The new range deletion hides these rows again.
             try unlinkFiles(table, database)
             stage(table, in: batch, of: database)
         }
@@ -55,8 +55,9 @@ enum DroppedTableCleanup {
         do throws(RocksFailure) {
             try rows.check()
         } catch where error.isCorruption {
-            // A damaged block must not keep the node from starting. The rows of deleted tables that come after the
-            // block are removed when the database is opened again after the repair.
+            // A damaged block ends this search for leftover rows of deleted tables, but must not keep the node from
+            // starting. Any rows that the search missed are removed when the database is next opened after the damage
+            // is repaired.
         }
         return tables
     }

@@ -1,17 +1,18 @@
 internal import Cluster
 
-/// The part of the database that the store keeps in memory, as read when the database was opened.
+/// The metadata, such as the table catalog, that is read when the database opens and is then kept in memory.
 struct LoadedState: Sendable {
     /// The states of all tables in the catalog, deleted tables included.
     let tables: [TableState]
     let meta: MetaSnapshot
-    /// The highest clock in the store: at least the clock of every committed version, and every clock up to which the
-    /// store rejects late writes because tombstones are purged. The versions that this node makes later must be above
-    /// it.
+    /// A lower bound for the timestamps of this node's new writes, which must exceed it. No committed write has a
+    /// higher timestamp. It is also at least as high as the cutoff of every tombstone purge, because the store rejects
+    /// writes up to such a cutoff.
     let highestClock: HybridTimestamp
-    /// The highest clock of all fences that this store has ever granted: promises to a conditional write to refuse
-    /// older writes of its key. A write that arrives after a newer one of its key is usually acknowledged as
-    /// overwritten. Below this clock it is not, because a conditional write was perhaps computed without it.
+    /// The highest timestamp in any Paxos prepare request that this replica has accepted for a conditional write.
+    /// Normally, a write that arrives after a newer write of its key is dropped but counts toward its quorum. If such a
+    /// late write is older than this timestamp, it does not count, because a conditional write may have checked its
+    /// condition without seeing it.
     let fencedClock: HybridTimestamp
     let journal: LeafJournal
     let leaves: LeafTable

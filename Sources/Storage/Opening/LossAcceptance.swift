@@ -1,13 +1,14 @@
 internal import Cluster
 
-/// Gives up the acknowledged writes that a data directory has lost, so that its node can start again with the data that
-/// is left. For a node whose items no other member holds. Every other node recovers its lost writes by itself.
+/// Lets an operator accept that a data directory has lost acknowledged writes, so that its node can start again with
+/// the remaining data. This is only for a node whose items have no other replicas. Any other node recovers lost writes
+/// from its peers automatically.
 package struct LossAcceptance {
     /// The sign that writes were lost, such as the name of a damaged log file; nil if none are missing.
     package let evidence: String?
 
-    /// Opens the data directory without the lost writes, and records that what is left is complete, so that the node
-    /// can start again. The node must not be running.
+    /// Opens a data directory that has lost acknowledged writes, for example through a damaged write-ahead log. Records
+    /// the remaining data as complete, so that the node can start again. The node must not be running.
     package init(directory: String) throws(StoreOpenError) {
         guard DataDirectory.hasDatabase(directory) else {
             throw .notAStore(directory: directory, why: "it has no file CURRENT; name the data directory of one node")

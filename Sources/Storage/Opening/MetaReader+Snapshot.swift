@@ -1,9 +1,9 @@
 internal import Base
 internal import Cluster
 
-// The rows of `meta` that the store keeps in memory beside the catalog. A row that cannot be read fails the opening:
-// without the clock up to which tombstones were purged, late writes could bring deleted items back; counts of hints
-// that do not add up mean that hints were lost.
+// Loads the store's metadata other than the table catalog. If a row cannot be read, the store does not open, because
+// ignoring the row is unsafe. For example, without the timestamp up to which tombstones were purged, late writes could
+// bring deleted items back.
 extension MetaReader {
     func snapshot(partitions: Int) throws(StoreOpenError) -> MetaSnapshot {
         var rows = MetaSnapshot()
@@ -76,8 +76,8 @@ extension MetaReader {
         return found
     }
 
-    /// Earlier program versions stored the counts of a member's hints without the time of the oldest hint. That time is
-    /// read from the hints themselves, only on the first opening by this version.
+    /// Adds the time of the oldest pending hint to the hint counters of one member, by reading all hints for that
+    /// member. Needed only for counters from an earlier program version, which did not store this time.
     private func addingWaitingTime(to totals: HintTotals, of target: MemberIndex) throws(StoreOpenError) -> HintTotals {
         var completed = totals
         let rows = RowKey.hints(of: target, after: nil)
@@ -85,7 +85,8 @@ extension MetaReader {
             do throws(HintRecord.Damage) {
                 completed.waits(since: try HintRecord.hint(row: row, record: record).storedAt.wallMilliseconds)
             } catch {
-                // A damaged hint is ignored here, where only its time is read. It is reported when it is replayed.
+                // This scan only looks for the age of the oldest hint, so it skips a damaged hint. Hinted handoff
+                // reports the damage when it tries to deliver that hint.
             }
         }
         return completed

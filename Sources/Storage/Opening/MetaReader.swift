@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-/// Reads the `meta` and `leaves` families when the store is opened. A row that cannot be read fails the opening: a
-/// store that ignored the row of a table or of a Merkle tree leaf would lose data silently.
+/// Loads the store's metadata and Merkle tree leaves from RocksDB when the store is opened. Opening fails if any of
+/// these rows is unreadable, because skipping a table's definition or a leaf would lose data silently.
 struct MetaReader {
     let database: Database
     let directory: String
@@ -43,8 +43,8 @@ struct MetaReader {
         return states
     }
 
-    /// Brings the counts and digests of the Merkle tree leaves in `leaves` up to date, by applying the journal in which
-    /// commits record their changes of leaves. Returns the journal state with which the commit thread continues.
+    /// Updates the counts and digests of the Merkle tree leaves in `leaves` when the store opens, by replaying the
+    /// on-disk journal of leaf changes. Returns the journal, so that later writes can append to it.
     func replayJournal(
         onto leaves: inout LeafTable, live: Set<TableID>
     ) throws(StoreOpenError) -> LeafJournal {

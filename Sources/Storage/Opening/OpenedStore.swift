@@ -1,7 +1,8 @@
 internal import Base
 internal import Cluster
 
-/// The parts of a store, created in this order when it is opened: identity, loaded state, commit thread.
+/// The result of opening a data directory: its identity, the state loaded into memory, and the objects shared with the
+/// thread that commits writes.
 struct OpenedStore {
     let identity: StoreIdentity
     let loaded: LoadedState

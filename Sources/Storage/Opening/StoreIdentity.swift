@@ -4,22 +4,24 @@ internal import Cluster
 /// The identity of a data directory and its current run: the store id, and how often the directory was opened.
 struct StoreIdentity {
     let storeID: StoreID
-    /// The number of times that the directory was opened, this time included. It tells the runs of a node apart.
+    /// The number of times that the data directory was opened, this time included. It distinguishes the node's current
+    /// process from earlier ones.
     let bootCounter: UInt64
 }
 
 extension StoreIdentity {
-    /// The number of the storage format that this program writes. The program also reads format 1, which has no
-    /// conditional writes, and format 2, in which an item lists at most eight versions from which it was computed.
-    /// Neither stores promises to refuse older writes of a key (fences). Opening a directory of format 1 or 2 changes
-    /// its number to 3, and nothing else.
+    /// The version of the storage format that this program writes. The program also reads format 1, which has no
+    /// conditional writes, and format 2, which stores a shorter write history with each item. Neither stores a
+    /// replica's promise to refuse writes older than a pending conditional write. Opening a data directory of format 1
+    /// or 2 sets its format version to 3 and changes nothing else.
     static let supportedFormat: UInt32 = 3
     static let readableFormats: ClosedRange<UInt32> = 1...supportedFormat
 
-    /// Checks that the data directory belongs to this node and was created with the given number of partitions. Writes
-    /// the identity of a new directory. The raised boot counter is on the disk when this method returns. If
-    /// `hasLostWrites` is true, the directory gets a new store id, as a replaced disk has. The node then recovers from
-    /// the other members before its answers count towards read quorums.
+    /// Checks that the data directory belongs to this node and has the given number of partitions; in a new directory,
+    /// stores both. Durably increments the count of the directory's openings.
+    ///
+    /// If `hasLostWrites` is true, the directory gets a new random id, so that the cluster treats it as a replaced
+    /// disk. The node then recovers from the other members before its answers count towards read quorums.
     static func loadOrCreate(
         _ database: Database, directory: String, nodeID: NodeID, partitions: Int, hasLostWrites: Bool = false
     ) throws(StoreOpenError) -> StoreIdentity {
@@ -46,7 +48,8 @@ extension StoreIdentity {
         return identity
     }
 
-    /// Reads the identity rows of a data directory and checks that they fit this node. Returns nil for a new directory.
+    /// Reads the id of a data directory and how often it was opened. Throws if its storage format, node id or partition
+    /// count does not suit this node. Returns nil for a new directory.
     private static func read(
         _ meta: MetaReader, nodeID: NodeID, partitions: Int
     ) throws(StoreOpenError) -> StoreIdentity? {

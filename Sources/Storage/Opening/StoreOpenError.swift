@@ -12,10 +12,10 @@ package enum StoreOpenError: Error, Equatable, Sendable {
     /// The directory holds a RocksDB database of another program.
     case notAStore(directory: String, why: String)
     case damaged(directory: String, why: String)
-    /// Acknowledged writes are missing in the data directory, and no other node can have them.
+    /// The data directory has lost acknowledged writes, and there are no other replicas to restore them from.
     case lostWrites(directory: String, evidence: String)
-    /// An operator asked to give up the lost writes of a data directory. This is refused because other members hold
-    /// them.
+    /// `hedgehogdb accept-data-loss` is refused for this data directory, because other members hold replicas of its
+    /// items. The node can recover lost writes from them.
     case hasReplicas(directory: String)
     case inputOutput(directory: String, why: String)
 }

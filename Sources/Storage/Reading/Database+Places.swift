@@ -1,9 +1,9 @@
 internal import Cluster
 
 extension Database {
-    /// Returns the places (table and key) of the items that follow the row key `last`, in the order of row keys and at
-    /// most a few hundred; empty if no items follow. The scrub needs them when a damaged block stops its iterator over
-    /// the column family `items`. They are read from the index, which takes a pass over all index rows of one table.
+    /// Returns the table and key of up to a few hundred items that follow the row key `last`, in order; empty if none
+    /// follow. Used to get past a damaged block of the column family `items`, where an iterator stops. The keys come
+    /// from the column family `index`, at the cost of reading all index rows of one table.
     func places(after last: [UInt8]) throws(StoreError) -> [RowPlace] {
         let table = RowKey.table(of: last.span)
         let index = rows(.index, lower: Array(last.prefix(RowKey.tableBytes)), upper: RowKey.end)

@@ -1,16 +1,16 @@
 internal import Base
 internal import Cluster
 
-/// Lists the entries of one leaf, table by table, for the comparison with another replica in anti-entropy. It reads the
-/// index and the items in one snapshot, so that an entry purged meanwhile is in both or in neither.
+/// Lists the items and tombstones of one Merkle tree leaf, table by table, for anti-entropy. Reads the column families
+/// `index` and `items` from one snapshot, so that they agree even if a tombstone is removed meanwhile.
 struct LeafScan {
     private let request: LeafRequest
     private let database: Database
     private let snapshot: Snapshot
     private let damage: DamageRegister
     private let limit: Int
-    /// The entries read from the leaf so far, at most one more than `limit`. The extra entry is not returned; it shows
-    /// that the leaf has more.
+    /// The rows of the Merkle tree leaf that the scan has read so far. The scan reads up to `limit` + 1 rows. The extra
+    /// row is not returned; it only shows that the leaf has more rows.
     private var rows: [LeafList.Row] = []
 
     init(_ request: LeafRequest, in database: Database, damage: DamageRegister) {
@@ -25,8 +25,8 @@ struct LeafScan {
 
     var list: LeafList { LeafList(rows: Array(rows.prefix(limit)), hasMore: isFull) }
 
-    /// Reads the entries that one table has in a leaf and appends them to the list of the leaf's entries. Requires: the
-    /// tables are visited in ascending order.
+    /// Adds one table's items and tombstones to this listing of a Merkle tree leaf. Requires: tables are visited in
+    /// ascending order of their ids.
     mutating func visit(_ table: TableID) throws(StoreError) {
         if let after = request.after, table < after.table { return }
         let leaf = LeafAddress(table: table, place: request.place)
@@ -50,7 +50,7 @@ struct LeafScan {
         }
     }
 
-    /// Removes a table's entries from the list of a leaf's entries, because the table is being dropped.
+    /// Removes the rows of a table that is being dropped from this listing of a Merkle tree leaf.
     mutating func exclude(_ table: TableID) {
         rows.removeAll { $0.place.table == table }
     }
@@ -68,8 +68,8 @@ struct LeafScan {
 }
 
 extension Database {
-    /// Reads the version, size and checksum of a stored item or tombstone for the list of a leaf's entries, without its
-    /// value. Requires: `row` is its key in the column family `items`.
+    /// Reads the version, size and checksum of a stored item or tombstone, without its value. Requires: `row` is the
+    /// item's key in the column family `items`.
     func header(of address: ItemAddress, row: [UInt8], tier: Tier) throws(StoreError) -> EntryHeader? {
         try get(.items, row, tier: tier, failed: StoreError.init) { (record: Span<UInt8>) throws(StoreError) in
             do throws(ItemRecord.Damage) {

@@ -1,8 +1,8 @@
 internal import Base
 internal import Cluster
 
-/// Reads one page of a scan. Each page has an iterator of its own, because RocksDB keeps every replaced row that an
-/// open iterator may still read.
+/// Reads one page of a scan. Each page opens a new RocksDB iterator, because one that stayed open for the whole scan
+/// would keep RocksDB from freeing the space of overwritten rows.
 struct PageScan {
     private let request: PageRequest
     private var entries: [Page.Entry] = []
@@ -26,8 +26,8 @@ struct PageScan {
             .items, lower: RowKey.item(table, range.lower),
             upper: range.upper.map { RowKey.item(table, $0) } ?? RowKey.range(of: table).upper)
         request.reverse ? rows.seekToLast() : rows.seekToFirst()
-        // The last entry of a scan's page may exceed the page's byte limit, so that even an item larger than the limit
-        // can be read.
+        // The byte limit of a page of scan results is checked before each row is added, so the last row may exceed it.
+        // In this way even an item larger than the limit can be read.
         while rows.isAtRow, entriesLeft > 0, bytesLeft > 0, bytesLeftToRead > 0 {
             try rows.withRow { key, record throws(StoreError) in try visit(key, record) }
             rows.step(reverse: request.reverse)

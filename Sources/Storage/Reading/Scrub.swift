@@ -1,7 +1,8 @@
 internal import Base
 package import Cluster
 
-/// The place in the database at which a scrub continues.
+/// Where the scrub, the background search for damage on the disk, continues. It reads all items first, and then all
+/// table files. The second part finds damage that RocksDB's caches hide from reads, and damage outside the items.
 package struct ScrubPosition: Sendable {
     package static let start = ScrubPosition(step: .items(after: []))
 
@@ -13,8 +14,8 @@ package struct ScrubPosition: Sendable {
     let step: Step
 }
 
-/// One step of the scrub: reads rows in the order of their keys, so that RocksDB checks the blocks that hold them, and
-/// checks the record of each item. Damage that it finds is recorded for repair, and does not end the scrub.
+/// One step of the scrub: reads items in the order of their keys, so that RocksDB checks the blocks that hold them, and
+/// checks each item's own checksum. Damage that it finds is recorded for repair, and does not end the scrub.
 struct Scrub {
     private let database: Database
     private let damage: DamageRegister
@@ -60,11 +61,12 @@ struct Scrub {
     }
 }
 
-// An iterator cannot pass a damaged block of the database. So the scrub takes the keys of the rows after the block from
-// the index, which has the keys of all items in another order.
+// A RocksDB iterator stops at a damaged block. To check the items beyond it, their keys are taken from the column
+// family `index`, which also lists every item's key.
 extension Scrub {
-    /// Looks up, one by one, the rows in and after a damaged block, and registers those that are damaged. Returns false
-    /// if there are no such rows.
+    /// Checks the next items after a damaged block has stopped the iterator. Takes their keys from the column family
+    /// `index`, looks up each item, and notes the unreadable ones for repair. Returns false if `index` has no further
+    /// keys or cannot be read.
     private mutating func readAroundDamage() -> Bool {
         guard let places = try? database.places(after: last) else { return false }
         for place in places {
@@ -79,9 +81,8 @@ extension Scrub {
 }
 
 extension StoreReader {
-    /// One step of the scrub: reads about `maximumBytes` of rows to find damage while other replicas still hold the
-    /// data. Returns the position at which the next step continues (nil after the last row) and the number of bytes
-    /// read.
+    /// One step of the scrub: reads about `maximumBytes` of items, or one whole table file, to find damage while other
+    /// replicas still hold the data. Returns where the next step continues (nil at the end) and the bytes read.
     package func scrub(
         from position: ScrubPosition, maximumBytes: Int
     ) throws(StoreError) -> (next: ScrubPosition?, bytes: Int) {

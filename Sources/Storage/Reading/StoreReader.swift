@@ -29,8 +29,8 @@ package struct StoreReader: Sendable {
         return page
     }
 
-    /// Lists the entries of a leaf, of all tables except those being dropped. A row that cannot be read fails the whole
-    /// list, because anti-entropy takes a row missing from the list for one that this replica does not have.
+    /// Lists the items and tombstones of a Merkle tree leaf, except those of tables being dropped. Throws if a row is
+    /// unreadable: if the row were skipped, anti-entropy would assume that this replica does not have it.
     package func list(_ request: LeafRequest) throws(StoreError) -> LeafList {
         try engine.read { database throws(StoreError) in
             var scan = LeafScan(request, in: database, damage: engine.damage)
@@ -38,9 +38,8 @@ package struct StoreReader: Sendable {
                 do throws(StoreError) {
                     try scan.visit(table)
                 } catch {
-                    // Rows of a table that is being dropped may be missing even from a snapshot, because the table's
-                    // files are unlinked. So an error while such a table is read is ignored, and the list of the leaf's
-                    // entries leaves the table out.
+                    // A table that is being dropped is left out of the returned list of rows, and errors in reading it
+                    // are ignored. Dropping unlinks its SST files, so its rows can vanish even from a RocksDB snapshot.
                     if !engine.isDropped(table) { throw error }
                 }
                 if engine.isDropped(table) { scan.exclude(table) }

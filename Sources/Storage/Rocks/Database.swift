@@ -187,9 +187,9 @@ final class Database {
     /// enough. (A call of `rocksdb_compact_range` would merge many small files with a whole level at once, which needs
     /// more space than a full disk has.)
     func beginCompaction() throws(RocksFailure) -> Bool {
-        // A compaction frees the space of deleted rows only after the deletions were flushed from memory. Column
-        // families with many files in level 0 are left out: RocksDB would merge these files before the flush, and wait
-        // for ever if the disk had no space for that.
+        // Flushes first, because a compaction frees the space of deleted rows only once the deletions are in table
+        // files. Column families with many files in level 0 are not flushed: RocksDB would delay the flush until it has
+        // compacted these files, which on a full disk may be never.
         try flush(Family.allCases.filter { countFiles(of: $0, atLevel: 0) < StorageLimits.levelZeroFilesToMerge })
         var isUnfinished = false
         for family in Family.allCases where !damagedFamilies.contains(family) {
@@ -198,8 +198,8 @@ final class Database {
                 try rocks { rocksdb_suggest_compact_range_cf(pointer, handle(family), nil, 0, nil, 0, $0) }
                 isUnfinished = true
             } else if files[0] > 1 {
-                // All table files are in level 0, where RocksDB would not merge them in the background. So this call
-                // merges them itself; they are few and small.
+                // This column family has files only in level 0, and RocksDB would not compact them in the background.
+                // They are few and small, so they are compacted here, synchronously.
                 rocksdb_compact_range_cf(pointer, handle(family), nil, 0, nil, 0)
             }
         }
@@ -215,8 +215,8 @@ final class Database {
         return UInt64(String(cString: text)) ?? 0
     }
 
-    /// Whether RocksDB merges table files, or is about to. Column families with a damaged file are not asked: RocksDB
-    /// says that their compactions are pending, but never begins them.
+    /// Whether a compaction is running or pending in RocksDB. Pending compactions of column families with a damaged
+    /// file are ignored, because RocksDB never begins them.
     var isCompacting: Bool {
         property("rocksdb.num-running-compactions") > 0
             || Family.allCases.contains { family in
@@ -265,7 +265,7 @@ final class Database {
     func sum(_ name: String) -> UInt64 { Family.allCases.reduce(0) { $0 + property(name, of: $1) } }
 }
 
-// Copying a column family that has a damaged table file, so that the copy can replace it.
+// These methods get rid of a damaged table file: its column family is copied into a new one, which then replaces it.
 extension Database {
     /// The column family that a damaged table file, such as `000012.sst`, belongs to; nil if the database has no such
     /// file.
@@ -282,8 +282,8 @@ extension Database {
         }
     }
 
-    /// Creates an empty column family into which the rows of `family` are to be copied. Returns its handle, which this
-    /// `Database` releases.
+    /// Creates an empty column family that will replace the damaged `family` once the readable rows are copied into it.
+    /// Returns the new handle, which this `Database` owns and releases.
     func beginCopy(of family: Family) throws(RocksFailure) -> OpaquePointer {
         precondition(copy == nil, "a second column family was to be copied at the same time")
         let options = FamilyOptions(family, cache: cache.pointer, sizes: sizes)
@@ -294,8 +294,9 @@ extension Database {
         return created
     }
 
-    /// Syncs the complete copy of `family` to the disk, and drops the old column family with its table files. The copy
-    /// takes its place when the database is opened again, which must follow before the next write.
+    /// Finishes the repair of a damaged column family whose readable rows were copied to a new one: flushes the new
+    /// family to disk and drops the damaged one. The caller must reopen the database before the next write, which puts
+    /// the new family into use.
     func replaceByCopy(_ family: Family) throws(RocksFailure) {
         guard let copy else { preconditionFailure("a column family was to be replaced without a copy") }
         try flush(copy)
@@ -306,8 +307,8 @@ extension Database {
         if let copy = copy.take() { Self.drop(copy, of: pointer) }
     }
 
-    /// Drops the unfinished copy of a column family, and releases its handle. If that fails, the next opening of the
-    /// database finds the copy and drops it.
+    /// Drops the unfinished copy that was to replace a damaged column family, and releases its handle. If the drop
+    /// fails, it is repeated when the database is next opened.
     private static func drop(_ copy: OpaquePointer, of database: OpaquePointer) {
         _ = try? rocks { rocksdb_drop_column_family(database, copy, $0) }
         rocksdb_column_family_handle_destroy(copy)

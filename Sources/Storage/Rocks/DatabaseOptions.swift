@@ -9,7 +9,7 @@ enum LogReplay {
     /// the sync option `always` its write was never acknowledged. Any other damage makes the opening of the database
     /// fail.
     case complete
-    /// RocksDB replays the log up to its first damaged record. The writes behind that record are lost.
+    /// On opening, RocksDB replays its write-ahead log up to the first damaged record. All later writes are lost.
     case untilDamage
 
     fileprivate var mode: Int {
@@ -36,11 +36,10 @@ final class DatabaseOptions {
         rocksdb_options_set_max_total_wal_size(pointer, sizes.totalLogBytes)
         rocksdb_options_set_max_background_jobs(pointer, StorageLimits.backgroundJobs)
         rocksdb_options_set_max_open_files(pointer, Int32(openFiles))
-        // RocksDB writes an informational log file of its own beside the data. In a build with assertions, such as
-        // Debian's, RocksDB aborts the process at the first line after one that did not fit on a full disk. At the
-        // level HEADER_LEVEL it writes lines only while the database is being opened, and the store opens it only when
-        // the disk has free space. (A higher level would silence this log, but RocksDB has no name for such a level to
-        // write into its options file, which would be damaged.)
+        // Keeps RocksDB's info log nearly silent. In builds with assertions, such as Debian's, RocksDB aborts the
+        // process if it logs again after a line did not fit on a full disk. At HEADER_LEVEL it logs only while the
+        // database is being opened, when the disk has free space. (A higher level would log nothing, but has no name,
+        // so RocksDB would write an invalid options file.)
         rocksdb_options_set_info_log_level(pointer, Int32(StorageLimits.headerLogLevel))
         rocksdb_options_set_keep_log_file_num(pointer, 1)
         rocksdb_options_set_max_manifest_file_size(pointer, StorageLimits.manifestFileBytes)
@@ -57,8 +56,8 @@ final class FamilyOptions {
     let pointer: OpaquePointer
     private let table: OpaquePointer
 
-    /// If a table file of the column family is damaged, `isCompacted` must be false: then RocksDB starts no compactions
-    /// of the family, which would fail.
+    /// Creates the RocksDB options of a column family. `isCompacted` enables automatic compactions. It must be false if
+    /// the family has a damaged SST file, because the compactions would fail.
     init(_ family: Family, cache: OpaquePointer, sizes: DatabaseSizes, isCompacted: Bool = true) {
         pointer = rocksdb_options_create()
         if family == .index, !sizes.isSmall { Self.rememberInsertsByPartition(pointer) }
@@ -78,8 +77,8 @@ final class FamilyOptions {
             useForLookups()
         }
         rocksdb_options_set_block_based_table_factory(pointer, table)
-        // RocksDB compacts a table file soon if many of its rows are deletions. Without that, the disk space of deleted
-        // rows would become free only after many more writes, for example when this node has given partitions up.
+        // Makes RocksDB compact a table file soon if many of its rows are deletions, as after partitions have moved to
+        // another node. By default, their disk space would be freed only after many more writes.
         if family == .items || family == .index {
             rocksdb_options_add_compact_on_deletion_collector_factory(
                 pointer, StorageLimits.deletionWindowRows, StorageLimits.deletionsPerWindow)
@@ -98,10 +97,11 @@ final class FamilyOptions {
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(pointer, 0.02)
     }
 
-    /// Makes RocksDB remember, for each partition of a table, where in the memtable of the column family `index` it has
-    /// inserted the last row. It searches the place of the next row from there; a search from the top takes a third
-    /// longer. This needs about 60 KiB of the memtable for each table, so it is not used on a small file system, where
-    /// memtables are small. The option is set as text, because the C interface of RocksDB has no function for it.
+    /// Speeds up inserts into the memtable of the column family `index`: RocksDB starts each search at the last insert
+    /// into the same table and partition. Without this, the search takes a third longer.
+    ///
+    /// It costs about 60 KiB of memtable for each table, so it is not used on small disks, where memtables are small.
+    /// The option is set as text, because RocksDB's C interface has no function for it.
     private static func rememberInsertsByPartition(_ pointer: OpaquePointer?) {
         let defaults = rocksdb_options_create()
         defer { rocksdb_options_destroy(defaults) }

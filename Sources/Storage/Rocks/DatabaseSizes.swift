@@ -5,9 +5,9 @@ struct DatabaseSizes {
 
     init(directory: String) { diskBytes = DataDirectory.space(directory)?.totalBytes ?? .max }
 
-    /// Adapts the size of one of RocksDB's buffers or files to the file system: returns `bytes` unchanged if the file
-    /// system has at least 2 GiB. For a smaller one, reduces `bytes` in proportion, and then halves them. That leaves
-    /// room for the first compaction after the database was opened, which merges all files made from RocksDB's log.
+    /// Scales the size of a RocksDB buffer or file to the disk. On a file system of at least 2 GiB, returns `bytes`. On
+    /// a smaller one, returns `bytes` * (disk size / 2 GiB) / 2. The halving leaves room for the first compaction after
+    /// a start, which merges all files that the replay of RocksDB's log has created.
     private func scaled(_ bytes: UInt64) -> UInt64 {
         guard isSmall else { return bytes }
         return bytes / 2 * (diskBytes >> 10) / (StorageLimits.fullSizeDiskBytes >> 10)
@@ -19,7 +19,7 @@ struct DatabaseSizes {
 
     var totalLogBytes: UInt64 { scaled(StorageLimits.totalLogBytes) }
 
-    /// Whether the file system has less than 2 GiB, so that RocksDB gets smaller buffers and files than usual.
+    /// Whether the total size of the file system is below 2 GiB. RocksDB then gets smaller buffers and files.
     var isSmall: Bool { diskBytes < StorageLimits.fullSizeDiskBytes }
 
     var tableFileBytes: UInt64 {
@@ -34,8 +34,8 @@ struct DatabaseSizes {
     /// table file with the files of the next level that overlap with it; their number is about this factor.
     var levelGrowth: Double { isSmall ? 4 : 10 }
 
-    /// The limit on the total size of the files that one compaction merges. A compaction exceeds it only if a single
-    /// file overlaps with so many files of the next level that these are larger together. It is low on a small file
+    /// The limit on the total size of the files that one compaction merges, in bytes. RocksDB exceeds the limit only if
+    /// it cannot merge less: one file and the files that overlap it in the next level. The limit is low on a small file
     /// system, because a compaction writes its new files before it deletes the old ones.
     var compactionBytes: UInt64 { tableFileBytes * (isSmall ? 2 : 25) }
 

@@ -6,8 +6,8 @@ internal import CRocksDB
 /// If a family is there under several names, the one with the lowest number is complete. The others are copies that
 /// were not finished when the process ended, because the last step of copying a family drops the old one.
 struct FamilyNames {
-    /// The name under which the database has the complete copy of each column family, in the order of
-    /// `Family.allCases`.
+    /// The RocksDB name of each column family in use, in the order of `Family.allCases`. A family that was rebuilt
+    /// after damage has a numbered name, such as `items.1`.
     private(set) var complete: [String] = []
     private(set) var unfinishedCopies: [String] = []
 
@@ -20,8 +20,8 @@ struct FamilyNames {
         }
     }
 
-    /// Reads the names of the column families from the manifest of the database in `directory`. If there is no
-    /// database, all families have their usual names.
+    /// Reads the names of the column families from the manifest of the database in `directory`. If there is no database
+    /// yet, uses the names with which a new one is created, such as `items`.
     init(in directory: String, _ options: DatabaseOptions) throws(RocksFailure) {
         self.init(present: DataDirectory.hasDatabase(directory) ? try Self.list(directory, options) : [])
     }
@@ -36,20 +36,21 @@ struct FamilyNames {
         return (0..<count).compactMap { index in names[index].map { String(cString: $0) } }
     }
 
-    /// The number at the end of a column family's name, such as 1 in `items.1`; 0 for a usual name such as `items`. Nil
-    /// if the name belongs to another column family than `family`.
+    /// Returns the copy number in a column family's name: 0 for `items`, and 1 for `items.1`, the copy that replaces a
+    /// damaged `items`. Returns nil if `name` is neither `family` nor a copy of it.
     private static func number(of name: String, _ family: Family) -> UInt64? {
         if name == family.name { return 0 }
         return name.hasPrefix(family.name + ".") ? UInt64(name.dropFirst(family.name.count + 1)) : nil
     }
 
-    /// The name for a new copy of a column family: `items.2` if the family is called `items.1` now.
+    /// Returns the name for the column family that will replace a damaged one: `items.2` if the damaged family is
+    /// called `items.1`.
     func nextName(of family: Family) -> String {
         let number = Self.number(of: complete[family.rawValue], family) ?? 0
         return "\(family.name).\(number + 1)"
     }
 
-    /// Returns the column family whose complete copy has the given name in the database, such as `items.1`. Nil if no
-    /// complete copy has that name.
+    /// Returns the column family whose current name in RocksDB is `name`; nil if there is none. Names change because a
+    /// damaged family is replaced by a copy: `items` becomes `items.1` once the copy is complete.
     func family(named name: String) -> Family? { complete.firstIndex(of: name).flatMap(Family.init(rawValue:)) }
 }

@@ -4,8 +4,8 @@ internal import CRocksDB
 final class WriteBatch {
     let pointer: OpaquePointer
     private(set) var isEmpty = true
-    /// A column family that is being copied because one of its table files is damaged, and the copy. Each change of the
-    /// family is written to the copy, too. Nil while no family is being copied.
+    /// The handles of a damaged column family and of the replacement into which it is being copied. Each change of the
+    /// damaged family is written to both. Nil while no family is being copied.
     var copied: (family: OpaquePointer, copy: OpaquePointer)?
 
     init() { pointer = rocksdb_writebatch_create() }
