@@ -1,5 +1,5 @@
-/// The secret by which the nodes of a cluster know each other. It never leaves the process: messages have a code that
-/// was computed with it.
+/// The shared secret with which the nodes of a cluster authenticate each other. It is never sent over the network:
+/// messages carry an HMAC that is computed with it.
 package struct ClusterSecret: Equatable, Sendable {
     private static let maximumBytes = 256
 

@@ -7,11 +7,11 @@ internal import Base
 /// that were recorded before a restart are accepted again after it.] Within a run of the receiver, each sender numbers
 /// its messages.
 struct MessageNumber: Equatable {
-    /// The challenge of the receiver: a random number that it drew when it started. It rejects messages that name
-    /// another number.
+    /// A random nonce that the receiving node chose when it started. The node rejects messages with any other nonce, so
+    /// that messages captured before its restart cannot be replayed.
     let challenge: UInt64
-    /// Identifies a session, the messages that are numbered together: a random number that the sender draws for each
-    /// address to which it sends.
+    /// A random number that the sender draws for each destination address. It identifies one series of message sequence
+    /// numbers, within which the receiver detects replayed messages.
     let session: UInt64
     /// The position of the message among those that one sender has sent to one address: 1 for the first. The receiver
     /// accepts each position only once.

@@ -1,7 +1,7 @@
 /// Signs the messages that a process sends to nodes, and checks their answers. Must be used by one thread at a time.
 package final class MessageSigner {
-    /// A signed request. Its sender keeps it until the answer arrives, whose signature is computed from the request's
-    /// number and path, too.
+    /// The signature header of a request, with the request's sequence number and URL path. The sender keeps this value
+    /// to verify the response, whose signature covers the same number and path.
     package struct Signed {
         package let headerLine: String
         fileprivate let number: MessageNumber
@@ -10,15 +10,16 @@ package final class MessageSigner {
 
     private struct Session {
         let id: UInt64
-        /// The receiver's challenge: a random number that it draws when it starts, and that signatures must include, so
-        /// that older messages cannot be replayed. It is 0 until an answer of the receiver has supplied it.
+        /// A random number that the destination node chooses when it starts. Messages to that node include the number
+        /// in their signatures, so they cannot be replayed after the node restarts. It is 0 until a response from that
+        /// node has supplied it.
         var challenge: UInt64 = 0
         var sequence: UInt64 = 0
     }
 
-    /// The sender remembers for at most this many addresses how many messages it has sent there. At this limit it
-    /// forgets all of them, and numbers the messages to each address from 1 again, in a session with a new random
-    /// number.
+    /// The maximum number of target addresses for which the signer keeps a message counter. Messages are numbered so
+    /// that receivers can detect replays. At this limit all counters are dropped to bound memory, and each address
+    /// starts again at 1 under a new random session id.
     private static let maximumSessions = 1_024
 
     private let authenticator: MessageAuthenticator

@@ -10,8 +10,8 @@ package final class MessageVerifier {
     package enum Refusal: Error, Equatable {
         /// The message is rejected because it has no signature, or one that cannot be parsed.
         case unsigned
-        /// The signature lacks the current challenge, the random number that this process has drawn to prevent replays.
-        /// The sender should sign the message again with that number.
+        /// The message was not signed with the receiver's current challenge, a random number that every signature must
+        /// include to prevent replays. The sender should sign the message again with that number.
         case otherChallenge
         /// The signature was made with another secret, or the message was changed on its way.
         case forged
@@ -19,9 +19,9 @@ package final class MessageVerifier {
         case replayed
     }
 
-    /// The most senders whose message numbers are remembered, to detect repeated messages. When there are more, this
-    /// process forgets all numbers and draws another challenge, the random number that every signature must include, so
-    /// that no older message is accepted again.
+    /// The maximum number of senders whose message sequence numbers are kept, to detect replayed messages. Above this
+    /// limit, all kept numbers are discarded. This process then changes the nonce that senders must include in their
+    /// message signatures, so that earlier messages still cannot be replayed.
     private static let maximumSessions = 1_024
 
     private let authenticator: MessageAuthenticator
@@ -30,7 +30,8 @@ package final class MessageVerifier {
 
     package init(_ secret: ClusterSecret) { authenticator = MessageAuthenticator(secret) }
 
-    /// The random number that signatures for this process must include, as text for the field X-Cluster-Challenge.
+    /// This process's random nonce in hexadecimal, for the header X-Cluster-Challenge. Senders must include it in their
+    /// signatures, so that messages from before a restart cannot be replayed.
     package var challengeText: String {
         let digits = String(challenge, radix: 16)
         return String(repeating: "0", count: 16 - digits.count) + digits

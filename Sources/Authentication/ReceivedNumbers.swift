@@ -1,14 +1,14 @@
-/// The numbers of the messages that were received in one session, to recognise a message that is received again.
+/// The sequence numbers of the messages received from one sender, kept to detect replayed messages.
 ///
-/// Messages arrive out of order, because they take several connections. The latest 65,536 numbers are remembered one by
-/// one, and all older ones count as received: a sender has at most a few hundred messages under way.
+/// Messages arrive out of order, because they use several connections. The latest 65,536 numbers are tracked
+/// individually, and all older ones count as received: a sender has at most a few hundred messages in flight.
 struct ReceivedNumbers {
     private static let wordCount = 1_024
     private static let windowCount = UInt64(64 * wordCount)
 
     private var highest: UInt64 = 0
-    /// One bit for each of the latest 65,536 message numbers, set if the message has arrived. Numbers with the same
-    /// remainder modulo 65,536 share a bit.
+    /// A sliding window that detects replayed messages. It has one bit for each of the latest 65,536 sequence numbers,
+    /// set if that message has arrived. The bit's index is the sequence number modulo 65,536.
     private var bits = [UInt64](repeating: 0, count: wordCount)
 
     /// Records that the message with this number has arrived. Returns false if it had arrived before, or is so old that
@@ -26,8 +26,8 @@ struct ReceivedNumbers {
         return true
     }
 
-    /// Clears the bits for the message numbers above the highest one so far, up to the new highest. Until now these
-    /// bits belonged to older numbers, which are no longer remembered.
+    /// Marks the message numbers from `old + 1` through `new` as not yet received. The bitmap of received numbers is a
+    /// ring buffer, so these bits may still be set from older messages.
     private mutating func forget(after old: UInt64, upTo new: UInt64) {
         guard new - old < Self.windowCount else {
             bits = [UInt64](repeating: 0, count: Self.wordCount)

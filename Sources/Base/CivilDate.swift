@@ -12,8 +12,8 @@ package struct CivilDate {
         let daysIn400Years: UInt64 = 146_097
         let total = daysSince1970 + daysBefore1970
         let dayOfCycle = total % daysIn400Years
-        // The year within the calendar's cycle of 400 years. Without its leap days, every year has exactly 365 days, so
-        // the number of the year results from a division.
+        // Finds the year within the calendar's cycle of 400 years: subtracts the leap days that have passed in the
+        // cycle, and divides the remaining days by 365.
         let leapDays = dayOfCycle / 1_460 - dayOfCycle / 36_524 + dayOfCycle / 146_096
         let yearOfCycle = (dayOfCycle - leapDays) / 365
         let dayOfYear = dayOfCycle - (365 * yearOfCycle + yearOfCycle / 4 - yearOfCycle / 100)

@@ -14,13 +14,15 @@ package struct EightBytes: Sendable {
         EightBytes(word ^ Self.repeating(byte)).bitmask(below: 1)
     }
 
-    /// A bitmask that is non-zero if and only if one of the eight bytes is below `limit`, which is at most 128.
+    /// Tests all eight bytes of `word` at once. The result is non-zero if and only if at least one byte is less than
+    /// `limit`. Requires: `limit` is at most 128.
     @inlinable @inline(__always)
     package func bitmask(below limit: UInt8) -> UInt64 {
         (word &- Self.repeating(limit)) & ~word & Self.repeating(0x80)
     }
 
-    /// A bitmask that is non-zero if and only if one of the eight bytes is above `limit`, which is at most 127.
+    /// Returns a non-zero bitmask if and only if some byte of this 64-bit word is above `limit`. Requires: `limit` is
+    /// at most 127.
     @inlinable @inline(__always)
     package func bitmask(above limit: UInt8) -> UInt64 {
         ((word &+ Self.repeating(127 - limit)) | word) & Self.repeating(0x80)
@@ -50,8 +52,9 @@ extension Span where Element == UInt8 {
     }
 }
 
-/// Loads up to seven bytes of a text into a word of eight bytes. Some of them are repeated to fill the word, so that
-/// the tests for eight bytes give the right result. An empty text gives zero.
+/// Packs a text of up to seven bytes into a 64-bit word, so that all its bytes can be checked at once. The word is
+/// padded with copies of the text's bytes, because zeros could change the result of a check such as "all bytes are
+/// printable". An empty text gives zero.
 @inlinable @inline(__always)
 func fewBytes(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
     let count = bytes.count

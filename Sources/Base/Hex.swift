@@ -38,7 +38,7 @@ extension OutputSpan where Element == UInt8 {
     }
 }
 
-/// Writes two groups of the digits of a UUID, each as a dash and four hexadecimal digits.
+/// Writes a part of a UUID's text. `digits` holds eight ASCII digits: `1234abcd` is written as `-1234-abcd`.
 @inline(__always)
 private func storeGroups(_ digits: UInt64, at target: UnsafeMutableRawPointer) {
     let dash = UInt8(ascii: "-")

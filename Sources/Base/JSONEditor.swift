@@ -17,7 +17,7 @@ package enum JSONEditError: Error, Equatable {
 /// members, white space, and all digits of numbers. Each byte of the document is read once, however deep the changed
 /// values are.
 struct JSONEditor {
-    /// The end of an object in the document, where further JSON members can be inserted.
+    /// The position at the end of an object in the JSON text being edited, where new name/value pairs can be inserted.
     struct ObjectEnd {
         fileprivate var position: Int
         fileprivate var isEmpty = true
@@ -25,7 +25,8 @@ struct JSONEditor {
 
     var scanner: JSONScanner
     private var output: [UInt8] = []
-    /// The position in the document up to which its text has been copied to the result or replaced there.
+    /// The byte offset in the original JSON document at which copying to `output` continues. All text before this
+    /// offset has already been copied or replaced.
     private var copiedEnd: Int
 
     init(_ document: [UInt8]) {
@@ -34,19 +35,20 @@ struct JSONEditor {
         output.reserveCapacity(document.count + 64)
     }
 
-    /// Returns the changed document. Call it once, after the last change.
+    /// Returns the JSON document with all edits applied. Call this method once, after the last edit.
     mutating func finish() -> [UInt8] {
         copy(to: scanner.text.endIndex)
         return output
     }
 
-    /// Reads the next value of the document without changing it, and returns its range.
+    /// Skips the next JSON value in the text being edited, and returns the value's byte range in that text.
     mutating func takeValue() throws(JSONEditError) -> Range<Int> {
         guard let value = scanner.takeValue() else { throw .malformed }
         return value.indices
     }
 
-    /// Replaces a part of the document, which must not begin before the end of the previous change.
+    /// Replaces the bytes at `range` of the original JSON document with `text`. Edits must be made from left to right,
+    /// and must not overlap.
     mutating func replace(_ range: Range<Int>, with text: some Collection<UInt8>) {
         copy(to: range.lowerBound)
         output.append(contentsOf: text)

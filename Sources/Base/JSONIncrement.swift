@@ -12,17 +12,18 @@ package struct JSONIncrement: Sendable {
         self.initial = initial
     }
 
-    /// Returns the changed document and the number after the addition. `document` is JSON text that was validated
-    /// before.
+    /// Increments the number that the JSON pointer selects in `document`, which must be valid JSON. Returns the changed
+    /// document and the number's new value.
     package func applied(to document: [UInt8]) throws(JSONEditError) -> (document: [UInt8], sum: Int64) {
         var editor = JSONEditor(document)
         let sum = try apply(at: pointer.tokens[...], in: &editor)
         return (editor.finish(), sum)
     }
 
-    /// Increments one number inside the next value of the document; `tokens`, the rest of a JSON pointer, leads to it.
-    /// The whole value is read, to reject an object that has the same name twice. [Otherwise: the first of the two
-    /// numbers is incremented, and a program that uses the last one never sees the sum.]
+    /// Reads the JSON value at the position of `editor`, increments the number at the path `tokens` within that value,
+    /// and returns the sum. Reading continues past the number, to reject an object in which the name from the path
+    /// occurs twice. [Otherwise: in `{"n":1,"n":1}` the first `n` is incremented, and a client whose parser uses the
+    /// last `n` never sees the sum.]
     private func apply(at tokens: ArraySlice<[UInt8]>, in editor: inout JSONEditor) throws(JSONEditError) -> Int64 {
         guard let token = tokens.first else { return try addStep(in: &editor) }
         let rest = tokens.dropFirst()

@@ -1,6 +1,7 @@
 /// The path to one value inside a JSON document, such as `/users/0/visits` (RFC 6901).
 package struct JSONPointer: Equatable, Sendable {
-    /// The names and array indices on the way from the whole document to the value, without escapes.
+    /// The segments of the JSON pointer, such as `users`, `0` and `visits` for `/users/0/visits`. The escapes `~0` and
+    /// `~1` are already decoded.
     package let tokens: [[UInt8]]
 
     /// Parses a JSON pointer. Nil if the text is neither empty nor begins with a slash, or if a `~` in it is not

@@ -69,7 +69,8 @@ struct JSONScanner {
         return false
     }
 
-    /// Skips a number or a word such as `null`. Returns false if none follows.
+    /// Skips an unquoted JSON value, such as `12`, `true` or `null`. Returns false if there is none at the current
+    /// position.
     private mutating func skipWord() -> Bool {
         let start = position
         while position < text.endIndex, !text[position].endsJSONWord { position += 1 }

@@ -31,8 +31,8 @@ internal import Darwin
         unsafe condition = .allocate(capacity: 1)
         unsafe pthread_mutex_init(mutex, nil)
         #if canImport(Glibc)
-        // The consumer's timeouts are measured on the monotonic clock, so that setting the date of the system does not
-        // change them.
+        // Timed waits on this condition variable use the monotonic clock, so that setting the system's date does not
+        // affect them.
         var attributes = pthread_condattr_t()
         unsafe pthread_condattr_init(&attributes)
         unsafe pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
@@ -50,14 +50,15 @@ internal import Darwin
         unsafe mutex.deallocate()
     }
 
-    /// Adds `element` and wakes the consumer if it sleeps. Returns false, without keeping the element, when the mailbox
-    /// is closed or `weight` would exceed its capacity. May be called on any thread, and never waits for the consumer.
+    /// Queues `element` and wakes the consumer thread. `weight` is how much of the queue's capacity the element takes,
+    /// for example its size in bytes. Returns false and queues nothing if the queue is closed or the element does not
+    /// fit. May be called on any thread, and never waits for the consumer.
     package func post(_ element: Element, weight: Int) -> Bool {
         post(weight: weight) { $0.append(element) }
     }
 
-    /// Adds all `elements`, whose weights add up to `weight`, and wakes the consumer if it sleeps. Returns false,
-    /// without keeping any of them, when the mailbox is closed or `weight` would exceed its capacity.
+    /// Appends all `elements` to the queue and wakes the consumer thread. `weight` is the amount of the queue's
+    /// capacity that they take together. Returns false and appends nothing if the queue is closed or they do not fit.
     package func post(all elements: [Element], weight: Int) -> Bool {
         post(weight: weight) { $0 += elements }
     }
@@ -106,7 +107,8 @@ internal import Darwin
         return true
     }
 
-    /// Takes all elements that wait in the mailbox, without blocking. `batch` is empty afterwards if none was waiting.
+    /// Empties this queue into `batch`, whose previous contents are discarded. Does not wait for elements: if the queue
+    /// is empty, so is `batch`.
     package func takeWaiting(into batch: inout [Element]) {
         batch.removeAll(keepingCapacity: true)
         unsafe pthread_mutex_lock(mutex)
@@ -115,17 +117,17 @@ internal import Darwin
         unsafe pthread_mutex_unlock(mutex)
     }
 
-    /// The result of waiting for elements of a mailbox for a limited time.
+    /// The result of waiting, with a timeout, for another thread to add elements to this queue.
     package enum Taken: Sendable {
         case elements
-        /// No element was posted to the mailbox before the timeout.
+        /// The wait timed out before another thread added an element to the queue.
         case timedOut
-        /// The mailbox is closed and has no more elements.
+        /// The queue is closed and empty, so the consumer thread will receive no more elements.
         case closed
     }
 
-    /// Takes all elements that wait in the mailbox. If there is none, waits a limited time for one, so that the
-    /// consumer thread can also do periodic work.
+    /// Moves all queued elements into `batch`. If the queue is empty, waits at most `milliseconds` for an element, so
+    /// that the consumer thread can also do periodic work.
     package func takeAll(into batch: inout [Element], waitingAtMostMilliseconds milliseconds: Int) -> Taken {
         batch.removeAll(keepingCapacity: true)
         var deadline = Self.deadline(inMilliseconds: milliseconds)
@@ -172,8 +174,8 @@ internal import Darwin
     }
     #endif
 
-    /// The sum of the weights of the elements that wait in the mailbox now; the weight of an element is, for example,
-    /// its size in bytes. May be read on any thread.
+    /// The total size of the elements in this queue, in the unit that the senders use, such as bytes. May be read on
+    /// any thread.
     package var weight: Int {
         unsafe pthread_mutex_lock(mutex)
         defer { unsafe pthread_mutex_unlock(mutex) }

@@ -1,8 +1,8 @@
 /// A JSON merge patch (RFC 7396): a JSON object whose values replace those of the same name in a document, or remove
 /// them where the patch has null. It is parsed once and can be applied to several documents.
 ///
-/// A patch is refused if one of its objects has the same name twice. It cannot be applied if an object that it would
-/// change has one of the changed names twice. Names are compared without their escapes.
+/// A duplicate name, as in `{"a":1,"a":2}`, is always an error in the patch. In the document, it is an error only if
+/// the patch changes that name. Escape sequences are decoded before names are compared.
 package struct MergePatch: Sendable {
     private enum Change {
         case removal
@@ -87,8 +87,8 @@ extension MergePatch {
         }
     }
 
-    /// Applies the part of a JSON merge patch that concerns the next value of the document. Returns false if the patch
-    /// removes this value and its name.
+    /// Applies one change of a JSON merge patch to the value at the editor's current position. Returns false if the
+    /// change is a removal, so that the caller removes the field's name too.
     private static func apply(_ change: Change, in editor: inout JSONEditor) throws(JSONEditError) -> Bool {
         switch change {
         case .removal:

@@ -5,9 +5,9 @@
 // two stores, less than a call would cost. Writing more than was reserved ends the process.
 
 extension Array where Element == UInt8 {
-    /// Appends up to `capacity` bytes to an array: reserves room for them, which the closure `fill` then writes. The
-    /// method is not inlined: inlined code would change the reference counts of all objects that `fill` uses, which are
-    /// seven for each line of the access log.
+    /// Reserves room for `capacity` more bytes in the array, and lets the closure `fill` append up to that many. The
+    /// method is not inlined, because inlined code would retain and release every object that `fill` uses, such as
+    /// seven objects for each line of the access log.
     @inline(never)
     package mutating func write(atMost capacity: Int, _ fill: (inout OutputSpan<UInt8>) -> Void) {
         append(addingCapacity: capacity, initializingWith: fill)
@@ -26,8 +26,8 @@ extension OutputSpan where Element == UInt8 {
         }
     }
 
-    /// Appends the `count` lowest bytes of `word`, lowest byte first. If there is room, all eight bytes are stored at
-    /// once, and the next piece of text overwrites those beyond `count`.
+    /// Appends the `count` lowest bytes of `word` to the buffer, lowest byte first. For speed, all eight bytes are
+    /// stored at once if the buffer has room for them; the next append overwrites the extra bytes.
     @inlinable @inline(__always)
     mutating func append(_ word: UInt64, count: Int) {
         unsafe withUnsafeMutableBufferPointer { (room, filled) in
@@ -62,8 +62,8 @@ extension OutputSpan where Element == UInt8 {
     }
 }
 
-/// Copies `count` bytes. Up to 32 bytes are copied as two overlapping pieces without a loop; both are read before
-/// either is written.
+/// Copies `count` bytes from `source` to `target`, which may overlap. For speed, up to 32 bytes are copied without a
+/// loop: 11 bytes, for example, are copied as the first 8 and the last 8.
 @usableFromInline
 func copyBytes(_ target: UnsafeMutableRawPointer, _ source: UnsafeRawPointer, _ count: Int) {
     switch count {

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <cstring>
 
-// A fast reader for plain JSON, which most items are: RapidJSON decodes and copies every character, and takes about ten
-// times as long.
+// A fast reader for the simple JSON that most items consist of: ASCII text without Unicode escapes, exponents or deep
+// nesting. RapidJSON decodes and copies every character, and takes about ten times as long.
 
 namespace {
 
@@ -12,16 +12,16 @@ namespace {
 /// the reader calls itself for each level.
 constexpr unsigned kLevels = 32;
 
-/// Whether one of eight bytes inside a JSON string must be examined singly, because it is a quote, a backslash, a
-/// control character or a byte that is not ASCII.
+/// Tests eight bytes of a JSON string at once. Returns true if any of them is a quote, a backslash, a control character
+/// or not ASCII. The caller must then examine the bytes one by one.
 bool hasSpecialByte(uint64_t bytes) {
     constexpr uint64_t ones = 0x0101010101010101;
     return ((bytes - ones * 0x20) | ((bytes ^ ones * '"') - ones) | ((bytes ^ ones * '\\') - ones) | bytes) &
            ones * 0x80;
 }
 
-/// Reads a JSON text from front to back, as long as it is plain: in ASCII, without \u escapes and exponents, and not
-/// nested too deep. The methods that read a value return false for anything else, even if it is valid JSON.
+/// A fast reader for a common subset of JSON: ASCII only, no \u escapes, no numbers with exponents, and limited
+/// nesting. The methods that read a value return false for anything else, even if it is valid JSON.
 class PlainReader {
 public:
     PlainReader(const char *text, size_t length, hedgehog_json_member *members, int capacity)
@@ -61,8 +61,8 @@ private:
         return next > start;
     }
 
-    /// Moves past a number. Returns false for one with an exponent or with more than 308 characters, because it may
-    /// exceed the range of a double.
+    /// Skips a number in the JSON text. Returns false if the number is malformed, or if it might overflow a double
+    /// because it has an exponent or more than 308 characters.
     bool takeNumber() {
         const char *const start = next;
         take('-');

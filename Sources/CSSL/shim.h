@@ -93,7 +93,8 @@ static inline SSL_CTX *hedgehog_tls_new_context(int minimum_version) {
     SSL_CTX_set_min_proto_version(context, minimum_version);
     SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
     SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
-    // Sessions are resumed by tickets that the clients keep, so the server keeps nothing of a session that has ended.
+    // Clients resume TLS sessions with session tickets, which they store themselves. So the server needs no session
+    // cache.
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_num_tickets(context, 1);
     static const unsigned char name[] = "hedgehogdb";
@@ -102,7 +103,8 @@ static inline SSL_CTX *hedgehog_tls_new_context(int minimum_version) {
     return context;
 }
 
-/// Records the subject of a client's certificate if OpenSSL has found it invalid, for the log. Changes no verdict.
+/// OpenSSL's verification callback: saves the subject of an invalid client certificate for the log. Returns `is_valid`
+/// unchanged.
 static int hedgehog_tls_note_refusal(int is_valid, X509_STORE_CTX *store) {
     if (is_valid) return is_valid;
     SSL *session = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());

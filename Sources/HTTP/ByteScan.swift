@@ -56,8 +56,9 @@ extension Span where Element == UInt8 {
         while index + 8 <= range.upperBound {
             let word = unsafe bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self)
             let flagged = flags(UInt64(littleEndian: word))
-            // The search tests eight bytes at once. If none of them matches, it skips them all. A branch is faster here
-            // than a computation, because the processor predicts it and already loads the next eight bytes.
+            // Skips all eight bytes if none of them can satisfy `condition`. This branch is faster than always
+            // computing the step from `flagged`, because the processor predicts it and loads the next eight bytes
+            // early.
             guard flagged != 0 else {
                 index += 8
                 continue

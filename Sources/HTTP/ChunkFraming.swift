@@ -1,8 +1,8 @@
 /// Finds the lines in a chunked request body (chunk sizes and trailers), and enforces the limits on the size of the
 /// body, of its chunk extensions and of its trailers.
 struct ChunkFraming: Sendable {
-    /// The last complete line of a chunked body that was found: a chunk size or a trailer. While the next line is
-    /// incomplete, the part of it that has arrived.
+    /// The buffer for one chunk-size line or trailer line of a chunked body. It collects the line's bytes as they
+    /// arrive, and keeps the complete line until the next one begins.
     private(set) var line: [UInt8] = []
     private(set) var trailerBytes = 0
     private var scan = LineScan()
@@ -58,8 +58,8 @@ struct ChunkFraming: Sendable {
         line = storage
     }
 
-    /// Discards the line of a chunked body that was found last, which the caller has read by now, before the search for
-    /// the next line begins. Called only if a line has been found.
+    /// Empties the line buffer before the search for the next chunk-size or trailer line of a chunked body. Called only
+    /// when the buffer holds a complete line, which the caller has read already.
     private mutating func begin() {
         line.removeAll(keepingCapacity: true)
         scan.reset()

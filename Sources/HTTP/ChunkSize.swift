@@ -3,8 +3,8 @@
 struct ChunkSize {
     /// The size of the chunk in bytes; nil when it is too large for an `Int`, and so exceeds any limit.
     let bytes: Int?
-    /// The number of bytes in a chunk-size line that are extensions or leading zeros. The server limits their sum,
-    /// because they make it read much more than the body itself.
+    /// The number of bytes that chunk extensions and leading zeros take in this chunk-size line. The server limits
+    /// their total per request, because they do not count towards the limit on the body's size.
     let overheadBytes: Int
 
     /// Parses a chunk-size line, given without its line end. Requires a line without control bytes other than tabs.

@@ -2,7 +2,7 @@
 struct FieldLine {
     /// The header that the field line names; nil for a header that the server does not use.
     let header: KnownHeader?
-    /// The position of the field's value in the received bytes, without the white space around it.
+    /// The range of the HTTP header's value in the received bytes, without the white space around the value.
     let value: Range<Int>
 
     /// Parses the field line in the range `line` of `bytes`. The range excludes the line end. Requires a line without
@@ -17,8 +17,8 @@ struct FieldLine {
         value = bytes.trimming((colon + 1)..<line.upperBound)
     }
 
-    /// Returns the reason for refusing a field line that has no colon directly after its name. The name ends at `end`.
-    /// Requires a non-empty `line`.
+    /// Returns the error for an HTTP header line whose name is not directly followed by a colon. `end` is the offset in
+    /// `bytes` just after the name. Requires a non-empty `line`.
     private static func fault(_ bytes: Span<UInt8>, _ line: Range<Int>, at end: Int) -> Refusal {
         let isFolded = end == line.lowerBound && (bytes[end] == .space || bytes[end] == .tab)
         return isFolded ? .field(.foldedField) : .field(.malformedField)

@@ -8,7 +8,7 @@ private let secondsPerDay: UInt64 = 86_400
 private let lastSecond: UInt64 = 253_402_300_799
 
 extension Array where Element == UInt8 {
-    /// Appends the date of the instant `secondsSince1970` after the start of 1970, UTC.
+    /// Appends a Unix time as an HTTP date, such as `Sun, 06 Nov 1994 08:49:37 GMT`.
     package mutating func appendHTTPDate(secondsSince1970: UInt64) {
         let seconds = Swift.min(secondsSince1970, lastSecond)
         let days = seconds / secondsPerDay

@@ -26,8 +26,8 @@ package struct HTTPLimits: Sendable {
     /// An upper bound, in bytes, of a request line without its target: method, two spaces, version and line end. Added
     /// to the limit of the target, it gives the limit of the whole line.
     static let requestLineOverheadBytes = 64
-    /// The size in bytes above which the buffer of a head or of a chunk line is freed before its next use, so that idle
-    /// connections do not hold its memory.
+    /// The largest buffer, in bytes, that the HTTP parser reuses for the next request head or chunk-size line. A larger
+    /// buffer is freed, so that idle connections hold little memory.
     static let keptBytes = 3 * 1024
     /// The size in bytes of the portions in which the parser copies its input to look for lines. Most request heads fit
     /// into one portion, and little of the body after the head is copied with it.

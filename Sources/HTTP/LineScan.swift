@@ -40,9 +40,9 @@ struct LineScan: Sendable {
 }
 
 extension Array where Element == UInt8 {
-    /// Appends the next portion of the received bytes to this array, in which a line is collected until it is complete.
-    /// The array must have fewer than `limit` bytes before the call, and never has more. Returns false when no input is
-    /// left.
+    /// Collects a line that may arrive in pieces: appends some bytes of `input`, starting at `offset`, to this array,
+    /// and advances `offset`. The array must have fewer than `limit` bytes before the call, and never grows beyond
+    /// `limit`. Returns false if `input` had no bytes left.
     mutating func collect(from input: Span<UInt8>, at offset: inout Int, limit: Int) -> Bool {
         guard offset < input.count else { return false }
         let portion = Swift.min(input.count - offset, limit - count, HTTPLimits.portionBytes)
@@ -51,9 +51,9 @@ extension Array where Element == UInt8 {
         return true
     }
 
-    /// Returns bytes to the input that were copied to this array although they follow the end of a line: removes the
-    /// bytes from `end` on, and moves `offset`, the read position in the input, back by their number. All of them are
-    /// from the latest input, because the end of the line would have been found earlier otherwise.
+    /// Undoes the copying of input bytes past the end of a line: removes the bytes from `end` on from this buffer, and
+    /// moves `offset`, the read position in the input, back by their number. These bytes all come from the current
+    /// input, because a line end in earlier input would have been found then.
     mutating func giveBack(from end: Int, to offset: inout Int) {
         offset -= count - end
         removeLast(count - end)

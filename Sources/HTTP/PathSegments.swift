@@ -6,7 +6,8 @@
 package struct PathSegments: Sendable {
     package static let capacity = 8
 
-    /// The number of path segments, including those beyond `capacity`, whose positions are not kept.
+    /// The number of segments in the URL path, such as 2 for `/a/b`. All segments are counted, although only the first
+    /// `capacity` of them can be accessed.
     @usableFromInline package private(set) var count = 0
     package private(set) var hasTrailingSlash = false
     package private(set) var hasEmptySegment = false

@@ -12,7 +12,7 @@ package struct EntityTag: Equatable, Sendable {
 
 /// The value of an If-Match or If-None-Match field.
 package enum EntityTagCondition: Equatable, Sendable {
-    /// The field is `*`, which stands for every version of a resource that exists.
+    /// The If-Match or If-None-Match header is `*`, which matches any version of an existing resource.
     case any
     case tags([EntityTag])
 }
@@ -72,7 +72,7 @@ extension EntityTagCondition {
 }
 
 extension RequestHead {
-    /// The reason for which a field with conditions cannot be used: it is neither `*` nor a list of entity tags.
+    /// The error for an If-Match or If-None-Match header whose value is neither `*` nor a list of entity tags.
     package struct MalformedCondition: Error, Equatable {
         package let field: KnownHeader
     }

@@ -7,7 +7,8 @@ package struct Preference: Equatable, Sendable {
         package let value: String
     }
 
-    /// The media range or coding in lower case, such as `text/plain`, `gzip` or `*`.
+    /// The media range or content coding that an `Accept` or `Accept-Encoding` header lists, in lower case, such as
+    /// `text/plain`, `gzip` or `*`.
     package let name: String
     /// The parameters of a media range or coding, except its weight `q`, with names in lower case and values without
     /// quotes.

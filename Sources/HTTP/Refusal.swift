@@ -41,8 +41,8 @@ package enum Refusal: Error, Equatable, Sendable {
         case unknownExpectation
     }
 
-    /// The error in Content-Length or Transfer-Encoding, the fields that announce the body of a request, for which the
-    /// request is rejected. A missing field and a body that is too large belong here too.
+    /// The reasons for rejecting a request because of its Content-Length or Transfer-Encoding header. They include a
+    /// required length that is missing, and a body that is too large.
     package enum FramingFault: Equatable, Sendable {
         case malformedContentLength
         case repeatedContentLength

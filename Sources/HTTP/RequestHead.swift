@@ -114,8 +114,8 @@ package struct RequestHead: Sendable {
         keepsAlive = semantics.keepsAlive
     }
 
-    /// Resets the head for the next request. The memory of `bytes` is kept, unless it has grown too large or is shared
-    /// with a copy of this head.
+    /// Clears the parsed request line and headers for the next request. The buffer `bytes` is reused, unless it has
+    /// grown too large or a copy of this value still refers to it.
     mutating func reset() {
         if bytes.capacity > HTTPLimits.keptBytes {
             bytes = []

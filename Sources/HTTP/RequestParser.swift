@@ -129,8 +129,8 @@ extension RequestParser {
     }
 
     private mutating func nextLine(limit: Int, tooLong: Refusal) throws(Refusal) -> Range<Int>? {
-        // Swift forbids changing one property of a struct while the bytes of another are being read. So the search for
-        // the end of the line changes a copy of its state, `lines`, and the copy is stored afterwards.
+        // The search for the line end works on a copy of the property `lines`, which is stored back afterwards. Swift
+        // forbids changing one property of a struct while the bytes of another are being read.
         var scan = lines
         let line = try scan.next(in: head.bytes.span, limit: limit, tooLong: tooLong)
         lines = scan

@@ -6,10 +6,12 @@ struct RequestTarget {
     let range: Range<Int>
     let path: Range<Int>
     let query: Range<Int>?
-    /// Whether the request target has a host but no path, such as `http://host`, which means the path `/`. Then the
-    /// caller must write this slash at the range `path`, over the last byte of the host, which is not needed any more.
+    /// Whether the request target has a host but no path, such as `http://host`, which means the path `/`. The range
+    /// `path` then points to the last byte of the host in the request buffer. The caller must overwrite that byte with
+    /// a slash; the host is no longer needed.
     let lacksPath: Bool
-    /// Whether the target is only a path and a query, so that the host and the port are those of the Host field.
+    /// Whether the URL in the request line has only a path and a query, such as `/a?b=1`. The host and port then come
+    /// from the Host header.
     let isOriginForm: Bool
 
     /// Parses the request target in the range `source` of `bytes`, which must not be empty.

@@ -1,4 +1,5 @@
-/// The limits of one HTTP client. The limit of a response's body is part of each request.
+/// The limits that apply to all requests of one HTTP client. The maximum size of a response body is not among them: the
+/// caller sets it for each request.
 package struct HTTPClientLimits: Sendable {
     /// The most requests sent and not answered yet; one more fails with `tooManyInFlight`. The same number of
     /// connections is kept for reuse: with fewer, curl would close and open a connection for nearly every request under

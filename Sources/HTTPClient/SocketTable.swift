@@ -1,15 +1,14 @@
 internal import Reactor
 
-/// The sockets that curl has opened or asks to have watched, by descriptor. An object of the event loop, the poller,
-/// watches each.
+/// The sockets that curl uses, by descriptor, each with the poller through which the event loop watches it.
 ///
-/// At the end of each request curl asks to stop watching the socket, and to watch it again for the next request on the
-/// same connection. Closing and making a poller each time would cost four system calls, so the socket of a connection
-/// keeps its poller, and stays watched, from when curl opens it until curl closes it. Two kinds of descriptors are
-/// closed without a callback soon after curl asks to stop watching them, so their pollers are closed at that moment:
-/// descriptors for another use, such as the pair through which curl's resolver wakes curl, and sockets whose connection
-/// failed, for which curl 7.88 does not call the close function. [Otherwise: the number of such a socket is reused for
-/// a connection that the server accepts, which cannot be watched because the old poller still holds that number.]
+/// Curl asks to stop watching a socket after each request, and to watch it again for the next. Replacing the poller
+/// each time would cost four system calls, so a connection keeps its poller until curl closes the socket.
+///
+/// Curl closes two kinds of descriptors without a callback: its internal ones, such as those of its resolver, and (in
+/// curl 7.88) sockets that failed to connect. Their pollers are closed as soon as curl asks to stop watching them.
+/// [Otherwise: a new connection gets the same descriptor number, and cannot be watched because the old poller still
+/// holds that number.]
 struct SocketTable {
     private struct Socket {
         /// Whether curl opened this socket for a connection, and not for a use of its own, such as waking itself.
@@ -20,8 +19,9 @@ struct SocketTable {
         /// Whether curl has asked to be told when this socket is readable or writable. If not, the connection is idle,
         /// and is cut off when the server sends bytes on it or closes it.
         var isWanted = false
-        /// Whether the socket's connection to the server is established; if so, the socket stays watched between two
-        /// requests. Curl waits only to write until then, so this becomes true when curl first waits to read.
+        /// Whether the socket has connected to the server. If so, the event loop watches it even between requests, to
+        /// notice when the server closes it. Set when curl first asks for read events, because while connecting curl
+        /// asks only for write events.
         var hasConnected = false
     }
 
@@ -30,14 +30,14 @@ struct SocketTable {
     var count: Int { sockets.count }
 
     mutating func didOpen(_ descriptor: Int32) {
-        // Curl has perhaps closed an older socket with the same descriptor number, which the event loop still watches.
-        // That must end here, because it would never report an event of the new socket.
+        // Curl may have closed an older socket with the same descriptor number without notice. The event loop's watcher
+        // of that socket is closed here, because it would never report an event of the new socket.
         willClose(descriptor)
         sockets[descriptor] = Socket(isConnection: true)
     }
 
-    /// Removes the socket with this descriptor from the table and stops watching it. Must be called before the
-    /// descriptor is closed.
+    /// Forgets the curl socket with this descriptor, and makes the event loop stop watching it. Must be called before
+    /// the descriptor is closed.
     mutating func willClose(_ descriptor: Int32) {
         sockets.removeValue(forKey: descriptor)?.poller?.close()
     }
@@ -78,8 +78,8 @@ struct SocketTable {
     /// The reaction to an event of a watched socket: to tell curl, to cut off an idle connection, or to do nothing.
     enum Reaction {
         case notifyCurl
-        /// An idle connection must be cut off: the server has closed it, or has sent bytes while no request was running
-        /// on it. Its socket is not watched any more.
+        /// An idle keep-alive connection must be shut down, because the server has closed it or has sent unexpected
+        /// bytes. The event loop no longer watches its socket.
         case sever
         case ignore
     }
@@ -87,8 +87,8 @@ struct SocketTable {
     mutating func react(to event: Result<SocketEvents, ReactorError>, on descriptor: Int32) -> Reaction {
         guard let socket = sockets[descriptor] else { return .ignore }
         if socket.isWanted {
-            // The object that watches a socket stops when it reports a failure, so the next call of `watch` must start
-            // it again.
+            // The event loop stops polling a socket after a poll error. Clearing `interest` makes the next call of
+            // `watch` start polling again.
             if case .failure = event { sockets[descriptor]?.interest = [] }
             return .notifyCurl
         }

@@ -15,7 +15,8 @@ final class Connection {
 
     let server: Server
     let stream: TCPStream
-    /// The index of this connection in the server's table, by which it is removed from the table when it closes.
+    /// The index of this connection in the server's array of open connections. It lets the server remove a closed
+    /// connection without a search.
     var slot = 0
     private var state = ConnectionState.accepted
     /// The request that is being answered on this connection; nil while there is none.
@@ -26,12 +27,13 @@ final class Connection {
     /// The bytes of memory that hold the request body of this connection, as the server last counted them in its total
     /// over all connections, which has a limit.
     private var countedBodyBytes = 0
-    /// The number of received bytes that follow the current request, by which a draining server sees that the client
-    /// has sent another one. Set while the request handler is being called; 0 at all other times.
+    /// The number of bytes that the client has sent beyond the end of the current request. Such bytes begin another
+    /// request, so a graceful shutdown keeps the connection open. The number is 0 except while the request handler is
+    /// being called.
     private var unparsedBytes = 0
     private var watch: ConnectionWatch
-    /// The error for a client that sends the current request too slowly, as of the server's last check; nil if the
-    /// client was fast enough.
+    /// The error with which to reject the current request because it arrives too slowly; nil if it arrives fast enough.
+    /// The server's periodic check for timeouts sets this value.
     private var lateness: Rejection?
 
     init(server: Server, stream: TCPStream) {
@@ -92,9 +94,8 @@ extension Connection {
         if actions.contains(.countWriteStall) { server.tally.writeStalls += 1 }
         if actions.contains(.countIdleTimeout) { server.tally.idleTimeouts += 1 }
         if actions.contains(.close) || actions.contains(.reset) { end(actions) }
-        // When the event loop ends, it closes the TCP streams of all connections without notifying their state
-        // machines. So the event `settle`, which decides what the connection does next, is applied only if the stream
-        // is open.
+        // The connection's state machine is advanced only if the socket is still open. The check is needed because an
+        // event loop that shuts down closes all sockets without notifying the state machines.
         if actions.contains(.settle), stream.isOpen { handle(.settle) }
     }
 
@@ -179,8 +180,8 @@ extension Connection: TCPStreamDelegate {
     }
 
     func streamDidClose(_ stream: TCPStream) {
-        // An event loop that ends closes the TCP streams of all connections by itself. A request that is being answered
-        // must be abandoned then too.
+        // The socket may have been closed by the shutdown of the event loop, while a request was still being answered.
+        // Dropping the connection cancels that request.
         drop(.close)
         countBody(0)
         server.remove(self)
@@ -277,8 +278,8 @@ extension Connection {
 
     private func endBody(_ ending: Exchange.BodyPart) {
         passReceivedBody()
-        // A handler that ended its response when it received the last bytes of a request body is not told that the body
-        // has ended.
+        // The request handler may have finished its response on receiving the last bytes of the request body. In that
+        // case it gets no end-of-body notification.
         guard state.isStreaming else { return }
         _ = apply(.bodyEnded)
         passBody(ending)
@@ -298,8 +299,8 @@ extension Connection {
     /// some.
     var isBackpressured: Bool { stream.isOpen && waitingBytes > server.limits.writeHighWaterBytes }
 
-    /// Whether the client has read so much of the waiting response that the handler may be told to send more
-    /// (`onWritable`).
+    /// Whether the connection is open and its queue of unsent response bytes has drained to the low-water mark. A
+    /// handler that paused its response may then be told to continue (`onWritable`).
     var isWritable: Bool { stream.isOpen && stream.pendingWriteBytes <= server.limits.writeLowWaterBytes }
 
     func write(_ append: (inout [UInt8]) -> Void) {

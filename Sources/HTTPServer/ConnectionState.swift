@@ -1,10 +1,9 @@
-/// The state of one connection of the HTTP server, and the only function that changes it: an event goes in, the new
-/// state and the actions that `Connection` must perform come out. Nothing here uses a socket, a clock or a handler, so
-/// every change of the state is tested as one line of a table.
+/// The state machine of one connection of the HTTP server. Each event yields a new state and the actions that
+/// `Connection` must perform. The state machine uses no socket, clock or handler, so each transition is easy to test.
 ///
-/// A connection serves its requests one at a time, in the order in which they arrive. Events report what happened; the
-/// event `settle`, which follows most of them, decides the consequences: sending responses, beginning the next request,
-/// reading on or not, closing.
+/// A connection serves its requests one at a time, in the order of arrival. Most events only report what happened. They
+/// are followed by the event `settle`, on which the state machine chooses the next steps: sending responses, beginning
+/// the next request, pausing or resuming reads, or closing.
 enum ConnectionState: Equatable {
     case open(Phase, Input, Work)
     case closed
@@ -35,14 +34,14 @@ enum ConnectionState: Equatable {
         case ended
     }
 
-    /// The work of the connection in this loop iteration: whether it is parsing received bytes now, and what is
-    /// scheduled for the end of the iteration: sending the output, parsing the backlog of received bytes, or both.
-    /// While the backlog is scheduled to be parsed, nothing else is parsed.
+    /// The work of the connection in this loop iteration: whether it is parsing now, and what is scheduled for the end
+    /// of the iteration (sending its output, parsing buffered input, or both). While buffered input is scheduled to be
+    /// parsed, newly received bytes wait behind it.
     enum Work: Equatable {
         case idle
-        /// The parser is running, further up the call stack. The event `settle`, which decides what the connection does
-        /// next, has no effect until the parser returns, so that the responses to all requests that arrived together
-        /// are sent by one write.
+        /// The HTTP parser is running, further up the call stack. The connection postpones its next step, such as
+        /// sending output, until the parser returns. So the responses to all requests that arrived together are sent by
+        /// one write.
         case parsing
         case parsingWithFlushScheduled
         /// The connection's output will be sent at the end of this loop iteration.
@@ -67,14 +66,15 @@ enum ConnectionState: Equatable {
         /// Event: the last piece of a streamed request body has arrived.
         case bodyEnded
         case responseFinished(keepsAlive: Bool)
-        /// Event: the parser has returned. Received bytes are left unparsed if a response must be sent first, if too
-        /// many response bytes wait for the client, or if it is the turn of other connections.
+        /// The HTTP parser has stopped for now, with `unparsedBytes` of the received input left. It leaves input if a
+        /// response must be sent first, if too much output is queued for the client, or to let the server handle other
+        /// connections.
         case parsingEnded(unparsedBytes: Int)
         /// Event: the output buffer must be sent now, at the end of the loop iteration, as the action `scheduleFlush`
         /// has requested.
         case flushDue
-        /// Event: the backlog of received bytes can be parsed now, at the end of the loop iteration, as the action
-        /// `scheduleResume` has requested.
+        /// Event: the connection can now parse the bytes that it received earlier and had to leave in its buffer. The
+        /// connection schedules this event for the end of the loop iteration, with `scheduleResume`.
         case resumeDue
         case settle
         case tick(Expired)
@@ -111,10 +111,10 @@ enum ConnectionState: Equatable {
         /// The connection has sent its last response and waits for the client to close (it lingers), and it has
         /// received nothing for too long or has waited too long in all.
         static let linger = Expired(rawValue: 4)
-        /// The current request is too slow: its head was not complete within the request limit, or too little of its
-        /// body arrives.
+        /// The client sends its request too slowly: the request line and headers did not arrive in time, or the body
+        /// arrives at too low a rate.
         static let request = Expired(rawValue: 8)
-        /// The server drains, so its idle connections are closed at once.
+        /// The server is shutting down, so an idle connection is closed without waiting for its idle timeout.
         static let drain = Expired(rawValue: 16)
     }
 
@@ -123,43 +123,43 @@ enum ConnectionState: Equatable {
     struct Actions: OptionSet {
         let rawValue: UInt32
 
-        /// Action: parse received bytes: the new ones after the event `bytesArrived`, or the backlog after the event
-        /// `resumeDue`.
+        /// Action: parse request bytes. After the event `bytesArrived`, these are the bytes just received; after
+        /// `resumeDue`, those that were buffered earlier because they could not be parsed yet.
         static let parse = Actions(rawValue: 1)
-        /// Action: append received bytes that cannot be parsed yet to the connection's backlog: all new ones, or those
-        /// that the parser left over.
+        /// Tells the connection to buffer the received bytes that it has not parsed yet, so that it can parse them
+        /// later.
         static let keepInput = Actions(rawValue: 1 << 1)
-        /// Action: restart the timers that limit how long the connection may be idle, and how long it waits after its
-        /// last response for the client to close.
+        /// Tells the connection to restart two timeouts: the idle timeout, and the limit on waiting for the client to
+        /// close after the last response.
         static let restartTimers = Actions(rawValue: 1 << 2)
-        /// Action: pass the response bytes in the output buffer to the TCP stream.
+        /// Tells the connection to write its buffered response bytes to the socket.
         static let flush = Actions(rawValue: 1 << 3)
-        /// Action: end the server's side of the connection: pass the response bytes to the socket, shut down the
-        /// sending side, and discard the received bytes that are not parsed yet.
+        /// Tells the connection to half-close: to pass the buffered response bytes to the socket, shut down its sending
+        /// side, and discard the received bytes that are not parsed yet.
         static let finishWriting = Actions(rawValue: 1 << 4)
         /// Action: schedule the event `flushDue`, which sends the output buffer, for the end of this loop iteration.
         static let scheduleFlush = Actions(rawValue: 1 << 5)
-        /// Action: schedule the event `resumeDue`, which parses the backlog of received bytes, for the end of this loop
-        /// iteration.
+        /// Tells the connection to resume parsing its buffered input at the end of this event loop iteration, by
+        /// scheduling the event `resumeDue`.
         static let scheduleResume = Actions(rawValue: 1 << 6)
         static let resumeReading = Actions(rawValue: 1 << 7)
         static let pauseReading = Actions(rawValue: 1 << 8)
-        /// Action: reject the current request because it is too slow.
+        /// Tells the HTTP server to reject the current request, because the client takes too long to send it.
         static let rejectLate = Actions(rawValue: 1 << 9)
-        /// Action: tell the handler that the rest of a streamed request body does not come, because the client has
+        /// Tells the request handler that the streamed request body will remain incomplete, because the client has
         /// closed its sending side or is too slow.
         static let failBody = Actions(rawValue: 1 << 16)
         static let countWriteStall = Actions(rawValue: 1 << 10)
         static let countIdleTimeout = Actions(rawValue: 1 << 11)
         /// Action: close the connection. The kernel still sends the response bytes that it has taken.
         static let close = Actions(rawValue: 1 << 12)
-        /// Action: close the connection with a TCP reset.
+        /// Tells the HTTP server to close the connection with a TCP reset.
         static let reset = Actions(rawValue: 1 << 13)
         /// Action: tell the request handler that the connection ended before the response to the current request was
         /// complete.
         static let abandonExchange = Actions(rawValue: 1 << 14)
-        /// Action: apply the event `settle`, which decides what the connection does next, after all other actions have
-        /// been performed.
+        /// Action: after all other actions, run the connection's state machine again to choose the next step, such as
+        /// sending a response, starting the next request or closing.
         static let settle = Actions(rawValue: 1 << 15)
     }
 }
@@ -181,7 +181,7 @@ extension ConnectionState {
         if case .open(let phase, _, _) = self { phase.takesInput } else { false }
     }
 
-    /// Whether the handler has a request, or the head of one, and has not finished its response.
+    /// Whether a request, or at least its head, was passed to the request handler, and the response is not finished.
     var isAnswering: Bool {
         switch self {
         case .open(.answering, _, _), .open(.streaming, _, _): true

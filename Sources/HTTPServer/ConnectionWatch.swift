@@ -19,9 +19,8 @@ struct ConnectionWatch {
         restingSinceMilliseconds = nowMilliseconds
     }
 
-    /// Restarts the limit on the total time for which a connection waits after its last response for the client to
-    /// close. Called again and again until the kernel has taken all of the last response, so that the limit counts from
-    /// then.
+    /// Restarts the timeout within which the client must close the connection after the last response. The server calls
+    /// this repeatedly until the whole response is written to the socket, so that sending does not use up the timeout.
     mutating func restartLingering(nowMilliseconds: UInt64) {
         lingeringSinceMilliseconds = nowMilliseconds
     }
@@ -38,8 +37,9 @@ struct ConnectionWatch {
         nowMilliseconds - restingSinceMilliseconds >= limit
     }
 
-    /// Returns whether response bytes have waited for `limit` milliseconds while the kernel took none of them. Must be
-    /// called at every tick, because it compares the number of bytes sent with that of the previous call.
+    /// Returns whether sending has stalled: response bytes are pending, and the kernel has taken none for `limit`
+    /// milliseconds. Must be called at each of the server's periodic timeout checks, because it detects progress by
+    /// comparing the number of bytes sent with that at the previous call.
     mutating func isStalled(_ stream: TCPStream, limitMilliseconds limit: UInt64, nowMilliseconds: UInt64) -> Bool {
         let written = stream.writtenBytes
         if stream.pendingWriteBytes == 0 || written != writtenBytes {

@@ -8,8 +8,9 @@ internal import Reactor
 /// An exchange ends when its response is complete or its connection is cut. The method that ends it tells the request
 /// handler so before it returns.
 package final class Exchange {
-    /// The result of a request: the status of its response, sizes, and whether the response was cut short. It is final
-    /// once the request handler is told that the exchange has ended.
+    /// The result of an HTTP request: the response status, the sizes of request and response, and whether the response
+    /// was cut short. The values are final once the server notifies the request handler that the response is complete
+    /// or the connection is lost.
     package struct Outcome: Sendable {
         /// The response's status; nil when the connection ended before a response began.
         package fileprivate(set) var status: Status?
@@ -42,8 +43,8 @@ package final class Exchange {
     }
 
     package let head: RequestHead
-    /// The request's body without its framing; empty if it is streamed. The request handler may take it out of the
-    /// exchange, to avoid a copy.
+    /// The request body without chunk framing. It is empty if the handler receives the body in pieces. The handler may
+    /// move the bytes out of this property to avoid a copy.
     package var body: [UInt8]
     /// The monotonic time at which the server began to parse the request; the request's duration is measured from then.
     /// If a client sends a request before the previous one is answered, the server begins to parse it only after that
@@ -63,8 +64,8 @@ package final class Exchange {
     /// Called on the loop when a streamed response may continue: `send` had returned false because too many bytes
     /// waited for the client, and the client has taken enough of them.
     package var onWritable: (() -> Void)?
-    /// Called on the loop when the connection ends before the response is complete. After this call, the request
-    /// handler is told that the exchange has ended.
+    /// Called on the event loop when the connection ends before the response is complete. The request handler's
+    /// `exchangeDidFinish` is called afterwards.
     package var onAbandoned: (() -> Void)?
 
     private enum Stage { case waiting, streamingChunks, streamingToClose, streamingNothing, finished }
@@ -77,8 +78,9 @@ package final class Exchange {
     /// Whether the connection stays open after this exchange. Known once the head of the response is written.
     private var keepsAlive = false
 
-    /// Creates the exchange for a request. If `isLast` is true, the connection closes after the response, even if the
-    /// request asks to keep it open. If `streamsBody` is true, the parts of the body follow.
+    /// Creates the state of one HTTP request and its response. If `isLast` is true, the connection closes after the
+    /// response, even if the request asks to keep it open. If `streamsBody` is true, the handler receives the request
+    /// body later, in pieces.
     init(_ request: Received, over connection: Connection, isLast: Bool, streamsBody: Bool) {
         self.connection = connection
         head = request.head
@@ -136,9 +138,9 @@ extension Exchange {
 // MARK: Complete response
 
 extension Exchange {
-    /// Sends a complete response and ends the exchange. `fields` are encoded field lines, each with its line end; the
-    /// server adds Date, Content-Length and Connection. In a response to HEAD, `body` only determines the length; 204
-    /// and 304 have neither length nor body.
+    /// Sends the complete response to this request. `fields` are encoded header lines, each ending in CRLF; the server
+    /// adds Date, Content-Length and Connection. In a response to HEAD, `body` only determines the length; 204 and 304
+    /// have neither length nor body.
     package func respond(status: Status, fields: [UInt8], body: [UInt8]) {
         guard let connection = begin(.finished, status) else { return }
         keepsAlive = head.keepsAlive && hasWholeBody && !isLast && !connection.isEnding
@@ -226,7 +228,7 @@ extension Exchange {
         return !awaitsWritable
     }
 
-    /// Ends a streamed response and the exchange.
+    /// Ends the body of a streamed response, which completes the handling of the HTTP request.
     package func finishStream() {
         guard let connection else { return precondition(outcome.wasCut, "a stream was finished twice") }
         precondition(stage != .waiting, "a stream was finished before it was started")
@@ -249,7 +251,8 @@ extension Exchange {
         onWritable?()
     }
 
-    /// Ends the exchange without a complete response. Called when the connection ends before the response is complete.
+    /// Ends the handling of this HTTP request and calls `onAbandoned`. Called when the connection closes before the
+    /// response is complete.
     func abandon() {
         precondition(isOpen, "an exchange that had finished was abandoned")
         outcome.wasCut = true

@@ -1,7 +1,7 @@
 /// The limits of one HTTP server on connections, times and memory. `HTTPLimits` has the limits on the size of a single
 /// request.
 package struct HTTPServerLimits: Sendable {
-    /// The most open connections. One more is accepted and answered with 503.
+    /// The maximum number of open connections. A connection beyond this limit is accepted only to be answered with 503.
     package var maximumConnections = 10_000
     /// The most connections beyond the limit `maximumConnections` that are answered with 503 at the same time. Further
     /// ones are reset.
@@ -32,16 +32,16 @@ package struct HTTPServerLimits: Sendable {
     /// every connection closes after `lingerMilliseconds`.
     package var lingerMilliseconds: UInt64 = 2_000
     package var lingerTotalMilliseconds: UInt64 = 30_000
-    /// The most bytes that are read and discarded after the last response of a connection. Then reading stops, so that
-    /// a client that sends without end is held back by TCP and finds the response, and the connection closes after
-    /// `lingerMilliseconds`.
+    /// The most bytes that the server reads and discards after its last response on a connection. At this limit the
+    /// server stops reading, and closes the connection `lingerMilliseconds` later. Meanwhile TCP flow control blocks a
+    /// client that keeps sending, which gives that client time to read the response.
     package var lingerBytes = 256 << 20
     /// How often the server checks the time limits of its connections. A limit may take effect later than it says, by
     /// one such interval at most.
     package var tickMilliseconds: UInt64 = 1_000
 
-    /// The most bytes that a client may send ahead while its request is being answered. The last read, of up to 64 KiB,
-    /// may exceed this limit.
+    /// The limit for buffered bytes of pipelined requests on one connection. At the limit, the server pauses reading
+    /// from the socket. The buffer may exceed the limit by one socket read, which is at most 64 KiB.
     package var pipelinedBytes = 65_536
     /// The most requests of one connection that are served in one loop iteration before other connections are served.
     package var requestsPerIteration = 64

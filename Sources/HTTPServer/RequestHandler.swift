@@ -20,8 +20,8 @@ package protocol RequestHandler: AnyObject {
     /// part of the request that was parsed. The answer is sent in the same way as to any other request.
     func refuse(_ exchange: Exchange, _ rejection: Rejection)
 
-    /// Called when the response was written completely or was cut; `exchange.outcome` tells which. This happens exactly
-    /// once for each exchange, after all its other callbacks.
+    /// Called when a response was written completely or was aborted; `exchange.outcome` tells which. This happens
+    /// exactly once for each request, after all other callbacks for that request.
     func exchangeDidFinish(_ exchange: Exchange)
 }
 

@@ -2,7 +2,8 @@ internal import Base
 internal import HTTP
 internal import Reactor
 
-/// Assembles the requests of one connection from the parser's events: head, body, size, and the time of the first byte.
+/// Assembles the HTTP requests of one connection from the parser's output. For each request it collects the head and
+/// the body, and records the size and the arrival time of the first byte.
 struct RequestReader {
     enum Event: Equatable {
         /// The parser has consumed all received bytes and needs more of them to complete the request.
@@ -33,8 +34,8 @@ struct RequestReader {
     }
 
     var head: RequestHead { parser.head }
-    /// Whether the parser has consumed no byte of the next request. A copy of the parser's answer, because asking the
-    /// parser makes Swift copy this whole struct.
+    /// Whether the parser has consumed no byte of the next request. The value is cached here, because reading it from
+    /// the parser makes Swift copy this whole struct.
     private(set) var isBetweenRequests = true
 
     /// The bytes of memory that the received part of the request's body occupies. The server limits their sum over all
@@ -57,9 +58,9 @@ struct RequestReader {
         startWindow(nowNanoseconds: nowNanoseconds, receivedBytes: 0)
     }
 
-    /// Returns why the current request is too slow; nil if it is fast enough. A head must be complete within
-    /// `requestMilliseconds`. A body is measured over consecutive periods of that length, in each of which enough bytes
-    /// must arrive. Must be called at every tick, since a period ends at the first call after its time.
+    /// Returns an error if the current request arrives too slowly; otherwise nil. The request line and headers must
+    /// arrive within `requestMilliseconds`. The body must average `minimumBodyBytesPerSecond` in each period of that
+    /// length. Must be called at every tick of the server's timer, because only this method checks a finished period.
     mutating func lateness(_ limits: HTTPServerLimits, nowNanoseconds now: UInt64) -> Rejection? {
         let milliseconds = limits.requestMilliseconds
         guard now - windowStartNanoseconds >= milliseconds * 1_000_000 else { return nil }
@@ -84,8 +85,9 @@ struct RequestReader {
         windowStartBytes = receivedBytes
     }
 
-    /// Parses the received bytes `input` from `offset` to the next event of a request. `now` is the time at which
-    /// `input` arrived; `handler` gives the limit of the body's size once the head is known.
+    /// Parses `input` from `offset` until the caller must act, for example because a request is complete or refused, or
+    /// more bytes are needed. `now` is the time at which `input` arrived; `handler` gives the limit of the body's size
+    /// once the headers are parsed.
     mutating func advance(
         _ input: Span<UInt8>, from offset: inout Int, nowNanoseconds now: UInt64, handler: any RequestHandler
     ) -> Event {

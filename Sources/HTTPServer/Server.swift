@@ -18,7 +18,7 @@ package final class Server {
 
     private enum Life {
         case serving
-        /// The server drains, and the requests that clients had sent before are still being read.
+        /// The server is shutting down gracefully, and is still reading requests that clients sent before the shutdown.
         case draining
         /// The server is shutting down and has read all requests that clients sent before the shutdown began. A
         /// connection that is idle now is closed.
@@ -113,9 +113,9 @@ extension Server {
         finishDrainIfDone()
     }
 
-    /// Sends the output of `connection` at the end of the loop iteration, together with that of all other connections.
-    /// A client process that waits for several of these responses is then woken once and not for each of them. Waking
-    /// it costs about as much as the rest of a write.
+    /// Sends the output of `connection` at the end of the event loop iteration, together with that of all other
+    /// connections. A client process that waits for several responses is then woken only once. Waking the client makes
+    /// up about half the cost of a write to a socket.
     func flushAtEndOfIteration(_ connection: Connection) {
         if unflushed.isEmpty { loop.enqueue { self.flushAll() } }
         unflushed.append(connection)
@@ -151,9 +151,9 @@ extension Server {
         life = .draining
         self.completion = completion
         for listener in listeners { listener.acceptWaitingThenClose(limit: limits.maximumConnections) }
-        // Before idle connections are closed, every socket is polled once more, so that each request which a client
-        // sent before the drain is read and its connection is not idle. So idle connections are closed at the end of
-        // the next loop iteration, not of this one.
+        // A graceful shutdown closes idle connections, but a connection with an unread request also looks idle. So the
+        // closing waits until the end of the next loop iteration, when every socket has been polled once more and such
+        // requests have been read.
         loop.enqueue {
             self.loop.enqueue { self.closeIdle() }
         }

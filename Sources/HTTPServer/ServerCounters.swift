@@ -1,5 +1,5 @@
-/// The counters of an HTTP server. The numbers of open connections, of requests in flight and of held bytes rise and
-/// fall; all others only grow.
+/// The counters of an HTTP server. Three are gauges: open connections, requests in flight, and the bytes of partly
+/// received request bodies. All others only grow.
 package struct ServerCounters: Sendable {
     /// The number of open connections, including those being rejected and those that only wait for the client to close
     /// after the last response.

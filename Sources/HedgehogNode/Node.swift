@@ -167,8 +167,8 @@ extension Node {
         log.opened(store, services.member)
         warnOfFewDescriptors(EventLoop.monotonicNanoseconds())
         services.recorder.onBootstrapped.append { [unowned self] in self.bootstrapped($0) }
-        // If the cluster was formed in an earlier run of this node, the stored list of members was loaded before the
-        // callback for a formed cluster was registered. That callback is then never called, so its work is done here.
+        // A restarted node has already loaded its cluster's member list from disk, so the `onBootstrapped` callback
+        // that was just registered never fires. The node therefore calls the callback's method directly.
         if let record = services.member.record { bootstrapped(record) }
         service.start()
         // A new single node reports "ready" to systemd only once it serves items, which takes milliseconds. Every other
@@ -241,9 +241,9 @@ extension Node {
     /// How long the shutdown of the node waits for the collector to accept the last spans, in milliseconds.
     private static let exportMilliseconds: UInt64 = 1_000
 
-    /// Begins the next step of stopping the node. The first call begins the drain delay, if there is one, in which the
-    /// node still serves. The next call lets running requests finish, for at most the shutdown timeout. The last call
-    /// closes the connections whose requests still run.
+    /// Advances the node's shutdown by one step. The first call starts the drain delay, if one is configured: `/readyz`
+    /// answers 503, but requests are still served. The next call lets running requests finish, for at most the shutdown
+    /// timeout. The last call closes the connections whose requests still run.
     private func stop() {
         needsRestart = false
         switch state {
@@ -274,8 +274,8 @@ extension Node {
         let deadline = loop.nowMilliseconds + configuration.shutdownTimeoutMilliseconds
         server.drain { [self] in
             service.stop()
-            // The store is closed before the span export, because a collector that does not respond must not delay the
-            // closing of the store.
+            // The store is closed first and the remaining spans are exported afterwards, so that an unresponsive trace
+            // collector cannot delay the closing of the store.
             store.close()
             let left = deadline > loop.nowMilliseconds ? deadline - loop.nowMilliseconds : 0
             services.tracing.flushAndClose(withinMilliseconds: min(left, Self.exportMilliseconds)) {
@@ -286,7 +286,8 @@ extension Node {
         timeout.start(afterMilliseconds: configuration.shutdownTimeoutMilliseconds) { server.closeRemaining() }
     }
 
-    /// Ends the process if the shutdown hangs. Every acknowledged write is on the disk by then, so nothing is lost.
+    /// Starts a timer that ends the process if the shutdown hangs. No acknowledged write is lost by this, because
+    /// writes are stored before they are acknowledged.
     private func startWatchdog() {
         let limit = Int(configuration.shutdownTimeoutMilliseconds) + Self.closingMilliseconds
         shutdownWatchdog = ShutdownWatchdog(milliseconds: limit) {

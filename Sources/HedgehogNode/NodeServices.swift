@@ -42,7 +42,7 @@ final class NodeServices {
     /// Whether the node is shutting down, and so refuses messages of peers and is not ready.
     var isDraining = false
 
-    /// The first address at which clients reach this node.
+    /// The address on which this node listens for clients. If several are configured, this is the first of them.
     var address: SocketAddress { listeners[0].address }
 
     /// Builds all services of a node. Throws if the address cannot be bound, or if the stored members and replication

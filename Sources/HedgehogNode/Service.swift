@@ -1,7 +1,7 @@
 internal import HTTPServer
 internal import Reactor
 
-/// Runs a node whose services are built: accepts requests of clients and peers, and drives the cluster member's timers.
+/// Runs an initialized node: accepts requests from clients and peers, and triggers periodic work such as heartbeats.
 /// Only the event loop may use it.
 final class Service {
     let server: Server

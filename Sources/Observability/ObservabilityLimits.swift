@@ -2,12 +2,13 @@
 package enum ObservabilityLimits {
     /// The default number of tables that have their own value of the `table` label; all others share `__other__`.
     package static let tables = 100
-    /// Upper bound of the configured number of tables with their own label value. Each has at least 150 lines on the
-    /// metrics page, which must stay readable.
+    /// The highest allowed setting for how many tables get their own metric series (label `table`). Each such table
+    /// adds at least 150 lines to the metrics page, which must stay readable.
     package static let maximumTables = 1_000
     /// The maximum number of metrics pages that are rendered at the same time.
     package static let scrapesInFlight = 4
-    /// The maximum number of further metrics pages that wait to be rendered. More are refused.
+    /// The maximum number of scrapes that may wait while the metrics pages of other scrapes are being rendered. Scrapes
+    /// beyond this number are refused.
     package static let waitingScrapes = 64
     /// The smallest size, in bytes, of a metrics page that is compressed.
     package static let uncompressedPageBytes = 1_024
@@ -16,8 +17,8 @@ package enum ObservabilityLimits {
     package static let retiredTableNanoseconds: UInt64 = 60_000_000_000
     /// The delay of a timer, in nanoseconds, above which the metrics count a stall of the event loop.
     package static let stallNanoseconds: UInt64 = 50_000_000
-    /// The number of samples that the event loop encodes in one slice of a metrics page: about 120 KB, in a tenth of a
-    /// millisecond.
+    /// The number of samples of the metrics page that the event loop encodes at a time, so that a large page does not
+    /// delay other requests. This many samples take about 120 KB and a tenth of a millisecond.
     package static let samplesPerSlice = 1024
     /// The largest metrics page, in bytes, that is sent as a whole with its length. A larger one is sent in slices.
     package static let wholePageBytes = 1 << 20
@@ -33,8 +34,9 @@ package enum ObservabilityLimits {
     static let baggageBytes = 8_192
     static let baggageEntries = 64
 
-    /// The maximum number of new traces in a second while the export queue is 75 % full. It is enough for `hedgehogctl
-    /// trace`, which works without a collector.
+    /// The maximum number of traces started per second while the queue of spans for the collector is at least 75 %
+    /// full. It is above 0 so that `hedgehogctl trace`, which reads spans directly from the nodes, still works when the
+    /// collector is down.
     package static let exportQueueFullTracesPerSecond = 100
     /// Upper bound of the bytes in the export queue. Usually the queue reaches its maximum number of spans first.
     package static let spanQueueBytes = 16 << 20
@@ -48,7 +50,8 @@ package enum ObservabilityLimits {
     /// The maximum number of bytes of a request target and of a user agent in a log line. Longer text is cut.
     package static let logTargetBytes = 512
     package static let logUserAgentBytes = 256
-    /// The maximum number of bytes of any other text in a log line, such as a message. Longer text is cut.
+    /// The maximum number of bytes of a message or text field in a log line. Longer text is cut. Request targets and
+    /// user agents have their own limits.
     package static let logTextBytes = 1024
     package static let logFields = 32
 
@@ -57,9 +60,9 @@ package enum ObservabilityLimits {
 }
 
 extension ObservabilityLimits {
-    /// The number of slots of eight bytes for which a registry reserves memory: all combinations of operation, method
-    /// and status class for each value of the `table` label (`__other__` and the empty value included), and a million
-    /// slots for all other series. Unused memory is only address space.
+    /// Returns how many eight-byte slots to reserve for metric values. A slot holds one counter, gauge or histogram
+    /// bucket. Each table gets slots for its request metrics with every combination of operation, HTTP method and
+    /// status class. All other series share a million slots. Unused slots cost only address space.
     static func metricSlots(tables: Int) -> Int {
         let combinations =
             RequestOperation.allCases.count * RequestMethod.allCases.count * StatusClass.allCases.count

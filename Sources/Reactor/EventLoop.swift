@@ -49,8 +49,8 @@ package final class EventLoop {
     }
 
     deinit {
-        // Timers, sockets and other libuv handles keep the event loop alive. So when the loop is freed, only the two
-        // handles that are part of it can still be open; they are closed here.
+        // An open timer or socket keeps the event loop alive, so none is open when the loop is freed. Only the loop's
+        // own two libuv handles, `prepare` and `idle`, remain to be closed.
         uv_close(UnsafeMutableRawPointer(prepare).assumingMemoryBound(to: uv_handle_t.self), nil)
         uv_close(UnsafeMutableRawPointer(idle).assumingMemoryBound(to: uv_handle_t.self), nil)
         uv_run(raw, UV_RUN_DEFAULT)

@@ -14,8 +14,8 @@ func retainedPointer(to object: AnyObject) -> UnsafeMutableRawPointer {
     Unmanaged.passRetained(object).toOpaque()
 }
 
-/// Converts `object` to a C pointer that does not keep the object alive. Used only for the event loop, which outlives
-/// the two libuv handles that store the pointer.
+/// Converts `object` to a C pointer that does not keep the object alive. Used only to point from the event loop's own
+/// libuv handles to the loop, which outlives them.
 func borrowedPointer(to object: AnyObject) -> UnsafeMutableRawPointer {
     Unmanaged.passUnretained(object).toOpaque()
 }

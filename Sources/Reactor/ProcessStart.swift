@@ -34,8 +34,8 @@ package enum ProcessStart {
     /// RocksDB.] Unlike with `/dev/null`, writes to a directory fail, so the node counts these log lines as lost.
     private static func occupyStandardDescriptors() {
         for descriptor in STDIN_FILENO...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 && errno == EBADF {
-            // Opening a directory fills the gap that a closed standard descriptor leaves, so that no later file gets
-            // its number: `open` returns the lowest free number, and all lower ones are in use.
+            // Occupies the number of a closed standard descriptor (0, 1 or 2), so that no data file gets it later.
+            // `open` returns exactly this number, because it is the lowest free one.
             _ = open("/", O_RDONLY)
         }
     }

@@ -229,7 +229,7 @@ private final class WriteRequest {
 // MARK: Encryption
 
 extension TCPStream {
-    /// Whether the connection can send: it has no cipher, or the handshake of the cipher is complete.
+    /// Whether the connection can send data: either it does not use TLS, or its TLS handshake is complete.
     package var isReady: Bool { cipher?.isReady ?? true }
 
     package var isEncrypted: Bool { cipher != nil }

@@ -17,14 +17,16 @@ package final class TLSServer {
     package struct FailedHandshake {
         package let client: SocketAddress?
         package let reason: String
-        /// The subject of the client's certificate, such as `/CN=node-2`; nil unless the server has refused one.
+        /// The subject of the client certificate that the server refused, such as `/CN=node-2`; nil if the handshake
+        /// failed for another reason.
         package let subject: String?
         /// The time at which the handshake failed, on the clock of the event loop.
         package let atMilliseconds: UInt64
     }
 
-    /// How many steps of handshakes run in one loop iteration. A step takes several milliseconds on a slow machine;
-    /// clients beyond the limit wait for a later iteration.
+    /// The most TLS handshake steps in one event loop iteration, over all connections. A step processes the handshake
+    /// bytes received from one client, and takes several milliseconds on a slow machine. Further clients wait for a
+    /// later iteration.
     private static let stepsPerIteration = 2
     static let plainBytes = 65_536
     private static let outputBytes = 131_072
@@ -102,8 +104,8 @@ extension TLSServer {
     }
 }
 
-// All TLS sessions share one channel to OpenSSL: the received bytes that OpenSSL is to decrypt, and a buffer for the
-// encrypted bytes that are to be sent.
+// The buffers through which OpenSSL reads received ciphertext and writes ciphertext to be sent. All TLS sessions of the
+// server share them.
 extension TLSServer {
     /// Gives OpenSSL the received encrypted bytes `bytes`, which it can decrypt as long as `body` runs.
     func withInput<Output>(_ bytes: Span<UInt8>, _ body: () -> Output) -> Output {

@@ -6,7 +6,7 @@ internal import Reactor
 /// buffers and no socket.
 final class TLSSession: StreamCipher {
     private enum Phase {
-        /// The client has not sent anything yet.
+        /// The TLS handshake has not begun: the client has sent nothing yet.
         case new
         case handshaking
         case open
@@ -122,8 +122,8 @@ extension TLSSession {
                 filled += count
                 if result != 1 { ending = SSL_get_error(raw, result) }
             }
-            // The reason of a failure is read before the received bytes are passed on, because the code that receives
-            // them may call OpenSSL, too, which would replace the reason.
+            // OpenSSL's error message must be read before `deliver` passes on the decrypted bytes. The code that
+            // handles these bytes may call OpenSSL again, which would overwrite the message.
             let reason = ending == SSL_ERROR_SSL ? Self.reason(raw) : "the session broke"
             server.transmitOutput(on: stream)
             if filled > 0 {

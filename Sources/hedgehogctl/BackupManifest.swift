@@ -21,8 +21,8 @@ struct BackupManifest: Codable, Equatable {
         var pages = 0
         var rows = 0
         var bytes = 0
-        /// The XXH3 hash of the checksums of all pages in a backup file, in hexadecimal digits. It shows whether the
-        /// file is complete.
+        /// The checksum that shows whether a backup file is complete, in hexadecimal. The file consists of batches of
+        /// rows, each with its own checksum; this is the XXH3 hash of those checksums.
         var checksum = ""
     }
 

@@ -6,8 +6,8 @@ internal import Glibc
 internal import Darwin
 #endif
 
-// A part of a backup holds the rows of one node: pages in the order of tables and keys, each after its length (4 bytes,
-// big-endian). Each page ends with its own checksum.
+// A backup has one file per node. The file holds that node's rows, sorted by table and key and grouped into pages. Each
+// page is preceded by its length (4 bytes, big-endian) and ends with a checksum.
 
 /// Writes the backup file with the rows of one node.
 final class BackupPartWriter {

@@ -9,7 +9,7 @@ struct Call: Equatable {
     /// The percent-encoded path and query of the request.
     private(set) var target: String
     let body: [UInt8]
-    /// Header lines of the request besides the usual ones, such as `If-Match`.
+    /// Additional header lines for this request, for example `If-Match` for a conditional write.
     var headerLines: [String] = []
     /// Whether the request changes the item once more when it is repeated, as an increment does. If such a request gets
     /// no answer, hedgehogctl advises the user to read the item before repeating the command.
@@ -19,8 +19,8 @@ struct Call: Equatable {
     /// Whether the request is a command that changes one node and not the cluster's data. Such a command is refused if
     /// the user gave the addresses of several nodes.
     private(set) var isForOneNode = false
-    /// The time limit of a request that usually takes longer than others, such as a count; nil for the standard limit.
-    /// A limit that the user gives replaces both.
+    /// The timeout for a slow kind of request, such as counting a table's items; nil to use the default timeout. A
+    /// timeout given by the user always takes precedence.
     var timeoutMilliseconds: Int?
 
     /// Makes a request whose path consists of `segments`. A segment may hold any text: a slash in it is
@@ -155,7 +155,8 @@ extension Call {
         return call
     }
 
-    /// The request that deletes the items whose keys are in a range. The range must name a prefix that these keys have.
+    /// Returns the HTTP request that deletes all items whose keys are in `range`. `range.prefix` must be set, and only
+    /// keys with that prefix are deleted.
     static func deleteRange(_ table: String, _ range: ScanRange, _ consistency: ConsistencyOption?) -> Call {
         var call = Call(.delete, tables + [table, "items"])
         call.addParameters(range)
@@ -233,8 +234,8 @@ extension Call {
         return admin("accept-data-loss", body, secret, isForOneNode: true)
     }
 
-    /// Requests rows of a table from one node, for a backup: those that the node holds behind the key `after`, or from
-    /// the first key on if `after` is nil.
+    /// Builds the request that reads the next page of a table's rows from one node, for a backup. The page has keys
+    /// greater than `after`, or starts at the first key if `after` is nil.
     static func backUp(_ table: String, after: String?, secret: ClusterSecret?) -> Call {
         var body = Array(#"{"table":"#.utf8)
         body.appendJSONString(table)

@@ -3,7 +3,8 @@ internal import Base
 
 /// Suggests a command of hedgehogctl to users who misspell its name, or type the name that another program has for it.
 enum CommandNames {
-    /// Names of commands in other programs, with the command of hedgehogctl that does the same.
+    /// Maps command names known from other tools to the hedgehogctl command to suggest instead, such as `rm` to
+    /// `delete`.
     private static let synonyms = [
         "del": "delete", "endpoint": "ready --all", "health": "status", "incr": "increment",
         "keys": "scan --keys-only", "ls": "list-tables", "member": "cluster-nodes", "members": "cluster-nodes",
@@ -31,8 +32,8 @@ enum CommandNames {
         return "there is no command \"\(printable(name))\"; did you mean `hedgehogctl \(advice)`?"
     }
 
-    /// Replaces `-h` by `--help` if it is the only argument, or the only one of a command. With other arguments, `-h`
-    /// may be the key of an item: to print the help then would look as if the command had been executed.
+    /// Replaces `-h` by `--help` in `hedgehogctl -h` and `hedgehogctl COMMAND -h`. In longer command lines, `-h` may be
+    /// an item's key and stays: printing the help and exiting with success would hide that the command did not run.
     static func expandingHelp(_ arguments: [String]) -> [String] {
         arguments.count <= 2 && arguments.last == "-h" ? arguments.dropLast() + ["--help"] : arguments
     }

@@ -13,7 +13,7 @@ struct ConfirmationOptions: ParsableArguments {
         try Self.check(readLine(), is: word)
     }
 
-    /// Throws unless the text that the user has typed is the requested word.
+    /// Checks the user's answer to a confirmation prompt. Throws unless the user has typed exactly `word`.
     static func check(_ typed: String?, is word: String) throws(ControlFailure) {
         if typed != word { throw .notConfirmed }
     }

@@ -40,7 +40,7 @@ struct ControlCommand: ParsableCommand {
                 name: "Backup", subcommands: [BackupCommand.self, VerifyCommand.self, RestoreCommand.self]),
             CommandGroup(name: "Access", subcommands: [TokenCommand.self]),
         ],
-        // The parser does not know -h, because it would take a key such as -handle for it. `CommandNames` turns -h into
-        // --help where it cannot be a key.
+        // Only --help is registered, because the argument parser would mistake an item key such as -handle for -h.
+        // `CommandNames` rewrites -h to --help where -h cannot be a key.
         helpNames: .long)
 }

@@ -1,6 +1,6 @@
 internal import HTTPClient
 
-/// The reason why a command failed. Its description is printed on standard error.
+/// The reason why a hedgehogctl command failed. The description of this error is printed on standard error.
 enum ControlFailure: Error, Equatable {
     case badAddress(String)
     /// The node did not answer. `isWrite` is true if the request may have changed data, and `addsUp` if a repeated
@@ -8,10 +8,9 @@ enum ControlFailure: Error, Equatable {
     case noAnswer(ClientError, address: ServerAddress, isWrite: Bool, addsUp: Bool = false)
     /// None of the nodes that the user named has served the request. The texts tell what happened at each node.
     case noNodeAnswers([String])
-    /// The command has asked all members of the cluster whether they are ready for requests. The texts name those that
-    /// are not.
+    /// A readiness check found members that cannot serve requests. Each string names one of these members.
     case membersNotReady([String])
-    /// A command that is for a certain node was given several addresses.
+    /// The user passed several addresses with `--url` to a command that acts on exactly one node.
     case severalAddresses
     /// The user was asked to confirm a command that deletes data, and did not type the requested word.
     case notConfirmed
@@ -115,8 +114,8 @@ extension ControlFailure: CustomStringConvertible {
         }
     }
 
-    /// The exit code of a command that failed: 141 for closed output, as shells report a command that SIGPIPE ended; 1
-    /// for every other failure.
+    /// The process exit code for this failure. It is 141, as after SIGPIPE, if standard output was closed, for example
+    /// by `| head`. It is 1 for every other failure.
     var exitCode: Int32 {
         self == .outputClosed ? 141 : 1
     }

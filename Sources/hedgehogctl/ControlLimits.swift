@@ -9,8 +9,8 @@ enum ControlLimits {
     /// The time limit of a request that changes something. It is far longer than a node's operation timeout, so that
     /// the node's own error arrives first and tells what became of the change.
     static let writeTimeoutMilliseconds = 30_000
-    /// If the user named several nodes, hedgehogctl waits for the answer of one for this time before it asks the next
-    /// one, too.
+    /// If the user named several nodes, hedgehogctl waits this long for a node's answer before it also sends the
+    /// request to the next node.
     static let failoverMilliseconds: UInt64 = 300
     /// The time limit of a request that a command sends to every member. It is short, so that the answers of the other
     /// members are shown in time if one does not answer.
@@ -21,17 +21,18 @@ enum ControlLimits {
     /// How many times a backup or a restore repeats a request, once a second, while the node answers that it cannot
     /// serve it yet.
     static let repetitions = 60
-    /// The most spans requested from one node.
+    /// The maximum number of trace spans that hedgehogctl fetches from a node in one request.
     static let spans = 5_000
     /// The most traces shown for one request id, newest first.
     static let traces = 20
     /// The largest answer, in bytes, that hedgehogctl reads into memory as a whole.
     static let answerBytes = 64 * 1024 * 1024
-    /// The largest item read from a file or from standard input; a node's own limit, `--max-item-bytes`, is lower.
+    /// The maximum size in bytes of an item that hedgehogctl reads from a file or from standard input. The node that
+    /// receives the item applies its own, lower limit, `--max-item-bytes`.
     static let inputBytes = 64 * 1024 * 1024
-    /// The most bytes of one entry of a scan's answer, key and item together.
+    /// The maximum size in bytes of one item, including its key, that hedgehogctl accepts in a scan response.
     static let entryBytes = 64 * 1024 * 1024
-    /// The most bytes that a scan's answer may have besides its entries.
+    /// The maximum size in bytes of a scan's JSON response, not counting the keys and items that it lists.
     static let envelopeBytes = 64 * 1024
     /// The number of buffered bytes at which hedgehogctl writes its output.
     static let outputBufferBytes = 64 * 1024

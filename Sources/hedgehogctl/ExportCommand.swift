@@ -57,8 +57,8 @@ struct ExportCommand: CallingCommand {
         return count > 0 ? count : nil
     }
 
-    /// Prints one page of items when all of it has arrived, and adds their number to `printed`. Returns the cursor of
-    /// the next page.
+    /// Fetches one page of a table scan, and prints its items once the whole page has arrived. Adds the number of items
+    /// to `printed`, and returns the cursor of the next page.
     private func printPage(_ session: Session, _ range: ScanRange, _ printed: inout Int) throws -> String? {
         var answer = ScanAnswer()
         var lines: [UInt8] = []

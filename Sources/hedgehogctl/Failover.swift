@@ -23,12 +23,12 @@ final class Failover {
     private var waiting: ArraySlice<ServerAddress> = []
     private var running: [String: Transfer] = [:]
     private var failed: [(address: ServerAddress, answer: Answer)] = []
-    /// The function that receives the usable answer, or the errors of all nodes. Nil after it was called, so that
-    /// answers that arrive later are ignored.
+    /// The callback for a request that is tried on several nodes. It receives the first response that `isUsable`
+    /// accepts, or the errors of all nodes. It is set to nil when called, so that later responses are ignored.
     private var completion: ((Outcome) -> Void)?
 
-    /// `request` makes the HTTP request for the node at a given address. `isUsable` tells whether a node's answer is
-    /// good enough, so that no other node has to be asked.
+    /// Prepares to try a request on several nodes until one gives a usable response. `request` builds the HTTP request
+    /// for a node's address. `isUsable` returns true if a response ends the search.
     init(
         _ client: Client, request: @escaping (ServerAddress) -> ClientRequest,
         isUsable: @escaping (ClientResponse) -> Bool
@@ -39,8 +39,8 @@ final class Failover {
         timer = Timer(loop: client.loop)
     }
 
-    /// Begins to ask the nodes at `addresses`, until one gives a usable answer. No address may occur twice.
-    /// `completion` is called once, on the event loop.
+    /// Sends the request to the nodes at `addresses` in turn, until one gives a usable answer. No address may occur
+    /// twice. `completion` is called once, on the event loop.
     func start(_ addresses: [ServerAddress], completion: @escaping (Outcome) -> Void) {
         waiting = addresses[...]
         self.completion = completion

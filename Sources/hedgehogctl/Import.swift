@@ -11,7 +11,8 @@ internal import Darwin
 /// Lines that a node could not save for the moment are sent again; to save an item twice does no harm. If a node
 /// refuses a whole batch because of one line, the batch is halved until that line is alone.
 final class Import {
-    /// One line of the input of an import, as an operation of a batch request.
+    /// One item to import: its line number in the input, its key, and the encoded operation that stores it as part of a
+    /// batch request.
     struct Row {
         let line: Int
         let key: ArraySlice<UInt8>
@@ -69,8 +70,9 @@ final class Import {
         }
     }
 
-    /// Reads the input lines for one batch request. `keys` are those of the batches that are sent at the same time. A
-    /// line that repeats one of them has to wait until they are saved, so that the last line of a key wins.
+    /// Reads the lines of an import for one batch request. `keys` collects the item keys of all batches that are sent
+    /// concurrently. A line whose key is already in `keys` waits until these batches are saved, so that the last line
+    /// for each key wins.
     private func nextBatch(
         _ lines: LineReader, from first: Int, _ keys: inout Set<ArraySlice<UInt8>>
     ) throws -> [Row]? {
@@ -174,8 +176,8 @@ final class Import {
         }
     }
 
-    /// Reads the answer to a batch of input lines: counts the saved lines, reports the refused ones, and returns those
-    /// that must be sent again.
+    /// Processes the server's response to a batch of items from the import file. Counts the saved items, reports the
+    /// rejected ones, and returns those that must be sent again.
     private func results(_ batch: [Row], _ body: [UInt8]) throws -> Verdict {
         guard let list = JSONMembers(body[...])["results"], let results = jsonElements(of: list),
             results.count == batch.count

@@ -49,8 +49,8 @@ struct GetCommand: CallingCommand {
 }
 
 extension JSONMembers {
-    /// Returns a node's JSON answer with an item, to which the JSON member `versions` is added: the version of the item
-    /// on each node that holds it.
+    /// Returns this JSON object, the response to a read of an item, with the added field `versions` unless that is nil.
+    /// The field lists the version of the item on each node that holds it.
     fileprivate func adding(_ versions: ArraySlice<UInt8>?) -> [UInt8] {
         var members = all.map { $0.quotedName + [UInt8(ascii: ":")] + $0.value }
         if let versions { members.append(Array("\"versions\":".utf8) + versions) }
@@ -195,7 +195,7 @@ struct DeleteCommand: ShowingCommand {
 }
 
 extension Session {
-    /// Prints one JSON member of the answer to a request, byte for byte.
+    /// Sends a request and prints the value of the field `name` of its JSON answer, byte for byte.
     fileprivate func printMember(_ name: String, of call: Call) throws {
         let body = try answer(to: call).body
         guard let value = JSONMembers(body[...])[name] else {

@@ -1,8 +1,8 @@
 /// Counts latencies in buckets that are at most 1.6 % wide, so that percentiles of any number of requests need little
 /// memory.
 struct LatencyHistogram {
-    /// Each latency below this number of microseconds has a bucket of its own. Longer latencies share buckets: from
-    /// each power of two to the next, there are half as many buckets as this number.
+    /// Below this latency in microseconds, the histogram has one bucket per microsecond. Above it, each doubling of the
+    /// latency is split into `exact / 2` buckets: for example, 64 buckets cover 128 to 255 microseconds.
     private static let exact = 128
 
     private(set) var count = 0

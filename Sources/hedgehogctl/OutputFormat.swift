@@ -7,7 +7,7 @@ enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
     case table
     /// The command prints the JSON text with which the node answered, unchanged.
     case json
-    /// The command prints one JSON object on each line, such as one for each table in the list of tables.
+    /// `hedgehogctl` prints JSON Lines: one JSON object per line. For example, a list of tables has one line per table.
     case jsonl
 }
 

@@ -9,8 +9,8 @@ struct ScanAnswer {
     private var isInItems = false
     private(set) var isComplete = false
 
-    /// Parses the next bytes of the answer and calls `onEntry` with the original bytes of each complete entry,
-    /// `{"key":...,"item":...}`.
+    /// Parses the next bytes of a node's JSON response to a scan. Calls `onEntry` with the unchanged bytes of each
+    /// complete element of the item list, `{"key":...,"item":...}`.
     mutating func take(_ bytes: [UInt8], _ onEntry: (ArraySlice<UInt8>) throws -> Void) throws {
         for byte in bytes {
             let before = nesting
@@ -42,8 +42,8 @@ struct ScanAnswer {
     }
 
     private mutating func takeInEnvelope(_ byte: UInt8, _ before: JSONNesting) throws {
-        // In the answer to a scan, the text `"items":` is always the name of a JSON member: a JSON string cannot end
-        // with it, because quotes inside a string are escaped.
+        // Detects the start of the array of items in a scan's JSON answer. The text `"items":` before a `[` cannot be
+        // part of a string value, because quotes inside strings are escaped.
         let isOpening = before.depth == 1 && byte == UInt8(ascii: "[")
         if isOpening && envelopeEnds(with: "\"items\":") { isInItems = true }
         guard envelope.count < ControlLimits.envelopeBytes else {

@@ -72,8 +72,8 @@ private final class ScanPage {
 struct ScanLine {
     let bytes: [UInt8]
 
-    /// Makes the line from one entry of the scan's answer, `{"key":...,"item":...}`. The entry has no item if only keys
-    /// were requested.
+    /// Formats one scan result, `{"key":...,"item":...}`, as an output line: the key, a tab and the item. If only keys
+    /// were requested, the line has only the key.
     init(entry: ArraySlice<UInt8>) throws(ControlFailure) {
         let members = JSONMembers(entry)
         guard let key = members["key"] else { throw .invalidAnswer("an entry has no \"key\"") }

@@ -4,7 +4,7 @@ internal import FoundationEssentials
 internal import Foundation
 #endif
 
-/// An API answer that is printed as text.
+/// A JSON response of the HTTP API that hedgehogctl can print as readable text.
 protocol ServerAnswer: Decodable {
     /// The name of the JSON member that holds the list, such as `tables`, if the answer is a list; nil for other
     /// answers. With `--output jsonl`, hedgehogctl prints each element of the list on its own line.
@@ -117,8 +117,8 @@ struct NodeList: ServerAnswer {
             }
         }
 
-        /// The text that states how many milliseconds the member's clock is ahead of the clock of the node that
-        /// answers.
+        /// How far this member's clock is ahead of the clock of the node that hedgehogctl asked, as text such as `+12
+        /// ms`, `-3 ms` or `unknown`.
         var clock: String {
             guard let clockOffsetMs else { return "unknown" }
             return clockOffsetMs < 0 ? "\(clockOffsetMs) ms" : "+\(clockOffsetMs) ms"
@@ -179,8 +179,8 @@ struct ClusterStatus: ServerAnswer {
         let bytesLeft: Int?
         let secondsLeft: Int?
 
-        /// One line with the progress, such as `node-4 has copied 12 of 64 partitions, 120 MiB; about 640 MiB and 30 s
-        /// are left`.
+        /// One line that shows how much data a node has copied from other members, such as `node-4 has copied 12 of 64
+        /// partitions, 120 MiB; about 640 MiB and 30 s are left`.
         var text: String {
             let done = "\(node) has copied \(copiedPartitions) of \(partitions) partitions, \(copiedBytes >> 20) MiB"
             guard copiedPartitions < partitions, let bytesLeft, let secondsLeft else { return done }
@@ -258,7 +258,7 @@ struct ReplicaNodes: ServerAnswer {
     }
 }
 
-/// The part of a scan's answer besides its entries: their number, and the cursor of the next page.
+/// The metadata of a scan response: the number of items in this page, and the cursor of the next page.
 struct ScanEnvelope: Decodable {
     let count: Int
     let next: String?

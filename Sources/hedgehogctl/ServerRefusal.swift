@@ -11,7 +11,8 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
 
     let description: String
     let status: Int
-    /// The code of the error, such as `table_not_found`; nil if the answer does not come from a node.
+    /// The error code in the response body, such as `table_not_found`; nil if the response does not come from a
+    /// database node but, for example, from a proxy.
     let code: String?
     /// The body of the server's error answer, which hedgehogctl prints unchanged with `--output json`.
     let body: [UInt8]

@@ -17,11 +17,11 @@ final class Session {
     private let addresses: [ServerAddress]
     /// The address of the node to which the next request goes first.
     private(set) var address: ServerAddress
-    /// Whether the node at `address` may get requests that change something: it was ready when the session asked all
-    /// nodes, or it is the only one.
+    /// Whether hedgehogctl has chosen which of the nodes named by the user receives its write requests. If so,
+    /// `address` is that node's address. True from the start if the user named only one node.
     private var isNodeChosen: Bool
     let output = Output()
-    /// The time limit of each request; nil for the limit that each kind of request has.
+    /// The timeout for every HTTP request that hedgehogctl sends. If nil, each kind of request uses its own default.
     var timeoutMilliseconds: Int?
     let format: OutputFormat
     /// The path of the file with the authority that signed the nodes' certificates; nil for those that the system
@@ -118,8 +118,8 @@ final class Session {
         return try exchange(call, at: node, signedBy: signer, isSecond: true)
     }
 
-    /// Sends a request and passes the answer's body to `sink` in pieces, without a limit on its length. The time limit
-    /// is one for each piece. An error thrown by `sink` cancels the request and is thrown from here.
+    /// Sends a request and streams the response body, of any length, to `sink`. The usual timeout applies to the wait
+    /// for each piece, not to the whole body. If `sink` throws, the request is cancelled and the error is rethrown.
     func stream(_ call: Call, to sink: @escaping ([UInt8]) throws -> Void) throws {
         if !isNodeChosen { try chooseNode() }
         var request = request(call, address)
@@ -272,13 +272,13 @@ extension Session {
     }
 }
 
-/// Passes an answer, in pieces as they arrive, to a function that can throw, and ends the request when no piece has
-/// arrived for a time. Stores a thrown error until the request has ended, because the functions that the HTTP client
-/// calls cannot throw.
+/// Passes the body of an HTTP response to a closure, in pieces as they arrive, and cancels the request if no data
+/// arrives within the timeout. If the closure throws, the error is stored until the request has ended, because the
+/// callbacks of the HTTP client cannot throw.
 private final class Relay {
-    /// The time limit for the next piece of an answer is counted in this many ticks of a timer, so that a long pause of
-    /// the program itself counts as one tick. [Otherwise: the program waits for a slow terminal longer than the time
-    /// limit, and a single timer then ends the request although further pieces have arrived.]
+    /// A streamed response times out after this many timer ticks without data. Ticks are counted instead of elapsed
+    /// time, so that a long pause of this program counts only once. [Otherwise: printing to a slow terminal blocks for
+    /// longer than the timeout, and the request is cancelled although more data has arrived.]
     private static let ticks = 5
 
     private let sink: ([UInt8]) throws -> Void

@@ -63,8 +63,8 @@ struct CountCommand: ShowingCommand {
 }
 
 extension Session {
-    /// Counts the items whose keys begin with a prefix. A node answers after a few seconds with the count so far, so a
-    /// large part of a table takes several requests.
+    /// Counts the items whose keys begin with `prefix`. This may take several requests: a node counts for a few seconds
+    /// at most, and then returns a partial count and the position at which to continue.
     func count(_ table: String, prefix: String) throws -> Int {
         var range = ScanRange(prefix: prefix)
         var count = 0

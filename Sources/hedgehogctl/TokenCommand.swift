@@ -6,7 +6,8 @@ internal import Glibc
 internal import Darwin
 #endif
 
-/// `hedgehogctl token`: makes a token for a client and the line that admits it to a node.
+/// `hedgehogctl token`: creates an access token for a client, and prints the line to add to a node's
+/// `--auth-token-file` so that the node accepts the token.
 struct TokenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "token",

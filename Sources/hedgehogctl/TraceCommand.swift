@@ -47,9 +47,9 @@ struct TraceCommand: ParsableCommand {
 }
 
 extension TraceSurvey {
-    /// Asks the node for the list of members, then every member for its spans. A search by request id finds only the
-    /// spans that carry the id, so a second round asks for the complete traces of those spans. A last round asks for
-    /// the traces of hint replays that span links connect with these traces.
+    /// Collects the spans of a trace or a request from all members of the cluster. A search by request id finds only
+    /// spans that carry the id, so their complete traces are fetched next. Linked traces, such as the replay of a
+    /// write's hint, are fetched last.
     fileprivate init(of subject: TraceSubject, _ session: Session) throws {
         let members = try NodeList(decodingJSON: try session.answer(to: .clusterNodes).body).nodes
         self.init()

@@ -9,7 +9,7 @@ struct TraceSurvey {
     private(set) var spans: [SpanPage.Entry] = []
     /// The nodes that did not answer the request for their spans, each with the reason.
     private(set) var silent: [String: String] = [:]
-    /// The nodes that hold more of the requested spans than one answer may contain.
+    /// The nodes that returned only some of the requested trace spans, because the rest did not fit into one response.
     private(set) var cut: Set<String> = []
     private var pages: [String: SpanPage] = [:]
     private var known: Set<String> = []

@@ -92,9 +92,9 @@ private struct TraceTree {
         }
     }
 
-    /// Whether a span belongs to the client requests of the printed trace. A hint replay works for many requests at
-    /// once, so spans of other requests are left out. A span without a request id is judged by the ids of the spans
-    /// below it.
+    /// Whether a span belongs to a client request of the trace being printed, judged by the request ids on the span and
+    /// its descendants. One hint replay delivers the writes of many client requests, and the spans of unrelated writes
+    /// should not be printed.
     private func belongsToRequests(_ span: SpanPage.Entry) -> Bool {
         let ids = requestIDs(under: span, depth: 0)
         return ids.isEmpty || requests.isEmpty || !ids.isDisjoint(with: requests)

@@ -18,8 +18,8 @@ final class TransferProgress {
 
     init(unit: String = "items") { self.unit = unit }
 
-    /// Shows the number of items or requests so far. `share` is the part of the work that is done, from 0 to 1; nil if
-    /// its size is not known.
+    /// Updates the progress line on the terminal. `count` is the number of items or requests processed so far. `share`
+    /// is the finished fraction of the work, from 0 to 1, or nil if the total is unknown.
     func show(_ count: Int, share: Double?) {
         let now = time(nil)
         guard isShown, now != shownAt else { return }

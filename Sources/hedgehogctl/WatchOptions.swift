@@ -4,9 +4,9 @@ internal import ArgumentParser
 struct WatchOptions: ParsableArguments {
     @Flag(help: "Show it again every 2 seconds until interrupted, also while nodes are down.") var watch = false
 
-    /// Calls `show`, which prints the state of nodes: once or, with `--watch`, every 2 seconds until the program that
-    /// reads the output has closed it. With `--watch`, the command goes on after a failure, whose reason `show` has
-    /// printed.
+    /// Calls `show`, which prints the state of nodes. With `--watch`, repeats the call every 2 seconds until the user
+    /// interrupts it or standard output is closed. Failures that `show` has reported, such as an unreachable node, do
+    /// not end the repetition.
     func run(_ show: () throws -> Void) throws {
         guard watch else { return try show() }
         while true {

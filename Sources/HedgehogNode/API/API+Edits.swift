@@ -46,8 +46,8 @@ extension API {
         if try consistency(request.exchange) == .eventual { throw .editIsStrong }
     }
 
-    /// Carries out the conditional write of a request and answers the request. `body` is the request's body, by which a
-    /// repeated request is recognised.
+    /// Executes a client's conditional write and sends the response. The request body, `body`, is hashed to distinguish
+    /// a retry from a different request with the same idempotency key.
     func edit(_ request: ItemRequest, _ action: ItemEdit.Action, _ conditions: WriteConditions, body: [UInt8] = []) {
         let identity = OperationIdentity(
             hash: conditions.idempotencyKey.map { xxh3($0.span) } ?? random.next(),
@@ -60,8 +60,9 @@ extension API {
         }
     }
 
-    /// Carries out one conditional write; a batch request may make several. The item that `completion` receives is nil
-    /// if the client repeats a write that took effect before, and the item was changed since.
+    /// Carries out one conditional write. On success, `completion` receives the version and the item that the write
+    /// produced. That item is nil if the request is a retry of a write that already took effect, and a later write has
+    /// replaced the item.
     func edit(
         _ edit: ItemEdit, _ table: TableState, _ key: ItemKey, _ identity: OperationIdentity, _ exchange: Exchange,
         completion: @escaping (Result<(version: Version, result: EditedItem?), Failure>) -> Void

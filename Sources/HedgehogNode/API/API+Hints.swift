@@ -36,7 +36,7 @@ private final class HintBacklogResponse {
     private let limit: Int
     private let counts: [ClusterNode.HintStatus]
     private var next = 0
-    /// The hints that have been read so far, for each target member. The answer lists them.
+    /// The hints read from the store so far for the HTTP response, grouped by the node to which they will be delivered.
     private var hints: [(NodeID, [Hint])] = []
 
     init(_ exchange: Exchange, _ member: ClusterNode, limit: Int) {
@@ -46,8 +46,8 @@ private final class HintBacklogResponse {
         counts = member.hints
     }
 
-    /// Reads the hints for the next member, or answers the request after the last one. Members are served one after
-    /// another, because the hints for each may take a megabyte.
+    /// Continues a request that lists this node's stored hints: reads the hints destined for the next member, or sends
+    /// the response if no member is left. The reads run one at a time, because each may return a megabyte.
     func readNext() {
         guard exchange.isOpen else { return }
         guard next < counts.count else { return exchange.answer(.ok, body) }

@@ -76,10 +76,9 @@ extension API {
         exchange.answer(.ok, JSONWriter.line { $0.member("message", cost) })
     }
 
-    /// Throws if a command does not come from an operator. An operator shows a token with the role admin, or signs the
-    /// command with the cluster secret. Coming from the node's own machine suffices only if the node has neither tokens
-    /// nor a secret. [Otherwise: a proxy on that machine forwards anybody's commands, and the node accepts them because
-    /// they come from the loopback address.]
+    /// Throws unless the request comes from an operator: it must carry an admin token or be signed with the cluster
+    /// secret. A request from the loopback address is exempt only if the node is configured with neither tokens nor a
+    /// secret. The address is weak evidence, because a proxy on the node's machine could forward anybody's requests.
     func requireOperator(_ exchange: Exchange) throws(Failure) {
         if exchange.context.client?.role == .admin { return }
         let isLocal = (try? SocketAddress(exchange.peer))?.isLoopback == true
@@ -122,9 +121,9 @@ extension API {
 }
 
 extension Exchange {
-    /// Sends the answer to a message from another node. It has no header field with a request id, as answers to clients
-    /// have: the message may contain operations of many requests, each with a request id of its own. `signature` is the
-    /// header line which proves that this node knows the cluster secret; nil if there is no secret.
+    /// Sends the HTTP response to a message from another node. The response has no request id header, because one
+    /// message may carry operations of many client requests. `signature` is the header line which proves that this node
+    /// knows the cluster secret; nil if there is no secret.
     fileprivate func answerPeer(_ body: [UInt8], _ signature: String?) {
         var fields: [UInt8] = []
         fields.append("Content-Type: application/octet-stream\r\n")

@@ -54,7 +54,7 @@ extension API {
     }
 }
 
-/// One request for an item: its parsed arguments, and the exchange through which it is answered.
+/// One HTTP request for an item: its parsed arguments, and the object through which the response is sent.
 struct ItemRequest {
     let exchange: Exchange
     let table: TableState
@@ -80,8 +80,8 @@ struct ItemRequest {
 
     var elapsedNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() - began }
 
-    /// A copy of this write request whose duration is measured from now, so that it does not include the time in which
-    /// a worker thread checked the body.
+    /// A copy of this write request whose start time is now. It keeps the time that a worker thread spent validating
+    /// the body out of the write's measured latency.
     var restartedTimer: ItemRequest {
         var request = self
         request.began = EventLoop.monotonicNanoseconds()

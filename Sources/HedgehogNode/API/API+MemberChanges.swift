@@ -67,7 +67,8 @@ extension JSONWriter {
             $0.member("copied_partitions", progress.copiedPartitions)
             $0.member("copied_items", progress.items)
             $0.member("copied_bytes", progress.bytes)
-            // The items, bytes and time that are left can be estimated only after the first partition is copied.
+            // A member that copies its new partitions can estimate the remaining items, bytes and time only after it
+            // has copied the first one.
             if let items = progress.remainingItems { $0.member("items_left", items) }
             if let bytes = progress.remainingBytes { $0.member("bytes_left", bytes) }
             if let milliseconds = progress.remainingMilliseconds { $0.member("seconds_left", milliseconds / 1_000) }

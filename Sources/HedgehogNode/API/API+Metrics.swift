@@ -59,8 +59,8 @@ private final class MetricsResponse {
     private lazy var exposition = node.registry.exposition(as: negotiated.format, showsCreation: showsCreation)
     /// Whether the client has asked that the metrics page includes the time at which each series was created.
     private let showsCreation: Bool
-    /// The slices of the metrics page that are not sent yet: in the order of the page while it is rendered, and in
-    /// reverse order while they are sent one by one.
+    /// The encoded pieces of the metrics page that are not sent yet. They are appended in page order. Before they are
+    /// sent one by one, the array is reversed, so that each piece can be removed cheaply from its end.
     private var slices: [[UInt8]] = []
 
     init(_ exchange: Exchange, _ node: NodeServices, _ scrapes: ScrapeQueue, showsCreation: Bool) {

@@ -13,8 +13,8 @@ final class API: RequestHandler {
     let scans = ScanQueue()
     let tableCounter: TableCounter
     private let scrapes: ScrapeQueue
-    /// The number of requests under way in which this node asks other members for their metrics, status, hints or
-    /// traces. While it is at its limit, further ones are refused.
+    /// The number of running API requests for which this node asks other members for their metrics, status, hints or
+    /// traces. When this number is at its limit, further requests of this kind are refused.
     var runningViews = 0
     var random: IdentifierGenerator
     private let observer: RequestObserver
@@ -144,8 +144,8 @@ final class API: RequestHandler {
         }
     }
 
-    /// Answers OPTIONS with the methods of the path, or of all paths for `*`. For a page of an allowed origin, this is
-    /// the answer to its CORS preflight.
+    /// Answers an OPTIONS request with the HTTP methods that its path accepts; for `OPTIONS *`, with those of all
+    /// paths. If the request comes from an allowed origin, the answer also has the fields for a CORS preflight.
     private func answerPreflight(_ exchange: Exchange, _ route: Route) {
         let isServerWide = exchange.head.matches(exchange.head.path, "*")
         let methods: [Method] =
@@ -161,8 +161,8 @@ final class API: RequestHandler {
         }
     }
 
-    /// Returns the table that a percent-encoded segment of the request's path names, and notes it in the API's record
-    /// of the request. Throws if there is no such table.
+    /// Returns the table whose percent-encoded name is at `segment` in the request's path. Also stores the table in
+    /// `context`, for the request's metrics and log line. Throws if there is no such table.
     func table(_ segment: Range<Int>, _ exchange: Exchange, _ context: RequestContext) throws(Failure) -> LiveTable {
         let name = try decode(segment, exchange.head, "table name", .invalidTableName)
         guard let table = node.tables[name] else {
@@ -197,7 +197,7 @@ final class API: RequestHandler {
         }
     }
 
-    /// Takes the body of the request out of the exchange, without copying it, and leaves an empty one there.
+    /// Returns the body of an HTTP request without copying it. The request is left with an empty body.
     func takeBody(_ exchange: Exchange) -> [UInt8] {
         var body: [UInt8] = []
         swap(&body, &exchange.body)
@@ -266,8 +266,8 @@ final class API: RequestHandler {
 }
 
 extension Rejection {
-    /// Whether the server had parsed a valid request head before it rejected the request, so that the request is
-    /// counted under its route.
+    /// Whether the HTTP server knew the request's path when it rejected the request. If so, the metrics count the
+    /// request under its route.
     fileprivate var leavesRouteKnown: Bool {
         switch self {
         case .malformed(.framing(.bodyTooLarge)), .malformed(.framing(.lengthRequired)),

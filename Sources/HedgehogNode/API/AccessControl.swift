@@ -4,8 +4,8 @@ internal import HTTP
 internal import HTTPServer
 internal import Observability
 
-/// Decides who may use the API of a node: by the rules for browsers, and by the client's token if there is a token
-/// file. Loop thread only.
+/// Decides whether a request may use a node's API. It checks the Origin and Host headers against cross-site attacks,
+/// and the client's token if a token file is configured. Only the event loop may use it.
 final class AccessControl {
     /// The clients that may use the API; nil if there is no token file, so that everybody may.
     private var tokens: AccessTokens?
@@ -31,17 +31,19 @@ final class AccessControl {
     /// Replaces the list of clients that may use the API, after the token file was read again.
     func replaceTokens(_ new: AccessTokens) { if tokens != nil { tokens = new } }
 
-    /// Counts a failed request in the metrics if the rules of access refused it, for example because it has no token.
+    /// Increments the metric of denied requests if `failure` is an access control error, such as a missing token.
     func countRefused(_ failure: Failure) {
         if let reason = failure.accessRefusal { registry.increment(refused[reason]) }
     }
 
-    /// Records which client has sent the request, and throws if that client may not send it.
+    /// Identifies the client by its token and stores it in `context.client`. Throws if access control refuses the
+    /// request.
     func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         let (head, route) = (exchange.head, context.route)
         if let tokens { context.client = client(head, tokens) }
-        // The checks of Host and Origin, which keep foreign web pages from using the node through a browser, are
-        // skipped for a valid token, since such a page knows none. Internal routes refuse browsers themselves.
+        // The checks of the Host and Origin fields keep foreign web pages from using the node through a browser. A
+        // request with a valid token skips them, because a foreign page has no token. So do health checks, and the
+        // routes for nodes and operators, whose handlers refuse all browsers.
         if context.client == nil, !route.isHealthCheck, !route.isInternal { try browsers.check(head) }
         guard tokens != nil, head.method != .options else { return }
         guard let failure = refusal(head, context) else { return }
@@ -61,8 +63,8 @@ final class AccessControl {
         let role: Role
         switch context.route.requirement(head.method) {
         case .none, .member: return nil
-        // If the cluster has a secret, an operator needs no token: the command may be signed with the secret instead,
-        // and the handlers of the internal routes check that.
+        // If a cluster secret is configured, an operator may sign an administrative request with the secret instead of
+        // sending a token. So the token check is skipped here, and the route's handler authorizes the request.
         case .operator where hasSecret: return nil
         case .operator: role = .admin
         case .metrics where settings.opensMetrics: return nil
@@ -103,7 +105,7 @@ final class AccessControl {
 enum AccessRefusal: String, LabelValue {
     /// A request was refused because its Host field has a name that is not one of this node's.
     case host
-    /// A request was refused because a page of a foreign origin sent it.
+    /// A request was refused because it came from a web page whose origin may not use the API.
     case origin
     /// A request was refused because it has no token.
     case noToken = "no_token"

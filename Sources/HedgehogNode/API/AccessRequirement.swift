@@ -4,7 +4,8 @@ internal import HTTP
 /// The proof of its rights that a client must show to use a route of the API, such as a token with a certain role.
 enum AccessRequirement: Equatable {
     case none
-    /// The client must show a token with the role read, unless `--metrics-access open` lets everyone read the metrics.
+    /// Reading the metrics requires a token with the role `read`, or no token if the node runs with `--metrics-access
+    /// open`.
     case metrics
     case role(Role)
     /// The client must be another node of the cluster, and prove that it knows the cluster secret, if there is one.
@@ -30,9 +31,9 @@ extension Route {
         }
     }
 
-    /// The part of the path that names the table, still percent-encoded; nil if the path names no table. A client whose
-    /// token is limited to some tables may use only routes that name one of them, the list of tables, and the creation
-    /// of a table.
+    /// The position of the percent-encoded table name in the request; nil if the path names no table. A client whose
+    /// token is limited to some tables may use only routes that name one of these tables, or that list or create
+    /// tables.
     var tableSegment: Range<Int>? {
         switch self {
         case .table(let table), .tableCount(let table), .items(let table), .clusterItems(let table), .batch(let table),

@@ -47,7 +47,7 @@ struct BatchOperation: Equatable, Sendable {
         return operations
     }
 
-    /// Returns one read for each key in the parameter `keys` of a URL, in which commas separate the keys.
+    /// Turns the query parameter `keys` of a batch request, such as `keys=a,b,c`, into one read operation per key.
     static func reads(in query: Query) throws(Failure) -> [BatchOperation] {
         let given = try query.single("keys") ?? []
         let keys = given.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
@@ -97,8 +97,8 @@ struct BatchOperation: Equatable, Sendable {
 
     private static let memberNames = ["op", "key", "item", "if_match", "if_none_match"]
 
-    /// Parses a condition of one operation in a batch request: `*`, the version of an item as the results of a batch
-    /// show it, or a list of ETags. Returns nil if the operation does not have this condition.
+    /// Parses the JSON field `name` (`if_match` or `if_none_match`) of one operation in a batch request. Its value is
+    /// `*`, an item's version in hexadecimal, or a list of ETags. Returns nil if the field is absent.
     private static func condition(
         _ name: String, _ members: [String: ArraySlice<UInt8>]
     ) throws(Failure) -> EntityTagCondition? {

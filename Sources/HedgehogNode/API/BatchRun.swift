@@ -4,12 +4,13 @@ internal import HTTP
 internal import HTTPServer
 internal import Reactor
 
-/// Carries out the operations of one batch request and answers it when all have ended. Operations on different keys run
-/// at the same time, those on one key in their order. Loop thread only.
+/// Executes the operations of one batch request and sends the response when all have ended. Operations on different
+/// keys run concurrently. The batch's operations on the same key run one at a time, in request order. Use this class
+/// only on the event loop's thread.
 final class BatchRun {
     private enum Limits {
-        /// The most operations of one batch request that run at the same time. Those that are running when the results
-        /// reach the limit on their total size are still finished, so the results may exceed it.
+        /// The most operations of one batch request that run at the same time. Running operations finish even after the
+        /// batch's results have reached their size limit, so the results may exceed that limit.
         static let running = 128
         /// The size in bytes that the results of a batch request may reach. After that, the remaining reads of the
         /// batch are not carried out.
@@ -24,12 +25,13 @@ final class BatchRun {
     private let startedAtMilliseconds: UInt64
     private var results: [[UInt8]]
     private var resultBytes = 0
-    /// The index of the first operation of the batch request that has not had its turn. Each one before it was started,
-    /// or waits for an earlier operation on the same key.
+    /// The index of the next operation to take from the batch request. Each operation before this index has started, or
+    /// is queued behind another operation on the same key.
     private var next = 0
     private var running = 0
     private var endedCount = 0
-    /// For each key on which an operation runs, the later operations on that key, which wait for it.
+    /// For each item key, the indices of this batch request's operations that wait for an earlier one. Within one batch
+    /// request, operations on the same key run one after another.
     private var waiting: [ItemKey: [Int]] = [:]
     /// The puts of the batch request that are collected in this loop iteration. They are then started together, which
     /// costs less than one by one.
@@ -105,8 +107,8 @@ final class BatchRun {
         }
     }
 
-    /// Starts the collected puts of the batch request together. If the request is traced, no puts are collected: each
-    /// is started alone, so that it has spans of its own.
+    /// Passes the puts collected from a client's batch request to the coordinator as one group. The puts of a traced
+    /// request are not collected: each is started separately, so that it has spans of its own.
     private func startPuts() {
         guard !puts.isEmpty else { return }
         var indexes: [Int] = []

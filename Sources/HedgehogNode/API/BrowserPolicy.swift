@@ -10,8 +10,8 @@ internal import HTTP
 ///   rebinding. [Otherwise: a page of attacker.example is loaded, that name then resolves to 127.0.0.1, and the browser
 ///   takes the node for the origin of the page.]
 package struct BrowserPolicy: Equatable, Sendable {
-    /// Further names under which browsers may address this node (`--allowed-hosts`), in lower case and without ports;
-    /// `*` allows all names.
+    /// The public DNS names that a request's Host header may contain (`--allowed-hosts`), in lower case and without
+    /// ports; `*` allows all names. IP addresses and local names such as `localhost` are always allowed.
     let hosts: [String]
     /// The origins whose pages may use the API (`--cors-origin`), in lower case, such as `https://app.example.com`; `*`
     /// allows all origins.
@@ -37,8 +37,8 @@ package struct BrowserPolicy: Equatable, Sendable {
         }
     }
 
-    /// Returns the header fields of an answer that let a page of an allowed origin read it; empty by default. `Vary`
-    /// keeps caches from giving the answer for one origin to a page of another.
+    /// Returns the CORS header fields that let a web page of an allowed origin read the answer; empty unless
+    /// `--cors-origin` is set. `Vary: Origin` keeps caches from reusing the answer for another origin.
     func answerFields(for head: RequestHead) -> [UInt8] {
         guard !origins.isEmpty else { return [] }
         var fields: [UInt8] = []
@@ -51,7 +51,7 @@ package struct BrowserPolicy: Equatable, Sendable {
         return fields
     }
 
-    /// Whether a page of the request's origin may use the API, by `--cors-origin`.
+    /// Whether the setting `--cors-origin` allows the origin that the request names in its Origin field.
     func allowsOrigin(of head: RequestHead) -> Bool {
         guard case .single(let origin) = head.values(of: .origin) else { return false }
         return lists(head.bytes[origin])
@@ -61,7 +61,8 @@ package struct BrowserPolicy: Equatable, Sendable {
         allowsAnyOrigin || !origins.isEmpty && origins.contains(String(repairing: origin.span).lowercased())
     }
 
-    /// Whether a page was loaded from this node itself: the host and port of its origin are those of the Host field.
+    /// Whether the web page that sent a request was loaded from this node: the request's Origin field has the same host
+    /// and port as its Host field.
     private func isOwn(_ origin: ArraySlice<UInt8>, _ head: RequestHead) -> Bool {
         guard case .single(let host) = head.values(of: .host) else { return false }
         let own = String(repairing: head.bytes[host].span).lowercased()

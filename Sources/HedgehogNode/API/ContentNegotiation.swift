@@ -10,8 +10,9 @@ struct NegotiatedFormat: Equatable {
 
     var contentType: StaticString { saysEscaping ? format.escapingContentType : format.contentType }
 
-    /// Chooses the format of the metrics page that the client prefers: by a greater weight, by a more specific entry of
-    /// its `Accept` field, or by an earlier one. If the field is absent, malformed or names other formats, it is text.
+    /// Chooses the format of the metrics page from the client's `Accept` header. The highest `q` value wins, then the
+    /// more specific media range, then the earlier one. If the header is absent, malformed or names no supported
+    /// format, the Prometheus text format is used.
     init(accepting preferences: [Preference]?) {
         let preferences = preferences ?? []
         var best: (format: PageFormat, match: Match)?
@@ -24,8 +25,8 @@ struct NegotiatedFormat: Equatable {
     }
 }
 
-/// The entry of an `Accept` field that names a given format of the metrics page most specifically, with its position in
-/// the field.
+/// The most specific media range in an `Accept` header that matches a given metrics format, with its weight and
+/// position. For example, `text/plain` is more specific than `*/*`.
 private struct Match {
     /// How specifically an entry of an `Accept` field names a page format: 3 for type and version, 2 for the type
     /// alone, 1 for `type/*`, 0 for `*/*`.

@@ -74,7 +74,7 @@ enum ErrorCode: String, CaseIterable {
         }
     }
 
-    /// The code for a request that the HTTP server refused with `status`, before the API saw it.
+    /// Creates the API error code for a request that the HTTP server refused with `status` before any API handler ran.
     init(ofRejection status: Status) {
         let own: [ErrorCode] = [
             .invalidRequest, .requestTimeout, .lengthRequired, .bodyTooLarge, .targetTooLong, .expectationFailed,

@@ -28,7 +28,8 @@ struct Failure: Error {
     /// another cause. The metrics count it.
     var accessRefusal: AccessRefusal?
 
-    /// The item that was stored when the conditions of a request were tested: its version, or nil if there was no item.
+    /// The version of the stored item against which a request's conditions, such as If-Match, were tested. The version
+    /// is nil if the item did not exist.
     struct SeenItem {
         let version: Version?
     }
@@ -160,7 +161,7 @@ extension Failure {
     }
 }
 
-// Error answers to requests that their sender may not make.
+// Error responses for requests that access control rejects.
 extension Failure {
     static func hostNotAllowed(_ host: ArraySlice<UInt8>) -> Failure {
         var failure = Failure(
@@ -236,7 +237,7 @@ extension Failure {
     }
 }
 
-// Error answers to batch requests.
+// Builds the HTTP error responses for batch requests, which contain several item operations.
 extension Failure {
     static func badOperationCount(_ count: Int, maximum: Int) -> Failure {
         Failure(.invalidBody, "the batch has \(count) operations; 1 to \(maximum) are allowed")
@@ -264,7 +265,7 @@ extension Failure {
 
 // Error answers for lines of an import that cannot be saved.
 extension Failure {
-    /// The form that each line of an import must have, as error sentences state it.
+    /// The part of an error message that tells the user which format the lines of an import must have.
     private static let row = #"each line is {"key":"...","item":{...}}"#
 
     static func badRow(_ problem: JSONObject.Problem) -> Failure {
@@ -579,8 +580,8 @@ extension ErrorCode {
 }
 
 extension ShedReason {
-    /// Returns the reason for load shedding under which the metrics count a failed operation; nil if the operation
-    /// failed for another cause, such as a full disk or too few replicas.
+    /// Converts the cause of a failed operation to a label value for the load shedding metric. Returns nil if the cause
+    /// is neither overload nor a shutdown.
     fileprivate init?(_ reason: Unavailable.Reason) {
         switch reason {
         case .overloaded: self = .queueFull

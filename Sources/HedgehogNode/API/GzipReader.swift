@@ -5,7 +5,7 @@ internal import CZlib
 ///
 /// A body may consist of several compressed parts, one after another, as `cat a.gz b.gz` makes them.
 final class GzipReader {
-    /// The most unpacked bytes that one call returns. A worker thread unpacks so many in less than a millisecond.
+    /// The most output bytes of one step of unpacking a gzip body. Such a step takes less than a millisecond.
     private static let pieceBytes = 256 * 1024
     /// zlib's parameter `windowBits`: 15 stands for the largest window, and 16 more require the gzip format.
     private static let windowBits: Int32 = 15 + 16
@@ -16,12 +16,13 @@ final class GzipReader {
     private var input: [UInt8] = []
     /// The position in `input`, the compressed bytes received last, up to which they have been unpacked.
     private var offset = 0
-    /// Whether the last call returned as many unpacked bytes as one call may. zlib may then hold more of them, even if
-    /// all of `input` has been read.
+    /// Whether the last step of unpacking a gzip body filled the output buffer. If so, zlib may have more output, even
+    /// if it has consumed all compressed input.
     private var wasFull = false
     private var receivedBytes = 0
     private var unpackedBytes = 0
-    /// Whether the input so far ends with a complete compressed part. If the body ends elsewhere, it was cut.
+    /// Whether the input so far ends exactly at the end of a gzip stream. If this is false at the end of the request
+    /// body, the body was truncated.
     private(set) var isAtEnd = false
 
     /// A body that unpacks to more than `maximumRatio` times its size is refused. [Otherwise: a few kilobytes that
@@ -39,10 +40,10 @@ final class GzipReader {
         stream.deallocate()
     }
 
-    /// Whether more bytes can be unpacked from the parts of the body that were added so far.
+    /// Whether decompression can continue without waiting for the next part of the gzip request body.
     var hasInput: Bool { offset < input.count || wasFull }
 
-    /// Adds the next part of the body. Requires: the previous part has been unpacked.
+    /// Adds the next received part of a gzip body. The previous part must have been unpacked completely.
     func append(_ bytes: [UInt8]) {
         precondition(!hasInput, "a part of a compressed body was added before the last one was unpacked")
         precondition(bytes.count <= UInt32.max, "zlib counts input bytes in 32 bits")
@@ -50,8 +51,8 @@ final class GzipReader {
         receivedBytes += bytes.count
     }
 
-    /// Returns the next unpacked bytes, as many as fit into one piece. Throws if the body is damaged, or if it unpacks
-    /// to too many times its size.
+    /// Returns the next decompressed bytes of the gzip body, at most 256 KiB. Throws if the body is corrupt, or if the
+    /// ratio of decompressed to compressed bytes exceeds `maximumRatio`.
     func next() throws(Failure) -> [UInt8] {
         var outcome = Z_OK
         let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceBytes) { room, written in
@@ -61,8 +62,9 @@ final class GzipReader {
         guard [Z_OK, Z_STREAM_END, Z_BUF_ERROR].contains(outcome) else { throw .notGzip }
         wasFull = piece.count == Self.pieceBytes
         unpackedBytes += piece.count
-        // A body that unpacks to too many times its size is refused. The piece that was unpacked just now is not
-        // counted: otherwise a short text of many equal lines, which does no harm, would be refused.
+        // Refuses a gzip bomb: a body whose ratio of unpacked to compressed bytes is too high. The bytes unpacked by
+        // this call (at most 256 KiB) are left out of the ratio, so that a small body is accepted however well it
+        // compresses.
         if (unpackedBytes - piece.count) / maximumRatio > receivedBytes { throw .unpacksTooFar(ratio: maximumRatio) }
         return piece
     }

@@ -13,8 +13,8 @@ struct ImportReader: Sendable {
     /// A line of an import from which no item can be saved, with the error that the answer to the import reports.
     struct BadLine: Sendable {
         let line: Int
-        /// The position of the error in the line, in bytes from 1 on; nil if the whole line is wrong, such as one
-        /// without a key.
+        /// The byte position of the error in an invalid line of an import, counted from 1. Nil if the error concerns
+        /// the whole line, such as a missing key.
         var column: Int?
         var failure: Failure
     }
@@ -22,8 +22,8 @@ struct ImportReader: Sendable {
     struct Rows: Sendable {
         var good: [Row] = []
         var bad: [BadLine] = []
-        /// Whether more lines can be read without a further part of the body, because the last part is compressed and
-        /// not unpacked completely.
+        /// Whether received bytes of a compressed import remain to be unpacked. If so, reading can continue without
+        /// more input from the client.
         var hasMore = false
         /// Why the rest of the import's lines cannot be read; nil if nothing prevents it.
         var failure: Failure?
@@ -36,7 +36,7 @@ struct ImportReader: Sendable {
     private let maximumItemBytes: Int
     /// The number of lines of the import that have been read completely. The answer to the import reports it.
     private(set) var lineCount = 0
-    /// The beginning of a line of the import whose end has not arrived yet.
+    /// The incomplete last line of the request body received so far. It is kept until the rest of the line arrives.
     private var rest: [UInt8] = []
     /// Whether the current line of the import is too long, so that the bytes up to its end are discarded.
     private var isSkipping = false
@@ -45,8 +45,8 @@ struct ImportReader: Sendable {
         self.maximumItemBytes = maximumItemBytes
     }
 
-    /// Returns the rows of the lines that end in `bytes`, the next part of the body. After the last part of a body,
-    /// `isLast` is true: then its last line needs no line feed.
+    /// Parses `bytes`, the next part of an import's body, and returns the key and item of each line that is now
+    /// complete. `isLast` marks the final part of the body, whose last line needs no line feed.
     mutating func take(_ bytes: [UInt8], isLast: Bool) -> Rows {
         var rows = Rows()
         var start = bytes.startIndex
@@ -62,9 +62,9 @@ struct ImportReader: Sendable {
         return rows
     }
 
-    /// Returns the rows of the lines that end in the next piece of a compressed body. `bytes` is the next part of the
-    /// body; it must be empty if the last call returned `hasMore`. If the compressed body is damaged or cut, the line
-    /// in which that happens is not read.
+    /// Unpacks the next piece of a compressed import, and returns the key and item of each line that is now complete.
+    /// `bytes` is new compressed input; it must be empty while earlier input remains (`hasMore` in the last result). A
+    /// line that is incomplete because the body is damaged or truncated is not parsed.
     mutating func take(_ bytes: [UInt8], isLast: Bool, unpackedBy gzip: GzipReader) -> Rows {
         do throws(Failure) {
             if !bytes.isEmpty { gzip.append(bytes) }
@@ -108,9 +108,9 @@ struct ImportReader: Sendable {
         }
     }
 
-    /// Reads the row of an import in `line`. Throws if the line is not a valid JSON object. Exported files can be
-    /// imported: JSON members besides the key and the item are ignored, and so is an export's last line, which only
-    /// says that the export is complete.
+    /// Parses one line of an import, such as `{"key":"a","item":{}}`, into `rows`. Throws if the line is not a valid
+    /// JSON object. So that exported files can be imported, other JSON fields are ignored, and so is the last line that
+    /// marks an export as complete.
     private func read(_ line: ArraySlice<UInt8>, _ rows: inout Rows) throws(JSONObject.Problem) {
         var (key, item): (ArraySlice<UInt8>?, ArraySlice<UInt8>?)
         var isComplete: Bool?

@@ -12,8 +12,9 @@ internal import Reactor
 /// last line was cut. To repeat an import does no harm: each item is saved under the same key.
 final class ImportRun {
     private enum Limits {
-        /// While items are being saved, an import waits until this number of bytes of its body have arrived, because an
-        /// item costs less in a larger batch.
+        /// The number of request body bytes that an import collects before it parses the next batch of items, because
+        /// larger batches cost less per item. If none of its writes is in flight, the import does not wait for this
+        /// many.
         static let partBytes = 128 * 1024
         /// The number of items being saved, and their total size in bytes, at which an import stops reading its body
         /// until some of them have been saved. That keeps about three batches of items on their way to the replicas,
@@ -43,22 +44,23 @@ final class ImportRun {
     private var arrived: [UInt8] = []
     private var isBodyPaused = false
     private var hasWholeBody = false
-    /// Whether the part of the import's body that was read last still has unread lines, and whether the last line of
-    /// the whole body has been read.
+    /// The progress of parsing an import: whether the current part of the request body has lines left, and whether the
+    /// end of the whole body was reached.
     private var (hasMoreLines, hasReadEnd) = (false, false)
     /// Whether a worker thread is reading rows from a part of the import's body now. Until it has finished, no further
     /// part is read.
     private var isReading = false
-    /// Rows that were read and are not being saved yet. A row waits while an earlier one with the same key is being
-    /// saved, so that the last one wins.
+    /// Rows that were parsed from the import's request body and wait to be written to the table. A row waits while an
+    /// earlier row with the same key is being written, so that the last one wins.
     private var rows: ArraySlice<ImportReader.Row> = []
-    /// The keys of the items that are being saved. A later row with one of these keys has to wait.
+    /// The keys that the import is writing now. A later row with one of these keys waits until that write ends, so that
+    /// the last row wins.
     private var running: Set<ItemKey> = []
     private var runningBytes = 0
     private var saved = 0
     private var failed = 0
     private var hasBegun = false
-    /// Why the import ends before all of the body was read; nil while it goes on.
+    /// The error that stopped the import before the whole request body was read; nil if there is no such error.
     private var obstacle: Failure?
 
     init(
@@ -151,8 +153,8 @@ final class ImportRun {
             }
         } catch {
             arrived = bytes + arrived
-            // A closed timer means that the node is stopping, since the event loop closes timers before the connections
-            // of clients. The import is then given up.
+            // If the retry timer is closed, the node is shutting down, so this import request is abandoned. The request
+            // can still be running then, because the event loop closes timers before client connections.
             guard retry.isOpen else { return }
             retry.start(afterMilliseconds: Limits.retryMilliseconds) { [self] in
                 isReading = false
@@ -220,8 +222,8 @@ extension ImportRun {
             hasBegun = true
             exchange.startStream(as: "application/x-ndjson")
         }
-        // While the client leaves too much of the answer unread, the server reads no more of the body either. So the
-        // import need not wait here until the client has read more.
+        // The import can ignore backpressure when it sends a line of its response. While too much of the response is
+        // unsent, the HTTP server stops reading the request body, which pauses the import.
         _ = exchange.send(JSONWriter.line(write))
     }
 
@@ -239,7 +241,8 @@ extension ImportRun {
 }
 
 extension API {
-    /// The number of failed lines after which an import ends: the default, and the most that a client may set instead.
+    /// By default, an import stops after this many input lines have failed. A client can choose another limit with the
+    /// query parameter `max_errors`, up to `maximumFailures`.
     private static let standardFailures = 100
     private static let maximumFailures = 10_000
 

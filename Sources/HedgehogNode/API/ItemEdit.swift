@@ -4,9 +4,10 @@ internal import HTTP
 
 /// The result of an edit of an item: its new JSON text, or its deletion.
 struct EditedItem: Equatable {
-    /// The JSON text of the item; nil if the edit deletes it.
+    /// The new JSON text of the item; nil if the request deletes the item.
     let value: [UInt8]?
-    /// The sum that an increment has computed; nil after other edits.
+    /// The new value of the number in the item that the request has incremented; nil if the request is not an
+    /// increment.
     var sum: Int64?
 }
 
@@ -34,8 +35,8 @@ struct ItemEdit: Sendable {
     /// Whether the request has an idempotency key, so that its client may send it again, also to another node.
     var isRepeatable = false
 
-    /// Returns what this change makes of `item`, which is nil if the item does not exist. A missing item is reported
-    /// before conditions are tested (RFC 9110, 13.2.1), unless the request would create it.
+    /// Computes the result of applying this conditional write to the stored `item`, which is nil if there is none.
+    /// Unless the write can create the item, "not found" takes precedence over a failed condition (RFC 9110, 13.2.1).
     func result(on item: StoredItem?) throws(Refusal) -> EditedItem {
         guard item != nil || createsItem else { throw .noItem }
         let tags = item?.equivalentVersions.map { EntityTag($0) } ?? []
@@ -72,8 +73,8 @@ struct ItemEdit: Sendable {
         }
     }
 
-    /// Returns the result for a repeated request whose change took effect the first time. `item` is the item as that
-    /// change left it. An increment is not added again: its sum is read from the item.
+    /// Returns the result for a retry of a write that has taken effect already. `item` is the item as the original
+    /// write left it. A retried increment adds nothing; it reports the number that is in `item`.
     func earlierResult(in item: StoredItem) -> EditedItem {
         guard case .increment(let increment) = action else { return EditedItem(value: item.value) }
         let reading = JSONIncrement(pointer: increment.pointer, step: 0, initial: nil)
@@ -84,8 +85,8 @@ struct ItemEdit: Sendable {
 extension ItemEdit.Action {
     var isDelete: Bool { if case .delete = self { true } else { false } }
 
-    /// A hash of this change, which tells a repeated request from another one with the same idempotency key. `body` is
-    /// the body of the request.
+    /// Returns a hash of the kind of write and of the request's `body`. The hash distinguishes a retry from a different
+    /// request that reuses the same idempotency key.
     func fingerprint(of body: [UInt8]) -> UInt32 {
         let kind: UInt32 =
             switch self {

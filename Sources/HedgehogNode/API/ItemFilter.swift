@@ -98,7 +98,8 @@ extension ItemFilter.Term {
 }
 
 extension ItemFilter.Value {
-    /// Reads a JSON value, so that a filter can compare it; nil if the value is a malformed string, number or word.
+    /// Parses a JSON value so that a scan filter can compare it; nil if the text is malformed. Objects and arrays
+    /// become `.other` without being checked.
     fileprivate init?(_ text: ArraySlice<UInt8>) {
         switch text.first {
         case UInt8(ascii: "\""):
@@ -164,8 +165,8 @@ private func unescaped(_ part: ArraySlice<UInt8>) -> [UInt8] {
 }
 
 extension ArraySlice<UInt8> {
-    /// Removes the next word from the text of a filter and returns it: the bytes up to the next space. Returns nil if
-    /// only spaces are left.
+    /// Removes and returns the next space-separated word of a scan's filter expression, such as `/age ge 18`. Returns
+    /// nil if only spaces are left.
     fileprivate mutating func takeWord() -> ArraySlice<UInt8>? {
         self = drop { $0 == UInt8(ascii: " ") }
         guard !isEmpty else { return nil }

@@ -48,8 +48,8 @@ extension JSONWriter {
         }
     }
 
-    /// Writes a JSON object with the number of partitions whose tombstones cannot be purged now, and the reason for the
-    /// first of these partitions.
+    /// Writes a JSON object with the number of partitions whose tombstones cannot be purged now. For the
+    /// lowest-numbered of these partitions, it also says what blocks the purge.
     mutating func blockedPurges(_ blocked: [PartitionID: String]) {
         object {
             $0.member("count", blocked.count)
@@ -66,7 +66,8 @@ extension MemberStatus {
 }
 
 extension MemberState {
-    /// The number for a member's state in JSON answers, as clients of the earlier HedgehogDB written in Go expect it.
+    /// The numeric code of a member's state (alive, suspect or dead) in JSON answers. Clients written for the earlier
+    /// Go version of HedgehogDB expect these codes.
     fileprivate var number: Int {
         switch self {
         case .alive: 0

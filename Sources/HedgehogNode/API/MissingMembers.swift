@@ -1,16 +1,16 @@
 internal import Cluster
 
-/// A member that is missing from quorums now, because it does not answer or is catching up after a loss of data. Error
-/// answers name it, because the coordinator perhaps sent nothing to it, and then no failed request shows that it is
-/// missing.
+/// A cluster member that cannot count towards quorums now, because it does not answer or is catching up after a loss of
+/// data. Error answers list such members explicitly: the coordinator may skip them, so they need not appear among the
+/// failed requests to replicas.
 struct MissingMember {
     let nodeID: NodeID
     let reason: String
 }
 
 extension ClusterNode {
-    /// The members that are not alive or are catching up after a loss of data. The error answer to an operation without
-    /// a quorum lists them, whether or not they hold the item of the request.
+    /// The members that are suspect, dead, or catching up after a loss of data. A "quorum not reached" error lists all
+    /// of them as possible causes, even those that are not replicas of the requested key.
     var missingMembers: [MissingMember] {
         members.compactMap { member in
             guard member.isRecovering || !member.isSelf && member.state != .alive else { return nil }
@@ -29,17 +29,17 @@ extension MemberStatus {
 }
 
 extension [MissingMember] {
-    /// The most missing members that an error sentence lists by name. The sentence gives the number of the others.
+    /// The maximum number of unavailable members that an error message names. Any further ones are only counted.
     private static var named: Int { 8 }
 
-    /// Returns the causes of a failed operation as text in brackets, to be added to the error's sentence; empty if no
-    /// cause is known. First comes `last`, which describes the last failed requests to replicas, then the members that
-    /// are not alive or are catching up after a loss of data, except those that `last` names already.
+    /// Returns the causes of a failed operation in parentheses, for its error message; empty if none is known. The text
+    /// begins with `last`, a description of the last failed requests to replicas. It then lists any other members that
+    /// are not alive or are catching up after a loss of data.
     func causes(last: String?) -> String {
         var last = last
         var missing = self
-        // The error text for a missed quorum names each member once. The reason "dead" is dropped, because the list of
-        // missing members has a more detailed one.
+        // The "quorum not reached" message names each unavailable member only once. If `last` is just a text like
+        // "node-2: dead", it is dropped, because `missing` has a more detailed reason for that member.
         if missing.contains(where: { last == "\($0.nodeID): dead" }) { last = nil }
         if let last { missing.removeAll { last.contains("\($0.nodeID): ") } }
         var causes = [last].compactMap(\.self) + missing.prefix(Self.named).map { "\($0.nodeID): \($0.reason)" }

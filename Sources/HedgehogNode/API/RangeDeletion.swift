@@ -4,12 +4,11 @@ internal import HTTP
 internal import HTTPServer
 internal import Reactor
 
-/// Deletes the items of a table whose keys are in a range, page by page, as many as one request may. Loop thread only.
+/// Serves a request to delete the items in a key range of a table, page by page. Loop thread only.
 ///
-/// The answer has the number of deleted items. If more may follow, it also has a cursor `next`, from which another
-/// request can continue: after `limit` items, after the operation timeout, and when a deletion fails. That other
-/// request gets the error, if it persists. If the first page fails, the answer is the error. To repeat a request does
-/// no harm.
+/// The answer has the number of deleted items. The deletion stops early at the request's `limit` of items, at the
+/// operation timeout, or on an error. The answer then has a cursor `next`, from which another request can continue. An
+/// error is reported only if it occurs in the first page of a request. To repeat a request does no harm.
 final class RangeDeletion {
     /// The most items that one request deletes at the same time.
     private static let concurrentDeletions = 128
@@ -20,8 +19,8 @@ final class RangeDeletion {
     private let consistency: Consistency
     private let endsAtNanoseconds: UInt64
     private var scan: ClientScan
-    /// The last key of the latest page that was deleted completely, after which the next page begins; nil during the
-    /// first page.
+    /// A range of keys is scanned and deleted page by page. This is the last key of the latest fully deleted page; nil
+    /// during the first page.
     private var pageStart: [UInt8]?
     /// A range of keys is deleted page by page. These are the keys of the current page whose deletion has not begun.
     private var keys: [ItemKey] = []
@@ -66,7 +65,8 @@ final class RangeDeletion {
         }
     }
 
-    /// Deletes the items of the page of keys that was read last from the range to delete, several at the same time.
+    /// Deletes the items named in `keys`, several at a time. `keys` holds the current page of a scan over the key range
+    /// that the client asked to delete.
     private func deleteKeys(then progress: ClientScan.Progress) {
         while running < Self.concurrentDeletions, failure == nil, let key = keys.popLast() {
             running += 1
@@ -86,8 +86,8 @@ final class RangeDeletion {
             running -= 1
             switch answer {
             case .done: deleted += 1
-            // Another request has deleted the item since this request read the page of keys, so the item is not counted
-            // as deleted here.
+            // Another request has deleted the item since this range deletion listed its key. The item is therefore left
+            // out of the number of deleted items in the response.
             case .noItem: break
             case .noTable: failure = .noSuchTable(exchange.context.tableName)
             case .unavailable(let unavailable): failure = api.failure(unavailable, .write)
@@ -107,8 +107,9 @@ final class RangeDeletion {
         }
     }
 
-    /// Answers a request to delete a range when the deletion cannot be completed: with a cursor from which another
-    /// request can continue, or with the error if not even the first page was deleted.
+    /// Answers the client after the deletion of a key range has failed. Keys are deleted in batches. If at least one
+    /// batch is complete, the answer has a cursor from which the client can continue; otherwise the answer is the
+    /// error.
     private func end(_ failure: Failure) {
         guard let pageStart else { return exchange.fail(failure) }
         answer(next: pageStart)

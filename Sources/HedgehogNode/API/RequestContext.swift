@@ -20,7 +20,7 @@ final class RequestContext {
     /// The table that the request's path names; nil if no such table was found. The metrics count the requests for all
     /// missing tables together.
     var table: LiveTable?
-    /// The sentence of the error answer to this request; nil if the answer is no error.
+    /// The error message with which this request was answered; nil if the answer is not an error.
     var failure: String?
     /// The span of this request; nil if the request's trace is not recorded.
     var span: ActiveSpan?
@@ -76,8 +76,8 @@ final class RequestContext {
 }
 
 extension Exchange {
-    /// The API's record of the request in this exchange: ids, route, table, span. The API attaches the record before it
-    /// handles the request.
+    /// The API's data about this HTTP request, such as its request id, route, table and trace span. The API sets it
+    /// before it handles the request.
     var context: RequestContext {
         guard let context = attachment as? RequestContext else {
             preconditionFailure("an exchange was answered before its context was attached")

@@ -66,8 +66,8 @@ final class RequestObserver {
         _ exchange: Exchange, _ context: RequestContext, status: Int, durationNanoseconds: UInt64,
         wallNanoseconds: UInt64
     ) -> AccessRecord {
-        // Only the array of received bytes is taken from the parsed request head, because copying the whole structure
-        // would take longer.
+        // Reads only the field `bytes` of the parsed HTTP request head. Copying the whole head into a local variable
+        // would be slower.
         let bytes = exchange.head.bytes
         var userAgent: ArraySlice<UInt8> = []
         if case .single(let range) = exchange.head.values(of: .userAgent) { userAgent = bytes[range] }

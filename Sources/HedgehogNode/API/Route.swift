@@ -24,14 +24,14 @@ enum Route {
     /// from that member.
     case memberView(node: Range<Int>, MemberView)
     case replicaNodes, replicationBacklog
-    /// The route for the most recent spans of this node.
+    /// The HTTP route that returns the trace spans that this node has recorded most recently.
     case traces
     case replayHints(node: Range<Int>)
     /// The routes to which other nodes send operations and heartbeats.
     case replicate, gossip
     /// The routes for an operator's commands to one node.
     case abortBootstrap, acceptDataLoss, backUp, restore
-    /// The route to one member, by which it can be removed from the cluster.
+    /// The route `DELETE /api/v1/cluster/nodes/{node}`, which removes a member from the cluster.
     case clusterNode(node: Range<Int>)
     /// The route with which an operator cancels a change of the members that is under way.
     case memberChange
@@ -169,7 +169,7 @@ enum Route {
         }
     }
 
-    /// Whether requests to this route are served only once the cluster's bootstrap is complete.
+    /// Whether requests to this route are refused until the nodes have first formed their cluster (bootstrap).
     var needsCluster: Bool {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
@@ -189,8 +189,8 @@ enum Route {
         }
     }
 
-    /// Whether the route only tells whether the node works. Load balancers may request such a route under any host
-    /// name, so the Host field is not checked.
+    /// Whether the route is a health check. Load balancers may request such a route under any host name, so its Host
+    /// field is not compared with the allowed hosts.
     var isHealthCheck: Bool {
         switch self {
         case .health, .live, .ready: true
@@ -198,7 +198,7 @@ enum Route {
         }
     }
 
-    /// Whether the route is for other nodes and `hedgehogctl` only, so that pages in browsers are refused.
+    /// Whether the route is only for other nodes and `hedgehogctl`. Such routes reject requests from web pages.
     var isInternal: Bool {
         switch self {
         case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore: true
@@ -277,8 +277,8 @@ private struct Path {
         }
     }
 
-    /// In the path of a request, a trailing slash is ignored after a collection, such as `/api/v1/tables/`. After an
-    /// item it would be an empty key or part of the key, so it makes the path unknown.
+    /// Returns the route for a path under `/api/v1/tables`, or nil if there is none. A trailing slash is allowed only
+    /// after the collections `tables` and `items`. After an item's key, it could be mistaken for part of the key.
     private func underTables(from start: Int) -> Route? {
         let isCollection = !segments.hasTrailingSlash
         switch count - start {

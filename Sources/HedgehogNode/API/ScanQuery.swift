@@ -138,11 +138,12 @@ extension Query {
         try number("limit", default: standard, maximum: maximum)
     }
 
-    /// Returns a query parameter that is a number from 1 on, or `standard` if the parameter is absent.
+    /// Returns the query parameter `name` as an integer, or `standard` if it is absent. Throws unless the value is a
+    /// whole number from 1 to `maximum`.
     func number(_ name: StaticString, default standard: Int, maximum: Int) throws(Failure) -> Int {
         guard let text = try single(name) else { return standard }
-        // The value of the parameter must consist of digits only. Swift's `Int` would also accept a sign, so the digits
-        // are checked first.
+        // A numeric query parameter must consist of digits only. This is checked before parsing, because Swift's `Int`
+        // would also accept a sign, as in `+5`.
         guard text.allSatisfy((UInt8(ascii: "0")...UInt8(ascii: "9")).contains),
             let limit = Int(String(repairing: text.span)), (1...maximum).contains(limit)
         else {

@@ -1,6 +1,5 @@
-/// The turns in which the scans of one node read their pages. Only a limited number of pages is read at the same time,
-/// and a scan waits for its turn again after each page, so that long scans delay neither short ones nor the requests
-/// for items. Loop thread only.
+/// The queue that limits how many pages of table scans a node reads at the same time. A scan queues again for each
+/// page, so that long scans delay neither short scans nor requests for single items. Loop thread only.
 final class ScanQueue {
     /// The most pages of scans that are read at the same time. The event loop takes about a millisecond to merge the
     /// rows of one page from several replicas.
@@ -11,14 +10,15 @@ final class ScanQueue {
     private var reading = 0
     private var waiting: [() -> Bool] = []
 
-    /// Throws if too many scans wait for their turn. Called once for each scan, before its first page.
+    /// Refuses a new table scan, by throwing, if too many scans are already waiting to read a page of rows. Called once
+    /// for each scan, before its first page.
     func admit() throws(Failure) {
         if waiting.count >= Self.waitingScans { throw .tooManyScans }
     }
 
-    /// Calls `begin` when it is a scan's turn to read a page, which may be at once. `begin` returns true if it has
-    /// begun to read a page; then `endPage` must be called when the page has been read. It returns false if the scan
-    /// has ended meanwhile.
+    /// Queues a scan until fewer than `concurrentPages` pages are being read, and then calls `begin`, possibly at once.
+    /// `begin` must return true if it starts to read a page, and false if the scan has ended meanwhile. After reading
+    /// the page, the scan must call `endPage`.
     func enqueue(_ begin: @escaping () -> Bool) {
         waiting.append(begin)
         beginNext()

@@ -6,7 +6,7 @@ internal import Reactor
 
 /// The form of the answer to a scan: one page of items, or an export of all.
 enum ScanForm {
-    /// One JSON object with at most as many items as the client asked for, and the cursor of the next page.
+    /// The answer to the scan is one JSON object: items up to the client's limit, and the cursor of the next page.
     case page
     /// An export: all items, one JSON object a line, each with its version. The last line says whether the export is
     /// complete.
@@ -23,7 +23,7 @@ final class ScanResponse {
     /// A function that reads one page of a scan. It calls its completion once, and never before it returns.
     typealias Pages = (PageRequest, @escaping (Coordinator.PageAnswer) -> Void) -> Void
 
-    /// The parts of the node with which it answers a scan, such as the queue in which scans wait for their turn.
+    /// The node's services and settings that a table scan needs, such as worker threads and the queue of waiting scans.
     struct Services {
         let queue: ScanQueue
         let workers: WorkQueue
@@ -53,8 +53,8 @@ final class ScanResponse {
 
     private var scan: ClientScan
     private let timeoutNanoseconds: UInt64
-    /// How long the scan may still wait for pages, in nanoseconds. The time that the client takes to receive them does
-    /// not count.
+    /// The remaining part of the scan's timeout, in nanoseconds. Time spent waiting for items to be read is subtracted;
+    /// time spent waiting for the client to receive them is not.
     private var remainingNanoseconds: UInt64
     private var waitBegan: UInt64 = 0
     private var sentCount = 0
@@ -126,7 +126,8 @@ final class ScanResponse {
         hasStarted ? end(because: failure) : fail(failure)
     }
 
-    /// Reads the next page of a scan after a delay. A short overload thus does not end an answer that has started.
+    /// Retries, after a delay, a page of a scan whose read failed because of overload. A short overload thus does not
+    /// cut short a response that is already being streamed.
     private func readPageLater() {
         let delay = Self.retryMilliseconds * 1_000_000
         guard timer.isOpen, remainingNanoseconds > delay else { return end(because: .tooManyScans) }
@@ -151,9 +152,9 @@ final class ScanResponse {
             return end(bytes, isWhole: progress == .complete)
         }
         if form == .lines { remainingNanoseconds = timeoutNanoseconds }
-        // A client that has closed its sending side may have disconnected, which shows only when something is sent to
-        // it. So such a client gets a line feed, which JSON ignores, for a page of a scan without items. [Otherwise: a
-        // scan that finds only deleted rows sends nothing, and keeps running after its client has disconnected.]
+        // A client that has closed its sending side may be gone, which the node detects only by sending to it. So if a
+        // page of a scan has no items, such a client is sent a line feed, which JSON ignores. [Otherwise: a scan that
+        // finds only tombstones sends nothing, and keeps running after its client is gone.]
         if bytes.isEmpty, exchange.hasInputEnded { bytes.append("\n") }
         transmit(bytes, isLast: false) { [self] isWritable in
             guard !isWritable else { return readPage() }
@@ -210,8 +211,8 @@ final class ScanResponse {
         bytes.append(form == .page ? "}" : "}\n")
     }
 
-    /// Sends the head of the response to a scan, unless it was sent before. Returns `bytes` as the next part of the
-    /// body. The first call puts the opening `{"items":[` before them, unless the scan is an export.
+    /// Returns `bytes` as the next part of the response body of a scan. The first call also sends the response head,
+    /// and prepends `{"items":[` unless the response is an export, which has one JSON object per line.
     private func begin(_ bytes: [UInt8]) -> [UInt8] {
         guard !hasStarted else { return bytes }
         hasStarted = true
@@ -292,7 +293,8 @@ extension API {
                 timeoutMilliseconds: node.configuration.operationTimeoutMilliseconds,
                 failure: { [self] in failure($0, .read) })
         ) { [node] request, completion in
-            // A node that stops ends its exports early: they may take longer than it waits for running requests.
+            // A node that is shutting down aborts table exports, because an export may take longer than the grace
+            // period for running requests.
             if form == .lines, node.isDraining {
                 let ending = Unavailable(reason: .shuttingDown, acks: 0, required: 1, outcome: .notApplied)
                 return node.loop.enqueue { completion(.unavailable(ending)) }

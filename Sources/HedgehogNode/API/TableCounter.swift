@@ -6,9 +6,10 @@ internal import Cluster
 final class TableCounter {
     typealias Counts = Coordinator.LiveCounts
 
-    /// The most tables whose items are counted at the same time.
+    /// When a request asks for the item counts of all tables, at most this many tables are counted at the same time.
     static let concurrentTables = 8
-    /// The number of requests for the item counts of all tables that may wait before new ones are refused.
+    /// The maximum number of client requests that may wait while the items of all tables are being counted. Further
+    /// requests for these counts are refused.
     static let waitingRequests = 64
     static let cacheNanoseconds: UInt64 = 1_000_000_000
 
@@ -24,19 +25,18 @@ final class TableCounter {
 
     private var counts: [TableID: Counts] = [:]
     private var expiresAt: UInt64 = 0
-    /// The requests for the item counts of all tables. Those in `served` are answered at the end of the present round,
-    /// which counts every table once. Those in `waiting` have arrived since it began and are answered by the next
-    /// round.
+    /// The unanswered client requests for the item counts of all tables. `served` has those that the running count will
+    /// answer. `waiting` has those that arrived after that count began; the next count answers them.
     private var served: [Request] = []
     private var waiting: [Request] = []
     private var uncounted: [TableState] = []
     private var began: UInt64 = 0
     private var inFlight = 0
 
-    /// Creates the counter of the items of all tables. `now` returns the monotonic time in nanoseconds, and `tables`
-    /// returns the tables that exist. `count` asks all members for the number of items of one table, and calls its
-    /// completion once, never before it returns. The answer lacks tables whose count has not begun after
-    /// `timeoutMilliseconds`.
+    /// Creates an object that finds out how many items each table has. `now` returns the monotonic time in nanoseconds,
+    /// and `tables` returns the existing tables. `count` asks all members for the number of items in one table, and
+    /// must call its completion handler once, asynchronously. When counting has run for `timeoutMilliseconds`, the
+    /// tables that have not had their turn are left out of the result.
     init(
         timeoutMilliseconds: UInt64, now: @escaping () -> UInt64, tables: @escaping () -> [TableState],
         count: @escaping (TableState, @escaping (Counts) -> Void) -> Void
@@ -47,9 +47,9 @@ final class TableCounter {
         self.count = count
     }
 
-    /// Passes the item counts of all tables to `completion`, which may be called before this method returns. A table
-    /// that could not be counted in time is missing. `isWanted` tells whether the client still waits; counting ends
-    /// early when no client does. Throws if too many requests wait.
+    /// Passes the item count of each table to `completion`, possibly before this method returns. The result omits
+    /// tables that could not be counted in time. `isWanted` tells whether the client still waits; counting ends early
+    /// when no client does. Throws if too many requests are already waiting for counts.
     func read(
         isWanted: @escaping () -> Bool, completion: @escaping ([TableID: Counts]) -> Void
     ) throws(Failure) {
@@ -80,8 +80,8 @@ final class TableCounter {
     }
 
     private func endRound() {
-        // The counts of all tables are kept for a second and reused. A table that is created in that second is counted
-        // and added to them, but does not prolong the second.
+        // The item counts of all tables are cached for one second. Adding the count of a new table to a cache that is
+        // still valid does not postpone the cache's expiry.
         if began >= expiresAt { expiresAt = now() + Self.cacheNanoseconds }
         let answered = served
         served = []

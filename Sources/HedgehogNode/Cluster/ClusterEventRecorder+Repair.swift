@@ -8,9 +8,9 @@ extension ClusterEventRecorder {
         repairSeries(of: replay.target)?.countReplay(
             isComplete: replay.isComplete, puts: replay.puts, deletes: replay.deletes,
             nanoseconds: replay.milliseconds * 1_000_000)
-        // A hint replay that sent nothing and only dropped old hints, because its target is absent, has a rate limit of
-        // its own in the log. Otherwise its line could suppress the line of the replay that follows when the target
-        // returns.
+        // While a member is down, a hint replay for it sends nothing and only drops expired hints. The log lines of
+        // such replays are rate-limited separately, so that they cannot suppress the line about the delivery of hints
+        // when the member returns.
         let expiredOnly = replay.isComplete && replay.puts + replay.deletes == 0
         writeLimited(
             "replay \(expiredOnly) \(replay.isComplete) \(replay.target)", as: replay.isComplete ? .info : .warn,

@@ -7,7 +7,7 @@ final class ClusterEventRecorder: ClusterObserver {
     let replication: ReplicationMetrics
     let coordinator: CoordinatorMetrics
     let repair: RepairMetrics
-    /// Called with each new state of a table once it is durable on this node, so that requests find new tables and no
+    /// Called when the creation or deletion of a table is durable on this node, so that requests find new tables and no
     /// deleted ones. Set once, before the node takes part in the cluster.
     var onTableChange: ((TableState) -> Void)?
     /// Callbacks that begin the work for which the node needs the cluster record: the agreed list of members and
@@ -19,15 +19,15 @@ final class ClusterEventRecorder: ClusterObserver {
     /// Whether histograms get exemplars. They do if traces are exported, because an exemplar refers to an exported
     /// trace. Set once, before the node takes part in the cluster.
     var hasExemplars = false
-    /// Returns the number of hints that this node stores for another member, given by its index in the cluster record.
-    /// Log lines about hints state this number. Set once, before the node takes part in the cluster.
+    /// A callback that returns how many undelivered hints this node stores for the given member, for use in log lines.
+    /// The callback is set once, before the node takes part in the cluster.
     var hintsPending: (MemberIndex) -> UInt64 = { _ in 0 }
 
     let log: NodeLog
     private let nodeID: NodeID
     private var rateLimiter = LogRateLimiter<LineName>()
-    /// The metric series of the writes sent to each other member, by the member's index in the cluster record; nil for
-    /// this node itself.
+    /// The metric series of the writes sent to each member, indexed by position in the cluster's member list. The
+    /// element for this node itself is nil.
     private var series: [MemberSeries?] = []
     private var repairSeries: [RepairSeries?] = []
     private var readSeries: [RemoteReadSeries?] = []
@@ -212,9 +212,9 @@ extension RequestTrace {
     }
 }
 
-/// The name of one kind of log lines; at most one line of each kind is written per minute. Writes that a dead replica
-/// misses have a case of their own, `missed`, because there may be thousands a second and formatting a text for each
-/// would cost time.
+/// Identifies similar log lines for rate limiting: at most one line per key is logged in a minute. Most keys are
+/// strings (`text`). Lines that report a failed write to a replica have a structured key (`missed`), because thousands
+/// of writes may fail in a second, and formatting a string for each would be slow.
 private enum LineName: Hashable {
     case text(String)
     case missed(MemberIndex, SendResult, String)

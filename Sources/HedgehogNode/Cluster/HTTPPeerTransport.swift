@@ -4,11 +4,11 @@ internal import HTTPClient
 internal import Reactor
 
 /// Sends messages to peers as HTTP POST requests over persistent connections. A message is the request's body, and the
-/// answer is the response's body. Loop thread only.
+/// answer is the response's body. Only the event loop may use it.
 ///
-/// The HTTP library curl gets numeric addresses only, because it would block the event loop when a request ends before
-/// its name is resolved; `PeerNames` resolves names. If a persistent connection turns out to be closed, curl sends the
-/// message again. So a message may arrive twice, which does no harm: every call in it can be repeated.
+/// `PeerNames` resolves host names, and curl gets only IP addresses: curl would block the event loop if a request ended
+/// during its DNS look-up. If a persistent connection turns out to be closed, curl sends the message again. So a
+/// message may arrive twice, which is safe because all requests between nodes are idempotent.
 final class HTTPPeerTransport: PeerTransport {
     private static let headerLines = ["Content-Type: application/octet-stream"]
 
@@ -21,8 +21,8 @@ final class HTTPPeerTransport: PeerTransport {
     /// Returns the node id of the member with the given address, which that member's TLS certificate must have; nil
     /// while no such member is known.
     var nodeID: ((String) -> NodeID?)?
-    /// Returns the header lines that carry the trace headers (`tracestate` and `baggage`) of clients' requests in a
-    /// message to another node. The argument contains the ids of the spans that record the calls in the message.
+    /// Returns the HTTP header lines that forward clients' `tracestate` and `baggage` headers to another node. One
+    /// message to that node holds several replica operations; the argument lists their span ids.
     var traceHeaderLines: (([UInt64]) -> [String])?
     private var requestsByPeer: [String: Int] = [:]
     private(set) var bytesInFlight = 0
@@ -185,9 +185,9 @@ final class HTTPPeerTransport: PeerTransport {
         return request
     }
 
-    /// Makes a request use TLS. The other node must show a certificate for its node id, which is not an address, so the
-    /// address to connect to is given separately. While the id of a seed node is not known, the certificate of any node
-    /// is accepted.
+    /// Configures TLS for a request to a peer. The peer's certificate names its node id, so the URL has that id as its
+    /// host, and the address to connect to is set separately. If the peer is a seed node whose id is not known yet, the
+    /// name in its certificate is not checked.
     private func encrypt(
         _ request: inout ClientRequest, with certificates: ClientCertificates, to peer: String, at address: String,
         _ target: String

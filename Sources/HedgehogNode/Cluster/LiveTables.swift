@@ -14,8 +14,8 @@ final class LiveTable {
     }
 }
 
-/// Finds the table of a request by its name. Only existing tables are found. The states of deleted tables are stored
-/// too, so that an outdated message about a deleted table cannot bring it back.
+/// Looks up existing tables by name, for client requests. It also keeps a tombstone for each deleted table, so that a
+/// delayed notification of the table's creation cannot bring the table back.
 final class LiveTables {
     private var catalog: Catalog
     private var tables: [[UInt8]: LiveTable] = [:]
@@ -40,8 +40,8 @@ final class LiveTables {
         return list
     }
 
-    /// Updates the list of existing tables after a table was created, replaced or deleted. `state` must be on this
-    /// node's disk already. It is ignored if a newer state of the same table is known.
+    /// Updates the list of existing tables with `state`, which describes the creation or deletion of one table and must
+    /// be on this node's disk already. Does nothing if a later creation or deletion of that table is known.
     func merge(_ state: TableState, nowNanoseconds: UInt64) {
         guard catalog.merge(state) else { return }
         sorted = nil
@@ -51,9 +51,9 @@ final class LiveTables {
         if !state.isDeleted { add(state) }
     }
 
-    /// Only a limited number of tables have a label value of their own in the metrics; the rest share `__other__`. This
-    /// gives free label values to such tables, in the order of their names. Called when the metric series of a dropped
-    /// table are gone, which frees one.
+    /// The metrics label only a limited number of tables by name; the rest share the label value `__other__`. This
+    /// method moves tables from `__other__` to their own names, in name order, until the limit is reached. It is called
+    /// after the metric series of a dropped table have been removed.
     func labelSharedTables() {
         for table in all where table.series.label != table.state.name.description {
             guard metrics.hasFreeLabel else { return }

@@ -11,21 +11,22 @@ final class PeerNames {
     ) -> Void
     typealias Completion = (Result<SocketAddress, Unresolved>) -> Void
 
-    /// The reason why no address of a name is known, as a sentence.
+    /// The reason why a peer's host name could not be resolved, as a sentence.
     struct Unresolved: Error, Equatable {
         let explanation: String
     }
 
     private struct Entry {
-        /// The addresses that the latest successful lookup of a peer's host name found. They are tried one after
-        /// another. Known ones come first and keep their order: name servers shuffle them, so some could be skipped
-        /// otherwise.
+        /// The addresses from the latest successful DNS lookup of a peer's host name, in the order in which they are
+        /// tried. Addresses known from the lookup before come first and keep their order. Name servers shuffle their
+        /// answers, so following their order could skip an address.
         var addresses: [SocketAddress] = []
         var current: SocketAddress?
         var isBeingLookedUp = false
         var lookedUpAt: UInt64?
         var problem = Unresolved(explanation: "the name resolver has not answered yet")
-        /// The senders of messages that wait for the first address of the name, and the timer that ends their waiting.
+        /// The callbacks of messages that wait until a peer's host name is first resolved, and the timer for the
+        /// timeout of that wait.
         var waiting: [Completion] = []
         var timer: Timer?
     }
@@ -40,8 +41,8 @@ final class PeerNames {
         self.lookUp = lookUp ?? { loop.lookUp($0, port: $1, completion: $2) }
     }
 
-    /// Finds the address to which messages for a peer are sent, and passes it to `completion`: at once if it is known,
-    /// otherwise when the peer's host name has been looked up, for which `milliseconds` are allowed.
+    /// Passes a peer's IP address and port to `completion`, at once if they are known. Otherwise the peer's host name
+    /// is resolved first, with a timeout of `milliseconds`.
     func findAddress(of endpoint: Endpoint, within milliseconds: UInt64, completion: @escaping Completion) {
         if case .address(let address) = endpoint { return completion(.success(address)) }
         if let current = entries[endpoint]?.current { return completion(.success(current)) }
@@ -60,8 +61,8 @@ final class PeerNames {
         entries[endpoint]?.timer = timer
     }
 
-    /// Notes that a message to `address` failed, or reached another node than the intended one. Later messages go to
-    /// the next address of the name, which is returned.
+    /// Switches to the next IP address of a peer's host name, after a message to `address` failed or reached the wrong
+    /// node. Returns the address that later messages use.
     @discardableResult
     func leave(_ address: SocketAddress, of endpoint: Endpoint) -> SocketAddress? {
         guard let entry = entries[endpoint] else { return nil }
@@ -72,7 +73,8 @@ final class PeerNames {
         return entries[endpoint]?.current
     }
 
-    /// Sends later messages for a host name to its next address, because the one in use belongs to this node itself.
+    /// Switches to the next IP address of a peer's host name. Called when the current address turns out to lead to this
+    /// node instead of the peer.
     func leaveCurrentAddress(of endpoint: Endpoint) {
         if let current = entries[endpoint]?.current { leave(current, of: endpoint) }
     }

@@ -31,9 +31,8 @@ extension NodeServices {
         ]
     }
 
-    /// A warning about damaged data on this node's disk; nil if no damage is known. The node stays ready: it refuses
-    /// only requests for the damaged data. If a load balancer stopped using the node, one replica of all its other data
-    /// would be missing.
+    /// A warning about damaged data on this node's disk; nil if no damage is known. Damage does not fail the readiness
+    /// check: the node refuses only requests for the damaged data, and is still a useful replica of all the rest.
     private var damageWarning: String? {
         if let storeReplacementAdvice { return storeReplacementAdvice }
         let places = store.damagedPlaces

@@ -1,9 +1,9 @@
 internal import Reactor
 internal import Storage
 
-/// Reads all rows of the store in the background, again and again, so that damage is found before it hits a second
-/// replica of the same row. A pass keeps to `--scrub-rate`. Only after damage was found, a pass starts at once and at
-/// full speed, to find what else is damaged.
+/// Reads all stored rows in the background, again and again, to find disk damage while other replicas of the row are
+/// still intact. `--scrub-rate` limits the speed. When damage is found, the check restarts at once at full speed, to
+/// find what else is damaged.
 final class Scrubber {
     private static let pauseNanoseconds: UInt64 = 60_000_000_000
     private static let ticksPerSecond = 10

@@ -17,7 +17,7 @@ final class ShutdownWatchdog {
         }
     }
 
-    /// Stops watching the shutdown, because it is complete. Must be called once.
+    /// Stops the watchdog thread that detects a hanging shutdown. Must be called once, when the shutdown is complete.
     func end() {
         _ = ended.post(true, weight: 1)
         thread?.join()

@@ -9,7 +9,8 @@ struct LastingProblems {
     /// that describes the problem in the log.
     private var dueAtMilliseconds: [String: UInt64] = [:]
 
-    /// Returns those of the present problems that must be logged now.
+    /// Takes the problems that keep this node out of its cluster, and returns those to log now: the ones that have
+    /// lasted for a minimum time and were not logged recently.
     mutating func due(_ problems: [String], nowMilliseconds now: UInt64) -> [String] {
         guard !problems.isEmpty || !dueAtMilliseconds.isEmpty else { return [] }
         dueAtMilliseconds = dueAtMilliseconds.filter { problems.contains($0.key) }

@@ -2,9 +2,9 @@
 /// fill the log.
 struct LogRateLimiter<Name: Hashable> {
     private static var periodMilliseconds: UInt64 { 60_000 }
-    /// The most kinds of log lines whose rate is tracked. Kinds are made of member names and message texts, so there
-    /// are few. Above the limit, kinds that were not logged for a minute are forgotten, and all kinds if that is not
-    /// enough.
+    /// The maximum number of distinct log messages for which the rate limiter keeps a counter; this bounds its memory.
+    /// At the limit, it drops the counters of messages that were not logged for a minute, or all counters if that is
+    /// not enough.
     private static var maximumKinds: Int { 256 }
 
     private struct Kind {

@@ -1,7 +1,8 @@
 internal import Cluster
 internal import Observability
 
-// Metrics of hints, anti-entropy and recovery, read from the cluster member when a metrics page is rendered.
+// This node's metrics of hinted handoff, anti-entropy and recovery from a lost disk. The values are read at each
+// scrape.
 extension MetricSamples {
     /// The longest age, in milliseconds, that the metrics show, for example for the oldest hint. A longer one would
     /// overflow the metric, which stores nanoseconds in 64 bits.
@@ -23,7 +24,7 @@ extension MetricSamples {
         }
     }
 
-    /// Adds the metrics of the change of the members that is under way, all 0 if there is none.
+    /// Adds the progress of the current change of cluster membership to the metrics page; all 0 if there is no change.
     mutating func change(_ status: ChangeStatus?) {
         gauge(.changeUnderWay, "copying", value: status?.isReady == false ? 1 : 0)
         gauge(.changeUnderWay, "ready", value: status?.isReady == true ? 1 : 0)

@@ -3,9 +3,8 @@ internal import Observability
 
 extension ClusterEvent.HintLoss: LabelValue {}
 
-/// Counts read repairs, purged tombstones, replay passes and anti-entropy sessions. Totals that the store keeps on
-/// disk, and current states, are not counted here: they are read when a metrics page is rendered. Only the event loop
-/// may use it.
+/// The metrics that count read repairs, purged tombstones, rounds of hint delivery and anti-entropy sessions. This
+/// class may be used only on the event loop's thread.
 final class RepairMetrics {
     /// How an anti-entropy session with another member ended: the values of the metric label `result`.
     enum SyncResult: String, LabelValue {

@@ -5,7 +5,8 @@ package struct AccessSettings: Sendable {
     /// The clients that may use the API, with their tokens and roles, as listed in the file of `--auth-token-file`; nil
     /// if everybody may use the API.
     package let tokens: AccessTokens?
-    /// Whether requests without a sufficient token are refused. If not, they are only counted (`--auth-mode warn`).
+    /// Whether a request is refused if it has no valid token with the required role. If false (`--auth-mode warn`),
+    /// such a request is served, and is counted in the metrics.
     let isEnforced: Bool
     /// Whether the metrics page can be read without a token (`--metrics-access open`).
     let opensMetrics: Bool

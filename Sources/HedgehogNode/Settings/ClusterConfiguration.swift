@@ -2,8 +2,8 @@ package import Authentication
 package import Cluster
 package import Reactor
 
-/// The validated cluster settings of one node. They are checked against each other here, and against the cluster record
-/// once that is known.
+/// The validated cluster settings of one node. This type checks that they are consistent with each other. They are
+/// later also checked against the configuration that the cluster's members have agreed on.
 package struct ClusterConfiguration: Sendable {
     /// The seed addresses, at which this node looks for the other members. Its own address is ignored if it is among
     /// them.

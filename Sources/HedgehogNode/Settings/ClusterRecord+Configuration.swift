@@ -1,12 +1,12 @@
 internal import Cluster
 
 extension ClusterRecord {
-    /// Compares the explicitly given settings of a node with the cluster record, which holds the members and the
-    /// settings that they share. Returns a sentence about the first setting that differs, with both values; nil if all
-    /// agree. `ours` is the number of partitions of the data directory.
+    /// Compares the settings that the operator gave this node with the stored settings that all cluster members share.
+    /// Returns a sentence about the first difference, with both values; nil if all agree. `ours` is the number of
+    /// partitions in this node's data directory.
     func contradiction(of cluster: ClusterConfiguration, partitions ours: Int) -> String? {
-        // `--bootstrap-expect`, the number of members of a new cluster, is checked only while the cluster has its first
-        // members. Once members were added or removed, a different number is no error.
+        // `--bootstrap-expect`, the number of members of a new cluster, must match the stored number of members only
+        // until the first membership change. Afterwards a different number is not an error.
         let expected = previousHash == 0 && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
         let given: [(Setting, stored: UInt64, given: UInt64, unit: String)] = [
             (.bootstrapExpect, UInt64(expected), UInt64(cluster.bootstrapExpect), ""),

@@ -27,9 +27,9 @@ package struct DescriptorBudget: Equatable, Sendable {
         connections = max(Self.minimumConnections, limit - storeFiles - Self.other)
     }
 
-    /// Returns a warning if `limit`, the process's limit on open files, is too low for `maximumConnections` client
-    /// connections; nil if it is high enough. If the operator has not set `--max-connections` (`isDefault`), the limit
-    /// has to be high enough for the default number of connections.
+    /// Returns a warning if `limit`, the process's limit on open files, is too low for the wanted number of client
+    /// connections; otherwise nil. That number is `maximumConnections` if the operator has set `--max-connections`, and
+    /// the built-in default if not (`isDefault`).
     static func warning(limit: Int, maximumConnections: Int, isDefault: Bool) -> String? {
         let wanted = isDefault ? standardConnections : maximumConnections
         let needed = Self.limit(for: wanted)

@@ -29,8 +29,8 @@ package struct NodeConfiguration: Sendable {
     package let maximumItemBytes: Int
     package let maximumConnections: Int
     package let descriptors: DescriptorBudget
-    /// True if `--max-connections` was not given, so that the default applies. The warning about a low limit on open
-    /// files depends on it.
+    /// True if `--max-connections` was not given. The node then warns if the process's limit on open files is too low
+    /// for the default number of connections.
     package let isDefaultMaximumConnections: Bool
     /// How long a client connection may be idle between two requests before the node closes it.
     package let idleTimeoutMilliseconds: UInt64
@@ -129,9 +129,9 @@ package struct NodeConfiguration: Sendable {
     /// An address at which other machines can reach this node; nil if only programs on its own machine can reach it.
     var publicAddress: SocketAddress? { bind.first { !$0.isLoopback } }
 
-    /// Whether clients need tokens while other nodes have no way to prove who they are. Such a node accepts no messages
-    /// of other nodes. [Otherwise: a client without a token poses as a member, and reads and writes items as replicas
-    /// do.]
+    /// Whether this node refuses all messages from other nodes. It does if clients need tokens, but nodes authenticate
+    /// with neither a cluster secret nor certificates. [Otherwise: a client without a token poses as a node, and so
+    /// reads and writes items.]
     var excludesPeers: Bool {
         access.tokens != nil && access.isEnforced && cluster.secret == nil && tls?.requiresPeerCertificate != true
     }

@@ -73,8 +73,8 @@ package struct SettingSources {
     let environment: [String: String]
     private let file: ConfigurationFile
 
-    /// Throws if `file` or `environment` has a name that looks like a setting and is none, so that no misspelled name
-    /// is ignored.
+    /// Collects the settings from flags, environment and configuration file. Throws if the file or the environment
+    /// names an unknown setting, so that a misspelled name is not silently ignored.
     package init(
         flags: [Setting: String], environment: [String: String], file: ConfigurationFile = ConfigurationFile()
     ) throws(ConfigurationError) {

@@ -2,8 +2,8 @@ internal import Reactor
 internal import Storage
 
 extension NodeConfiguration {
-    /// Warnings about how a node was started, one sentence for each. They are logged once, at the start of the node.
-    /// `isBootstrapped` tells whether the data directory already belongs to a cluster.
+    /// Returns warnings about risky or ignored settings, one sentence for each, to be logged when the node starts.
+    /// `isBootstrapped` tells whether the node's data directory already belongs to a cluster.
     func startWarnings(isBootstrapped: Bool) -> [String] {
         var warnings = tracingWarnings
         if sync == .interval {

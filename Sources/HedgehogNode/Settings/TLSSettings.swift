@@ -5,11 +5,11 @@ package import TLS
 
 /// How a node encrypts its connections to clients and to other nodes.
 package struct TLSSettings: Sendable {
-    /// How a node treats connections without TLS. A running cluster changes to TLS node by node, in three steps: first
-    /// all nodes to `accept`, then all to `prefer`, then all to `require`. Nodes that are one step apart can call each
-    /// other.
+    /// Whether a node still accepts and opens connections without TLS. The modes let a running cluster switch to TLS
+    /// node by node: set all nodes to `accept`, then all to `prefer`, then all to `require`. Nodes in adjacent modes
+    /// can communicate.
     package enum Mode: String, Sendable {
-        /// Connections with and without encryption are served, and messages to other nodes are not encrypted.
+        /// The node accepts connections with and without TLS, and sends its own messages to other nodes without TLS.
         case accept
         /// Connections with and without encryption are served, and messages to other nodes are encrypted.
         case prefer

@@ -1,23 +1,24 @@
 internal import HTTP
 internal import Observability
 
-/// The header fields by which a message between nodes carries the trace headers (`tracestate` and `baggage`) of the
-/// clients' requests for which it contains calls. They are not part of the calls, because nodes of earlier versions
-/// ignore unknown header fields, but refuse calls with unknown parts.
+/// The HTTP header fields that forward clients' `tracestate` and `baggage` headers between nodes. One message between
+/// nodes holds replica operations for many client requests. The headers do not travel in its body, because nodes of
+/// earlier versions refuse unknown data there, but ignore unknown header fields.
 ///
-/// The value of such a field begins with the ids of the spans that record the calls of one or more requests, joined by
-/// commas. After a space follows the value of the trace header that these requests have.
+/// The value of each field has two parts, separated by a space: the span ids of the operations to which it applies,
+/// joined by commas, and the value of the client's header.
 enum CallerContextFields {
     /// The most bytes that clients' trace headers (`tracestate` and `baggage`) may take in one message between nodes,
     /// because a node accepts at most 16 KiB of header fields. Headers beyond this limit are left out.
     private static let maximumBytes = 12 << 10
-    /// One message between nodes carries the trace headers (`tracestate` and `baggage`) of at most this many clients'
-    /// requests; requests with equal headers count as one. Each takes up to two header fields, and a node accepts at
-    /// most 100.
+    /// The maximum number of different pairs of client trace headers (`tracestate` and `baggage`) that one message
+    /// between nodes forwards. Each pair takes up to two HTTP header fields, and the receiving node accepts at most 100
+    /// header fields per message.
     private static let maximumContexts = 32
 
-    /// Returns the header lines by which a message to another node carries the trace headers (`tracestate` and
-    /// `baggage`) of clients' requests. `spans` record the calls in the message.
+    /// Returns the HTTP header lines that forward clients' `tracestate` and `baggage` headers to another node. One
+    /// message to that node can hold reads and writes for several clients. `spans` are the trace spans of these
+    /// operations, and each span holds its client's headers.
     static func lines(for spans: [ActiveSpan]) -> [String] {
         var groups: [(context: CallerContext, ids: String)] = []
         for span in spans {
@@ -48,8 +49,8 @@ enum CallerContextFields {
         return lines
     }
 
-    /// Reads the trace headers (`tracestate` and `baggage`) of clients' requests from the head of a message from
-    /// another node. The result finds them by the id of the span that records a call of the message on the other node.
+    /// Reads the clients' `tracestate` and `baggage` headers that another node has forwarded with a message of replica
+    /// operations. The result maps the span id of an operation, as the sender assigned it, to its headers.
     static func contexts(in head: RequestHead) -> [SpanID: CallerContext] {
         var contexts: [SpanID: CallerContext] = [:]
         head.forEachValue(of: .xClusterTracestate) { value in

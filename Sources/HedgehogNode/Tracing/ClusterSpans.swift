@@ -11,12 +11,12 @@ final class ClusterSpans: ClusterTracer {
     private let tracer: Tracer
     private let showsKeys: Bool
     private let isDisabled: Bool
-    /// The node ids of all members, in the order of the cluster record. A span names a member by its node id. Empty
+    /// The node id for each member index, so that spans can show a member's id instead of its index. The list is empty
     /// until the cluster has bootstrapped.
     var members: [NodeID] = []
-    /// The trace headers (`tracestate` and `baggage`) that clients sent to another node, which has passed them on with
-    /// its calls to this replica. The key is the id of the call's span on that node. Filled only while this node starts
-    /// the calls of one received message, whose spans take the headers from here.
+    /// The clients' `tracestate` and `baggage` headers for a batch of reads and writes received from a coordinator. The
+    /// dictionary key is the id of the coordinator's span for the read or write. This node copies the headers into its
+    /// own spans. The dictionary is filled only while this node starts the batch.
     private var callerContexts: [SpanID: CallerContext] = [:]
 
     init(_ tracing: Tracing) {
@@ -53,8 +53,8 @@ final class ClusterSpans: ClusterTracer {
     }
 
     func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64) {
-        // Each key range (Merkle tree leaf) that anti-entropy repairs begins a trace of its own. The rate limits on new
-        // traces apply to it, because a member that was down for long may need any number of repairs.
+        // Anti-entropy starts a separate trace for each key range (Merkle tree leaf) that it repairs. These traces are
+        // rate-limited like all others, because a member that was down for long may need very many repairs.
         guard !isDisabled, let span = tracer.enter(
             tracer.makeTrace(), "anti_entropy.repair", .internal, startNanoseconds: startNanoseconds)
         else { return }
@@ -118,23 +118,22 @@ final class ClusterSpans: ClusterTracer {
 // Messages between nodes carry the trace headers (`tracestate` and `baggage`) of clients' requests, so that the spans
 // of all nodes have them.
 extension ClusterSpans {
-    /// Runs `receive`, which begins the work for the calls in a message from another node. Meanwhile, new spans get the
-    /// trace headers (`tracestate` and `baggage`) of the clients' requests, which are in `head`, the head of the
-    /// message.
+    /// Runs `receive`, which starts the replica operations in a message from another node. Spans that start during
+    /// `receive` get the clients' `tracestate` and `baggage` headers, which that node has forwarded in the HTTP `head`.
     func withCallerContexts(in head: RequestHead, _ receive: () -> Void) {
         callerContexts = CallerContextFields.contexts(in: head)
         receive()
         callerContexts = [:]
     }
 
-    /// Returns the header lines by which a message to another node carries the trace headers (`tracestate` and
-    /// `baggage`) of clients' requests. `spans` are the ids of the spans that record the calls in the message.
+    /// Returns the HTTP header lines that forward clients' `tracestate` and `baggage` headers to another node. One
+    /// message to that node holds several replica operations; `spans` lists their span ids.
     func headerLines(forCalls spans: [UInt64]) -> [String] {
         CallerContextFields.lines(for: spans.compactMap { SpanID(rawValue: $0).flatMap { tracer.active($0) } })
     }
 }
 
-// The result of a unit of work, such as a call to a replica, becomes span attributes when the work ends.
+// Adds the result of a traced step, such as a request to a replica, to the attributes of its span when the step ends.
 extension ClusterSpans {
     private func setOutcome(_ span: ActiveSpan, _ end: ClusterWorkEnd) {
         switch end {

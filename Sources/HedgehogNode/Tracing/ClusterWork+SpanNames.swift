@@ -30,8 +30,8 @@ extension ClusterWork {
         }
     }
 
-    /// Whether the parent of this work's span is a span of another process. True only for work that another node has
-    /// requested.
+    /// Whether a span's parent is in another process. True only for the span of a replica operation that another node
+    /// has requested.
     var hasRemoteParent: Bool {
         if case .serve = self { true } else { false }
     }
@@ -92,8 +92,8 @@ extension PeerAnswer {
         }
     }
 
-    /// The error message of a peer's answer to a call, for the call's span; nil if the call succeeded. "The table is
-    /// deleted" is a valid answer and no error.
+    /// The error message in this response from a peer, to be shown in the span of the request; nil if the request
+    /// succeeded. The response "the table is deleted" does not count as an error.
     var problem: String? {
         switch self {
         case .recovering, .expired, .overloaded, .refused, .failed: explanation

@@ -1,8 +1,8 @@
 internal import Cluster
 internal import Observability
 
-/// The attributes of the span of one unit of work for a client request, such as coordinating it or calling a replica.
-/// It keeps only the parts of an operation that become attributes, because the item of a write may be large.
+/// The span attributes for one step of a client request, such as its coordination or a call to a replica. Only the
+/// values that become attributes are kept, not the whole operation, which may contain a large item.
 struct ClusterWorkAttributes: SpanAttributeSource {
     private enum Work: Sendable {
         case coordinate(CoordinatedWork)
@@ -14,12 +14,13 @@ struct ClusterWorkAttributes: SpanAttributeSource {
 
     private let work: Work
     private let requestID: [UInt8]
-    /// The node ids of all members, in the order of the cluster record. The attributes name a member by its node id,
-    /// while the described work contains only its index.
+    /// The node ids of all cluster members, by member index. Operations refer to a member by its index, but span
+    /// attributes show its node id.
     private let members: [NodeID]
     private let showsKeys: Bool
 
-    /// Creates the span attributes for one unit of work; nil for a read from the store, whose span has no attributes.
+    /// Creates the span attributes for one step of a client request, such as a call to a replica. Returns nil for a
+    /// read from the local store, whose span has no attributes.
     init?(_ work: ClusterWork, for cause: RequestTrace, members: [NodeID], showsKeys: Bool) {
         switch work {
         case .coordinate(let work): self.work = .coordinate(work)

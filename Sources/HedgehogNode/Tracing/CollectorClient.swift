@@ -72,7 +72,8 @@ struct CollectorResult {
         }
     }
 
-    /// The error message of the collector, if the response is plain text.
+    /// Returns a colon and the error message from an OpenTelemetry collector's response. Returns an empty string if the
+    /// response has no plain-text body.
     private static func message(in response: ClientResponse) -> String {
         guard response.headers["Content-Type"]?.lowercased().hasPrefix("text/plain") == true else { return "" }
         let message = String(repairing: response.body.span.extracting(first: ExportLimits.collectorMessageBytes))

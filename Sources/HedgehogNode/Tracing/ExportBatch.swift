@@ -1,7 +1,7 @@
 internal import Observability
 
-/// A batch: spans that are sent together. It exists from the time they leave the queue until the last attempt to send
-/// them.
+/// A batch of trace spans that are exported in one request. It is created when the spans leave the export queue, and is
+/// kept for retries until the last attempt to send it has ended.
 final class ExportBatch {
     let count: Int
     private(set) var body: [UInt8]
@@ -63,17 +63,17 @@ enum ExportLimits {
     /// The largest uncompressed batch of spans, in bytes, as in the OTLP specification.
     static let bodyBytes = 64 << 20
     static let responseBytes = 4 << 20
-    /// The largest response of a collector, in bytes, that is searched for a partial success of OTLP, because the
-    /// response is parsed on the loop.
+    /// The largest collector response, in bytes, that is checked for rejected spans (the OTLP field `partial_success`).
+    /// The size is limited because parsing blocks the event loop.
     static let partialSuccessBytes = 64 << 10
     /// The largest batch of spans, in bytes, that is written to standard output. It has to fit into the queue of the
     /// thread that writes log lines.
     static let consoleBytes = 4 << 20
     static let connectMilliseconds = 5_000
     static let workerRetryMilliseconds: UInt64 = 1_000
-    /// The minimum time between the starts of two batches of exported spans, except at shutdown: it allows 64,000 spans
-    /// per second with batches of the default size, which take a fifth of the loop's time. The rest of the time remains
-    /// for requests.
+    /// The minimum time between the starts of two span export batches, except at shutdown. With the default batch size,
+    /// this limits the export to 64,000 spans per second. The export then takes a fifth of the event loop's time, and
+    /// leaves the rest for requests.
     static let batchIntervalMilliseconds: UInt64 = 8
     /// The most bytes of a collector's error message that are logged. The rest is cut.
     static let collectorMessageBytes = 256

@@ -1,13 +1,13 @@
 internal import Observability
 internal import Reactor
 
-/// Counts the spans, metrics or log records that were exported to a collector or dropped. Logs a failure of the export
-/// at most once a minute, with the number of records that were dropped since the last such line. Records that the
-/// collector rejects have a log line of their own. Only the event loop may use it.
+/// Counts how much telemetry (spans, metrics or log records) was exported to a collector and how much was dropped. Logs
+/// export failures at most once a minute, with the number dropped since the last such line. Rejections by the collector
+/// are logged separately. Only the event loop may use this class.
 final class ExportReport {
     let signal: TelemetrySignal
-    /// Whether problems of the export are written to the log of the node. The variable `OTEL_LOG_LEVEL` can turn these
-    /// lines off.
+    /// Whether the node logs problems with exporting telemetry to the OpenTelemetry collector. The environment variable
+    /// `OTEL_LOG_LEVEL` can turn these log lines off.
     private let logsProblems: Bool
     private let metrics: TracingMetrics
     private let log: NodeLog

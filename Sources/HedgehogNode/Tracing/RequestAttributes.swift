@@ -7,7 +7,7 @@ struct ServingNode: Sendable {
     let nodeID: NodeID
     let host: String
     let port: Int
-    /// Whether spans may contain the keys of items, which the path and the query of a request have.
+    /// Whether trace spans may reveal item keys, which appear in the path and the query of a request's URL.
     let showsKeys: Bool
 
     init(nodeID: NodeID, address: SocketAddress, showsKeys: Bool = true) {
@@ -18,8 +18,8 @@ struct ServingNode: Sendable {
     }
 }
 
-/// The attributes of the span of a client request. They are computed from the same record as the request's line in the
-/// access log.
+/// The attributes of the span of a client request. They are computed from the request's access log data
+/// (`AccessRecord`).
 struct RequestAttributes: SpanAttributeSource {
     private let request: AccessRecord
     private let method: RequestMethod
@@ -32,8 +32,9 @@ struct RequestAttributes: SpanAttributeSource {
     /// parts that become attributes are copied.
     private static let keptHeadBytes = 2048
 
-    /// Creates the span attributes of a finished request. `headBytes` is the size in bytes of the received request
-    /// head. A small head is kept in memory until the attributes are written.
+    /// Collects the data from which the span attributes of a finished request are computed later. `headBytes` is the
+    /// size of the request line and headers. If it exceeds `keptHeadBytes`, only the parts that become attributes are
+    /// kept, to save memory.
     init(
         _ request: AccessRecord, method: RequestMethod, minorVersion: UInt8, isEncrypted: Bool = false,
         headBytes: Int, at node: ServingNode

@@ -24,8 +24,8 @@ final class RequestSpans {
         self.address = address
     }
 
-    /// Starts the span of a request, or returns nil if the request's trace is not recorded. A message from another node
-    /// gets no span here, because each of its operations has one.
+    /// Starts the span of an HTTP request, or returns nil if its trace is not recorded. Also returns nil for a request
+    /// from another node: that carries a batch of reads and writes, which get their own spans.
     func begin(
         _ exchange: Exchange, _ trace: TraceContext, route: Route, operation: RequestOperation
     ) -> ActiveSpan? {

@@ -17,7 +17,8 @@ final class TelemetryExport {
         case sending(ExportBatch, Transfer)
         /// A batch of spans waits for a worker thread to compress it, or for the next attempt to send it.
         case waiting(ExportBatch)
-        /// The last batch of spans was dropped because the collector failed, and the next batch is delayed.
+        /// The exporter is backing off before the next batch of spans, because it failed to deliver the last batch and
+        /// dropped it.
         case paused
         case closed
     }
@@ -66,8 +67,8 @@ final class TelemetryExport {
         guard queue.append(encode) else { return report.dropped(1, .queueFull) }
         guard case .idle = phase else { return }
         if queue.hasFullBatch {
-            // The span that completes a full batch schedules the export. For spans that end after it, the export is
-            // scheduled already.
+            // The export is scheduled only when the queue reaches exactly one full batch of spans. If the queue is
+            // longer, the export was scheduled already.
             if queue.count == queue.batchSize { scheduleExport() }
         } else if queue.count == 1 {
             timer.start(afterMilliseconds: UInt64(settings.delayMilliseconds)) { self.exportBatch() }
@@ -226,8 +227,8 @@ extension TelemetryExport {
         }
     }
 
-    /// Closes the span export at once and drops all spans, because the node failed to start. Must be called before the
-    /// loop is closed.
+    /// Stops exporting trace spans at once and drops the unsent ones. Used when the node fails to start. Must be called
+    /// before the event loop is closed.
     func close() {
         if case .closed = phase { return }
         end()

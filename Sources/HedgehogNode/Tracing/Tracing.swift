@@ -58,7 +58,7 @@ final class Tracing {
     /// `hedgehogctl trace`.
     var isExported: Bool { export != nil }
 
-    /// Whether the metrics page has exemplars, which name a recorded trace as an example for a number.
+    /// Whether the metrics page includes exemplars, which link a metric sample to a recorded trace.
     var hasExemplars: Bool { isExported && settings.hasExemplars }
 
     /// Describes the destination of traces, for the log line at the start of the node.

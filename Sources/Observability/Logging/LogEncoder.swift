@@ -6,7 +6,8 @@ package struct LogEncoder: Sendable {
     package let format: LogFormat
     /// The log field `node_id` with the id of this node, encoded once for all lines.
     private let nodeID: [UInt8]
-    /// The log field `operation` with each of its values, encoded once for all lines.
+    /// For each kind of request, the encoded name and value of the log field `operation`. They are computed once and
+    /// copied into log lines.
     private let operations: LabelTable<RequestOperation, [UInt8]>
     private var timestamps = TimestampWriter()
 

@@ -4,7 +4,8 @@ internal import Base
 /// text of the current second, which most lines share.
 struct TimestampWriter: Sendable {
     private var second: UInt64 = .max
-    /// The cached text of the current second, up to and including the decimal point: `2026-11-24T14:05:06.`.
+    /// The last formatted timestamp without its milliseconds, such as `2026-11-24T14:05:06.`. Log lines of the same
+    /// second reuse it.
     private var text: [UInt8] = []
 
     static let byteCount = 24

@@ -23,7 +23,8 @@ struct ExemplarStore: Sendable {
         let nanoseconds: UInt64
     }
 
-    /// The number of histogram buckets and counters whose exemplars are stored in one dictionary.
+    /// The maximum number of exemplars in one dictionary. Exemplars are split over small dictionaries, because storing
+    /// an exemplar during a scrape copies its whole dictionary.
     private static let slotsPerGroup = 1_024
 
     /// The exemplars (example requests) of all histogram buckets and counters, divided into many small dictionaries.

@@ -10,8 +10,9 @@ package struct Exposition: Sendable {
     let observed: [[MetricSamples.Sample]]
     let exemplars: ExemplarStore
     var showsCreation = false
-    /// Where the encoding of the metrics page continues after a pause: the index of the metric, and how many of its
-    /// registered series and of the samples collected for this page are written already.
+    /// The metrics page is encoded in steps, and these variables tell where the next step resumes. `position` is the
+    /// index of the current metric. `seriesDone` and `samplesDone` count the series of that metric that are already
+    /// encoded: those whose values the registry stores, and those whose values are computed at scrape time.
     private var position = 0
     private var seriesDone = 0
     private var samplesDone = 0
@@ -96,9 +97,9 @@ package struct Exposition: Sendable {
         return ends.count + 2
     }
 
-    /// Appends the sample that says since when a counter or a histogram counts, if the page is to have such samples.
-    /// Counters that are read from other parts of the node have none: some of them, such as the number of stored hints,
-    /// did not begin at 0 when the process started.
+    /// Appends the `_created` sample of a counter or histogram to the metrics page, if such samples are enabled. The
+    /// sample gives the time at which the series started from 0. Counters that are collected at scrape time get no such
+    /// sample, because some of them, such as the number of stored hints, survive restarts.
     private func appendCreation(of series: Series, _ registered: RegisteredFamily, to page: inout [UInt8]) {
         guard showsCreation, registered.family.kind != .gauge else { return }
         page.append(registered.text.created.span)

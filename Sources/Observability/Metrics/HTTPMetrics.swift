@@ -144,9 +144,9 @@ extension HTTPMetrics {
     /// counted together with others, as `__other__`.
     package var hasFreeLabel: Bool { tables.count < maximumTables }
 
-    /// Removes the series of tables that were dropped more than a minute ago from the metrics page. Call it every few
-    /// seconds; it does nothing unless a table was dropped. Returns true if it removed the series of a table, so that
-    /// another table can be counted separately.
+    /// Removes from the metrics page the series of tables that were dropped more than a minute ago. Call it every few
+    /// seconds. Returns true if it removed any. The number of values of the `table` label is limited, so a removal lets
+    /// another table get a value of its own.
     package func removeRetired(nowNanoseconds: UInt64) -> Bool {
         guard retiredCount > 0 else { return false }
         let before = retiredCount
@@ -161,8 +161,8 @@ extension HTTPMetrics {
         return retiredCount < before
     }
 
-    /// Returns the metric series with the value `__other__` of the label `table`. All tables that have no label value
-    /// of their own share them. A table that has the name `__other__` uses them too.
+    /// Returns the metric series labelled `table="__other__"`. They count the requests to all tables that have no
+    /// series of their own, and to a table that is really named `__other__`.
     private func sharedTable() -> TableSeries {
         if let other { return other }
         let series = makeTable(label: Self.otherLabel)

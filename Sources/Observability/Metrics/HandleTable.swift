@@ -1,8 +1,8 @@
-/// Stores a fixed number of handles of metric series, which are found by their index. A handle tells where the numbers
-/// of a series are stored. An element is nil until its series is registered.
+/// A fixed-size array of handles, each of which points to the values of one metric series. An element is nil until its
+/// series is registered. Only the event loop may use this class.
 ///
-/// The elements are in memory that never moves, not in a Swift array: the checks that Swift makes at each access to an
-/// array in a class would take as long as all other counting of a request. Only the event loop may use it.
+/// It uses manually allocated memory, because Swift's run-time checks on each access to an `Array` in a class would
+/// double the time that it takes to update the metrics for a request.
 @safe final class HandleTable<Handle: BitwiseCopyable> {
     private let places: UnsafeMutablePointer<Handle?>
     private let count: Int
@@ -26,8 +26,8 @@
         }
     }
 
-    /// Removes the handles of all metric series that are stored here and returns them, so that the series can be
-    /// removed too.
+    /// Empties this table and returns the handles of the metric series that it held, so that the caller can unregister
+    /// these series.
     func removeAll() -> [Handle] {
         var removed: [Handle] = []
         for place in 0..<count {

@@ -1,13 +1,12 @@
-/// The values of one metric label, as an enum without associated values. Its raw values are written on the metrics
-/// page.
+/// An enum whose cases are the possible values of one metric label. It must have no associated values. Its raw values
+/// appear on the metrics page.
 ///
-/// An enum of any module can conform. The module that makes a decision describes it by an enum, and the module that
-/// counts the decisions needs no copy of that enum.
+/// An existing enum of any module can conform, so the metrics code needs no copy of that enum.
 package protocol LabelValue: CaseIterable, RawRepresentable, Sendable where RawValue == String {}
 
 extension LabelValue {
-    /// The index of this enum case in `allCases`, found without a search: it equals the byte by which Swift stores the
-    /// case. A check at the start of the program and a test ensure that they are equal for each enum.
+    /// The index of this enum case in `allCases`. To avoid a search, it is read from the one byte that represents the
+    /// case in memory. A check at program start and a test verify for each label enum that this byte equals the index.
     @inlinable @inline(__always)
     package var ordinal: Int { Int(unsafe unsafeBitCast(self, to: UInt8.self)) }
 }
@@ -17,8 +16,8 @@ extension LabelValue {
 package struct LabelTable<Label: LabelValue, Element: Sendable>: Sendable {
     @usableFromInline let elements: [Element]
 
-    /// Creates the array: calls `make` once for each value of the metric label, in the order of `allCases`, and stores
-    /// the results.
+    /// Creates a lookup table with one element for each value of the metric label. Calls `make` to create each element,
+    /// in the order of `allCases`.
     package init(_ make: (Label) -> Element) {
         let labels = Array(Label.allCases)
         let isOrdered = labels.indices.allSatisfy { labels[$0].ordinal == $0 }

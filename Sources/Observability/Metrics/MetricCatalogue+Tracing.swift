@@ -40,7 +40,8 @@ extension MetricFamily {
         "hedgehog_tracing_export_bytes_total", "Bytes of the batches sent, counted for each attempt.",
         labels: ["encoding"])
 
-    // The metrics below exist only if the environment says that metrics or log records are sent to a collector.
+    // The `hedgehog_otlp_*` metrics exist only if environment variables turn on the export of metrics or log records to
+    // an OpenTelemetry collector.
     package static let otlpRecordsExported = counter(
         "hedgehog_otlp_records_exported_total",
         "Log records that the collector accepted, or, for the signal metrics, how often it accepted all metrics.",

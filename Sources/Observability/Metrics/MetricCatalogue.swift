@@ -1,8 +1,7 @@
-// The names, help texts, labels and buckets of all metrics. Dashboards and alerts outside this repository use the first
-// three metrics, so the names, labels and buckets of these three never change.
-//
-// A metric is on the metrics page once it has a sample. The list `catalogue` contains all metrics in their order on the
-// page.
+// The names, help texts, labels and buckets of all metrics. External dashboards and alerts use
+// `hedgehog_http_requests_total`, `hedgehog_http_request_duration_seconds` and `hedgehog_item_operations_total`, so
+// their names, labels and buckets never change. A metric is on the metrics page once it has a sample. The list
+// `catalogue` gives the order on the page.
 
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
@@ -195,9 +194,9 @@ extension MetricFamily {
         "Unix time since when there has always been a pending hint for the member; no pending hint is older. 0 without "
             + "pending hints.",
         labels: ["target_node"], unit: .seconds)
-    // The number of hints ever stored equals the sum of the delivered, superseded, expired and pending ones, even after
-    // a restart. The counter of stored hints has no label for why a hint was stored: the other four metrics lack that
-    // label, so the equation could not be checked for a single reason.
+    // The hint metrics satisfy stored = delivered + superseded + expired + pending, even after a restart. The counter
+    // of stored hints has no label for why a hint was stored: the four metrics on the right lack such a label, and both
+    // sides need the same labels to be compared.
     package static let hintsStored = counter(
         "hedgehog_replication_hints_stored_total",
         "Hints stored for a member, the sum of delivered, superseded, expired and pending hints. " + durable,

@@ -1,6 +1,6 @@
-// A handle tells where the numbers of a metric series are stored. It is made when a node, a table or a peer appears, or
-// at the first request with new label values, so that later updates of the series need no look-up by name. It is valid
-// only for the registry that made it, until its series is removed.
+// A metric handle tells where the numbers of one series are stored, so that updates need no look-up by name. The metric
+// registry returns the handle when the series is registered, for example for a new table. The handle is valid only with
+// that registry, and only until the series is removed.
 
 package struct Counter: Equatable, BitwiseCopyable, Sendable {
     let slot: Int32

@@ -1,10 +1,9 @@
 internal import Base
 
-/// The metrics of one node: its series, their numbers, and callbacks (observers) that add numbers kept elsewhere to the
-/// metrics page.
+/// The metrics of one node: its series, their values, and callbacks that add further samples at each scrape.
 ///
-/// Only the event loop may call its methods. Updates are integer additions without allocation. A wrong call, such as
-/// one with a label too many, is a bug of this program and ends the process.
+/// Only the event loop may call its methods. Updates are integer additions without allocation. Misuse, such as passing
+/// too many labels, is a bug of this program and ends the process.
 package final class MetricRegistry {
     private let slab: MetricSlab
     /// The upper bounds of the buckets of all histograms in one array, one histogram after another. The handle of a
@@ -19,8 +18,8 @@ package final class MetricRegistry {
 
     private let wallNanoseconds: () -> UInt64
 
-    /// Reserves the memory for all series. `maximumTables` is the maximum number of values of the `table` label.
-    /// `wallNanoseconds` returns the wall-clock time, which tells since when a series counts.
+    /// Creates the registry and reserves the memory for all metric series. `maximumTables` limits the number of values
+    /// of the `table` label. `wallNanoseconds` returns the wall-clock time, for the creation timestamps of series.
     package init(
         maximumTables: Int = ObservabilityLimits.tables, wallNanoseconds: @escaping () -> UInt64 = { 0 }
     ) {
@@ -138,7 +137,8 @@ extension MetricRegistry {
         if let exemplar { exemplars.offer(exemplar, nanoseconds: nanoseconds, at: bucket) }
     }
 
-    /// Stores a request as the exemplar of a counter that has counted it, with the duration of the request.
+    /// Attaches an exemplar, a link to the trace of one counted request, to `counter`. `nanoseconds` is the duration of
+    /// that request.
     package func attach(_ exemplar: Exemplar, nanoseconds: UInt64, to counter: Counter) {
         exemplars.offer(exemplar, nanoseconds: nanoseconds, at: Int(counter.slot))
     }
@@ -151,7 +151,8 @@ extension MetricRegistry {
 // MARK: Reading
 
 extension MetricRegistry {
-    /// Registers an observer, which adds samples to each metrics page, as many as it needs. It must not block.
+    /// Registers a callback that runs each time the metrics are collected, and may add any number of samples. The
+    /// callback must not block.
     package func observe(_ observer: @escaping (inout MetricSamples) -> Void) {
         observers.append(observer)
     }

@@ -35,9 +35,9 @@ package struct MetricSamples {
         add(family, labels, UInt64(bitPattern: value))
     }
 
-    /// Adds one sample of a gauge for each table, for gauges whose only label is the table. `value` computes the number
-    /// from the `source` of the table. With thousands of tables, this is faster than adding single samples, because the
-    /// gauge is looked up only once.
+    /// Adds one sample per table to a gauge whose only label is `table`. Each element of `tables` has a `source`, the
+    /// data from which `value` computes that table's sample. With thousands of tables, this is faster than adding
+    /// single samples, because the gauge is looked up only once.
     package mutating func tableGauges<Source>(
         _ family: MetricFamily, of tables: [(series: TableSeries, source: Source)], value: (Source) -> Int64
     ) {

@@ -18,8 +18,8 @@
 
     deinit { unsafe slots.deallocate() }
 
-    /// Reserves memory for the numbers of a new metric series: `slotCount` adjacent slots of eight bytes, all zero.
-    /// Returns the index of the first slot.
+    /// Reserves `slotCount` adjacent 64-bit values for a new metric series, for example for a histogram's bucket
+    /// counts. All start at zero. Returns the index of the first one in the array that all series share.
     func claim(_ slotCount: Int) -> Int {
         if let reused = free[slotCount]?.popLast() { return reused }
         let slot = claimedCount
@@ -34,8 +34,8 @@
         free[slotCount, default: []].append(slot)
     }
 
-    /// Reads or writes one stored number of a metric series. `slot` is the index of the number in the memory that all
-    /// series share.
+    /// Reads or writes one metric value, such as a counter or the count of a histogram bucket. `slot` is its index in
+    /// the array that holds the values of all series.
     subscript(slot: Int) -> UInt64 {
         @inline(__always) get {
             precondition(slot >= 0 && slot < capacity, "the slot belongs to another registry")
@@ -47,7 +47,7 @@
         }
     }
 
-    /// A copy of the numbers of all metric series, from which a metrics page is encoded while the numbers change. The
-    /// numbers of removed series are 0.
+    /// A snapshot of the values of all metric series, so that a metrics page can be encoded while the metrics are
+    /// updated. The values of removed series are 0.
     var copy: [UInt64] { unsafe Array(UnsafeBufferPointer(start: slots, count: claimedCount)) }
 }

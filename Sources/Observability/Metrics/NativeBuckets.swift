@@ -18,7 +18,8 @@ enum NativeBuckets {
         guard seconds > zeroSeconds else { return 0 }
         let significand = seconds.significand
         var index = seconds.exponent << schema
-        // The buckets between two powers of two end at the fourth roots of 2, 4, 8 and 16 times the lower power.
+        // A native histogram has four buckets between a power of two and the next. Their upper bounds are the lower
+        // power multiplied by 2^(1/4), 2^(2/4), 2^(3/4) and 2.
         if significand > 1 { index += 1 }
         if significand > 1.189_207_115_002_721 { index += 1 }
         if significand > 1.414_213_562_373_095 { index += 1 }

@@ -97,8 +97,8 @@ extension ProtobufWriter {
         self.bytes(field, bytes.span)
     }
 
-    /// Writes the labels of a series as attributes. `text` is their form on the metrics page, such as
-    /// `operation="get",table="a\"b"`.
+    /// Writes the Prometheus labels of a metric series as OTLP attributes. `text` has the labels in the Prometheus text
+    /// format, such as `operation="get",table="a\"b"`.
     fileprivate mutating func labels(_ field: Int, _ text: [UInt8]) {
         for (name, value) in TextFormat.decode(labels: text) { attribute(field, name, .bytes(value)) }
     }

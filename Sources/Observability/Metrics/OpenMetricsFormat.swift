@@ -1,8 +1,8 @@
 internal import Base
 
-// The parts of OpenMetrics 1.0 that differ from the Prometheus text format 0.0.4: the lines before the samples of a
-// metric, exemplars, and the last line. Samples are the same in both, except that a scraper may ask for `_created`
-// samples. They are left out otherwise, because a scraper that does not know them stores them as separate series.
+// The parts of OpenMetrics 1.0 that differ from the Prometheus text format 0.0.4: the metadata lines such as `# TYPE`,
+// exemplars, and the final `# EOF`. OpenMetrics also has `_created` samples. These are written only if the scraper asks
+// for them, because a scraper that does not know them stores them as separate series.
 
 enum OpenMetricsFormat {
     static let end: StaticString = "# EOF\n"
@@ -29,8 +29,8 @@ enum OpenMetricsFormat {
         ["seconds", "bytes"].first { name.hasSuffix("_" + $0) }
     }
 
-    /// Appends an OpenMetrics exemplar after the value of a sample. The names and values of its two labels have 63
-    /// characters together; OpenMetrics allows 128.
+    /// Appends an OpenMetrics exemplar after the value of a sample. The exemplar's labels, `trace_id` and `span_id`,
+    /// take 63 characters with their values, which is within the OpenMetrics limit of 128.
     static func append(_ entry: ExemplarStore.Entry, to text: inout [UInt8]) {
         text.append(" # {trace_id=\"")
         entry.exemplar.traceID.append(to: &text)

@@ -4,8 +4,9 @@ internal import Base
 // package `io.prometheus.client`.
 
 extension Exposition {
-    /// Returns the metrics page in Protocol Buffers, one slice for each metric. Call it on a worker thread: a metric
-    /// begins with its length, so it cannot be encoded a few series at a time.
+    /// Encodes all metrics in Prometheus's Protocol Buffers format, one byte array per metric family. Call it on a
+    /// worker thread: a family has a length prefix and must be encoded in one step, which could block the event loop
+    /// for too long.
     package func encodedProtobuf() -> [[UInt8]] {
         zip(families, observed).compactMap { registered, samples in
             guard !registered.series.isEmpty || !samples.isEmpty else { return nil }
@@ -76,8 +77,8 @@ extension ProtobufWriter {
         }
     }
 
-    /// Writes the counts of a native histogram: first that of the durations that count as zero, then all buckets from
-    /// the first to the last that is not empty, each as its difference to the one before.
+    /// Writes the counts of a Prometheus native histogram. The zero bucket comes first. The other buckets follow,
+    /// without the empty ones at both ends; each count is encoded as the difference from the previous bucket's count.
     fileprivate mutating func nativeBuckets(_ counts: ArraySlice<UInt64>) {
         signed(5, Int64(NativeBuckets.schema))
         double(6, NativeBuckets.zeroSeconds)

@@ -1,5 +1,6 @@
 /// One series of a metric: a line of the metrics page, or all lines of a histogram. `labels` is the text between the
-/// braces of these lines; `slot` tells where the first number of the series is stored.
+/// braces of these lines. `slot` is the index of the series' value, or of a histogram's first bucket, in the array that
+/// holds the values of all metrics.
 struct Series: Sendable {
     let labels: [UInt8]
     let slot: Int
@@ -8,7 +9,8 @@ struct Series: Sendable {
     let createdNanoseconds: UInt64
 }
 
-/// A registered metric: its series in order of registration, and the text that is the same on every metrics page.
+/// A registered metric with its series, in order of registration. It also caches the output that is the same in every
+/// scrape, such as the `# HELP` and `# TYPE` lines.
 struct RegisteredFamily: Sendable {
     let family: MetricFamily
     let firstBound: Int

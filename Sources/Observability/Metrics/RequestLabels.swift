@@ -13,10 +13,11 @@ package enum RequestOperation: String, LabelValue {
     case incrementItem = "increment_item"
     /// A deletion of all items whose keys begin with a prefix.
     case deleteItems = "delete_range"
-    /// Several operations on items of one table in one request, which `hedgehog_coordinator_requests_total` counts one
-    /// by one.
+    /// A batch request: several operations on items of one table. The metric `hedgehog_coordinator_requests_total`
+    /// counts each of these operations separately.
     case batch
-    /// An import of any number of items in one request. `hedgehog_coordinator_requests_total` counts each item.
+    /// The metric label for a request that imports many items. The metric `hedgehog_coordinator_requests_total` counts
+    /// each imported item as a separate request.
     case importItems = "import"
     case exportItems = "export"
     case scanItems = "scan_items"
@@ -30,17 +31,17 @@ package enum RequestOperation: String, LabelValue {
     /// The received bytes are not a valid HTTP request.
     case invalid
 
-    /// Whether the requests of this operation are messages between nodes. Such a message carries many operations, which
-    /// `hedgehog_replication_*` counts one by one. Counted or logged as HTTP requests, the messages would outnumber the
-    /// requests of clients.
+    /// Whether this kind of HTTP request is traffic between nodes: replication or heartbeats. Such requests would
+    /// outnumber those of clients in the HTTP metrics and the access log. The metrics `hedgehog_replication_*` count
+    /// the reads and writes that they carry instead.
     package var isBetweenNodes: Bool { self == .replicate || self == .gossip }
 
     /// Whether the operation is an import or an export. Its requests have no size limit, so one that takes long does
     /// not count as slow.
     package var lastsAsLongAsItsData: Bool { self == .importItems || self == .exportItems }
 
-    /// The HTTP method of nearly all requests of this operation. Series with this method are registered before the
-    /// first request.
+    /// The HTTP method that this API operation normally uses, such as PUT for storing an item. Request counters with
+    /// this method are registered in advance, so that the metrics page shows them before the first request.
     var usualMethod: RequestMethod {
         switch self {
         case .createTable, .incrementItem, .batch, .importItems, .replicate, .gossip: .post
@@ -53,8 +54,8 @@ package enum RequestOperation: String, LabelValue {
         }
     }
 
-    /// The status code of nearly all responses of this operation: the code for its success, or the error code if the
-    /// operation stands for requests without a route or for input that is not HTTP.
+    /// The most common HTTP status code for this kind of request, such as 201 for creating a table. The metric series
+    /// that counts responses with this code is created in advance, so that it starts at 0.
     var usualCode: Int {
         switch self {
         case .createTable: 201
@@ -141,10 +142,10 @@ package enum RejectionReason: String, LabelValue {
 
 /// The reason for answering a request with 503 to protect the node.
 package enum ShedReason: String, LabelValue {
-    /// The node answered 503 because the queue of writes for the commit thread is full.
+    /// The node answered 503 because the queue of writes waiting to be committed to RocksDB is full.
     case queueFull = "queue_full"
-    /// The node answered 503 because too many connections are open, because too many scans or lists of tables wait,
-    /// or because the request bodies that are arriving have reached their memory limit.
+    /// The node answered 503 because it reached one of these limits: open connections, queued requests to scan a table
+    /// or to list the tables, or memory for incoming request bodies.
     case overloaded = "crowded"
     /// The node answered 503 because it is shutting down.
     case draining

@@ -25,12 +25,13 @@ package final class ScrapeMetrics {
     }
 
     package enum Admission: Equatable {
-        /// The metrics page can be rendered now.
+        /// The requested metrics page may be rendered at once, because the limit on concurrent scrapes is not reached.
         case begin
         /// The metrics page must wait until other pages are finished. Waiting pages are rendered in the order in which
         /// they were requested.
         case wait
-        /// Too many metrics pages wait already, so the request must be refused. The refusal is counted already.
+        /// The scrape must be refused, because too many scrapes already wait for their metrics page. The caller need
+        /// not count the refusal in the metrics: `admit` has done that.
         case refuse
     }
 
@@ -51,9 +52,9 @@ package final class ScrapeMetrics {
         return .wait
     }
 
-    /// Must be called when a metrics page whose rendering has begun was sent or given up. `answer` is nil if the
-    /// connection was closed before a response could be sent. Returns true if other pages wait; the caller must then
-    /// render the page that has waited longest.
+    /// Records the end of a scrape. Must be called once for every scrape whose response began to be rendered. `answer`
+    /// is nil if the connection closed before a response could be sent. Returns true if other scrapes are queued; the
+    /// caller must then serve the oldest of them.
     package func end(_ answer: Answer?, nanoseconds: UInt64) -> Bool {
         precondition(running > 0, "a metrics page ended twice")
         registry.add(-1, to: inFlight)

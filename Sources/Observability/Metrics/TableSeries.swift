@@ -1,13 +1,13 @@
-/// All metric series that have the same value of the `table` label. The API keeps them together with each table, so
-/// that counting a request needs no look-up by name. Only the event loop may use it.
+/// All metric series that have the same value of the `table` label. The HTTP API keeps a reference to one such object
+/// for each table, so that counting a request needs no look-up by name. Only the event loop may use this class.
 package final class TableSeries {
     /// The value of the `table` label: the name of the table, `__other__` for all tables beyond the configured number
     /// of labels, or empty for requests that concern no existing table.
     package let label: String
     /// The label and its value as they stand on the metrics page: `table="users"`.
     let encodedLabel: [UInt8]
-    /// Whether these series count the requests for several tables together, because there are more tables than the
-    /// configured number of values of the `table` label.
+    /// Whether these series have the label `table="__other__"`. Only a limited number of tables get series of their
+    /// own; requests to all further tables are counted together under that label.
     var isShared: Bool { label == HTTPMetrics.otherLabel }
 
     struct Request: BitwiseCopyable {
@@ -30,12 +30,12 @@ package final class TableSeries {
     /// The metric series of requests that use the usual HTTP method of their operation, such as GET for reading an
     /// item: one for each operation and status class.
     private let usual = HandleTable<Request>(count: cellCount)
-    /// The metric series of requests that use another HTTP method than the usual one of their operation: one for each
-    /// method, operation and status class.
+    /// The metric series of requests with an uncommon HTTP method for their operation, such as HEAD instead of GET for
+    /// reading an item. The dictionary key combines method, operation and status class (such as 2xx) into one number.
     private var unusual: [Int: Request] = [:]
-    /// Counters that are on the metrics page at 0 until the first request is counted in them: those for the usual HTTP
-    /// method of each operation, such as GET for reading an item. A latency histogram has fifteen lines on that page,
-    /// so it is registered only with the first request that it counts.
+    /// Request counters that are registered in advance, so that the metrics page shows them as 0 before their first
+    /// request. They cover only an operation's usual HTTP method, such as GET for reading an item. Latency histograms
+    /// are not registered in advance, because each adds fifteen lines to the page.
     private var expected: [Int: Counter] = [:]
     private let items: LabelTable<ItemOperation, Item>
     private(set) var retiredAtNanoseconds: UInt64?
@@ -60,8 +60,8 @@ package final class TableSeries {
     }
 
     /// Returns the metric series of requests with this operation, method and status class, and registers it on first
-    /// use. `unusualKey` is nil if the HTTP method is the usual one of the operation, such as GET for reading an item;
-    /// otherwise it is the key under which the series is stored.
+    /// use. Series with an unexpected HTTP method for their operation are cached in the dictionary `unusual`.
+    /// `unusualKey` is the key in that dictionary, computed from the three labels; nil for the expected method.
     @inline(never)
     private func lookUp(
         _ method: RequestMethod, _ operation: RequestOperation, _ status: StatusClass, _ unusualKey: Int?,
@@ -83,8 +83,8 @@ package final class TableSeries {
         return series
     }
 
-    /// Puts the counter of an operation's requests with its usual HTTP method on the metrics page, at 0, before the
-    /// first such request.
+    /// Registers a request counter in advance, so that the metrics page shows it as 0. It counts requests with the
+    /// given operation and status class that use the operation's usual HTTP method, such as GET for a read.
     func expect(_ operation: RequestOperation, _ status: StatusClass, _ registry: MetricRegistry) {
         let cell = operation.ordinal * StatusClass.allCases.count + status.ordinal
         expected[cell] = registry.counter(

@@ -68,8 +68,8 @@ enum TextFormat {
     }
 }
 
-/// The text on the metrics page that is the same for all series of one metric. It includes the braces and commas around
-/// the labels, which depend only on whether the metric has labels.
+/// The pieces of Prometheus text that all series of one metric share: the `# HELP` and `# TYPE` lines, the metric name,
+/// and the punctuation around the labels.
 struct FamilyText: Sendable {
     /// The lines `# HELP` and `# TYPE` before the samples of a metric, in the Prometheus text format.
     let header: [UInt8]

@@ -29,8 +29,8 @@ package struct Baggage: Equatable, Sendable {
         self.init(bytes: list)
     }
 
-    /// Calls `body` with the key and the decoded value of each entry. Properties of an entry, which follow its value
-    /// after a semicolon, are left out.
+    /// Calls `body` with the key and the percent-decoded value of each entry in the W3C `baggage` header. Properties
+    /// after a semicolon are dropped: `a=1;p` gives the key `a` and the value `1`.
     func forEachValue(_ body: (_ key: String, _ value: String) -> Void) {
         Self.forEachEntry(of: bytes.span) { entry in
             let text = String(repairing: entry)

@@ -17,7 +17,7 @@ struct OpenSpans {
         return nil
     }
 
-    /// Adds a span that has started. No other open span may have its id.
+    /// Adds a span to this table of spans that have started and not ended. Its id must not be in the table yet.
     mutating func insert(_ span: ActiveSpan) {
         // The hash table is at most half full, so a search visits only two or three entries.
         if count * 2 >= places.count { grow() }
@@ -30,7 +30,7 @@ struct OpenSpans {
         count += 1
     }
 
-    /// Removes a span that has ended. Does nothing if no open span has this id.
+    /// Removes the span with this id from the set of unfinished spans. Does nothing if the set has no such span.
     mutating func remove(_ id: SpanID) {
         var hole = home(of: id)
         while let span = places[hole], span.spanID != id { hole = next(hole) }

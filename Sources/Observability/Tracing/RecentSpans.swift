@@ -1,10 +1,9 @@
 /// The spans that ended most recently on this node, stored in memory so that `hedgehogctl trace` works without a
 /// collector. When the buffer is full, the oldest spans are removed.
 ///
-/// Only the first spans of each wall-clock second are stored. Nodes with synchronised clocks thus store spans at the
-/// same moments, and keep their parts of the same traces. If a busy node stored all spans, the buffer would hold only
-/// those of the last twentieth of a second. The node would also run more slowly, because freeing an old span, whose
-/// memory is no longer in the processor's cache, takes longer than making a new one.
+/// In each wall-clock second, spans are stored until a fixed number is reached, and the rest are skipped. Nodes with
+/// synchronised clocks thus keep spans of the same traces. Without this limit, the buffer of a busy node would cover
+/// only about 50 ms, and constantly freeing old spans would slow the node down.
 package struct RecentSpans {
     private var ring: SpanRing
     private let maximumBytes: Int

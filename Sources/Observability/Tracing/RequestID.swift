@@ -6,7 +6,8 @@ internal import Base
 package struct RequestID: Equatable, Sendable {
     private enum Storage: Equatable, Sendable {
         case given([UInt8])
-        /// A generated request id, the 16 bytes of a UUID. Most requests have one, and it needs no allocation.
+        /// A UUID that a node generated as the request id. This is the usual case, so the 16 bytes are stored as two
+        /// integers to avoid a heap allocation.
         case generated(high: UInt64, low: UInt64)
     }
 

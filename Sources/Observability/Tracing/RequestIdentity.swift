@@ -6,12 +6,12 @@ package enum FieldPlace: Equatable, Sendable {
     case repeated
 }
 
-/// The positions of those header fields of a request that identify the request and its trace.
+/// The byte ranges, within an HTTP request head, of the header fields that carry the request id and the trace context.
 package struct IdentityFields: Sendable {
     package var requestID: FieldPlace
     package var traceID: FieldPlace
     package var traceparent: FieldPlace
-    /// The positions of all `tracestate` header fields, from the first to the last: a request may have several.
+    /// The byte ranges of all `tracestate` header fields within the request head, in order. A request may have several.
     package var tracestate: [Range<Int>]
     /// The positions of all `baggage` header fields in the request head, from the first to the last: a request may have
     /// several.

@@ -81,8 +81,8 @@ extension SpanRecord {
         return max(0, count - limits.attributes)
     }
 
-    /// The attributes of the span, at most as many as the limit allows. They include those that are computed only when
-    /// the span is exported or shown.
+    /// The attributes of the span, up to the configured maximum number per span. They include those that are computed
+    /// only when the span is exported or shown.
     package var attributes: [SpanAttribute] {
         var attributes: [SpanAttribute] = []
         forEachAttribute { attributes.append(SpanAttribute($0, $1)) }
@@ -143,7 +143,7 @@ package struct SpanLimits: Equatable, Sendable {
     package var attributes = 128
     package var events = 128
     package var links = 128
-    /// The maximum length in bytes of the text value of an attribute. A longer text is cut.
+    /// The maximum length of a span attribute's string value, in bytes. A longer value is truncated.
     package var attributeValueBytes = Int.max
 
     package init() {}

@@ -91,12 +91,12 @@ extension Tracer {
             startNanoseconds: startNanoseconds, wallOffset: wallOffset)
     }
 
-    /// Makes a random trace id for work of this node that no client requested, such as an anti-entropy session. The
-    /// trace is not recorded yet: `enter` decides that.
+    /// Makes a random trace id for work that no client requested, such as an anti-entropy session. Whether the trace is
+    /// recorded is decided later, when its first span is to start.
     package func makeTrace() -> TraceContext { TraceContext(using: &random) }
 
-    /// Starts a new trace for work that the node does on its own, such as the replay of hints. The limits on new traces
-    /// do not apply.
+    /// Starts a new trace for work that the node does on its own, such as the replay of hints. The limits on the number
+    /// of new traces per second do not apply to it.
     package func begin(_ name: String, _ kind: SpanRecord.Kind) -> ActiveSpan {
         let trace = TraceContext(using: &random)
         return begin(
@@ -104,9 +104,9 @@ extension Tracer {
             name, kind, startNanoseconds: now, wallOffset: wallOffset)
     }
 
-    /// Starts a child of a span that was started on this node or in another process. `context` has the headers
-    /// `tracestate` and `baggage` that came with a call from another node; the child of a span of this node inherits
-    /// them from its parent instead. `startNanoseconds` is on the monotonic clock; nil means now.
+    /// Starts a child span of `parent`, which may belong to another process. If the parent is open on this node, the
+    /// child inherits its `tracestate` and `baggage` headers. Otherwise the child takes these headers from `context`.
+    /// `startNanoseconds` is on the monotonic clock; nil means now.
     package func begin(
         _ name: String, _ kind: SpanRecord.Kind, traceID: TraceID, parent: SpanID, isRemote: Bool, flags: TraceFlags,
         context: CallerContext = .empty, startNanoseconds: UInt64? = nil

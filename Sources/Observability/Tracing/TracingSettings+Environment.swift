@@ -105,7 +105,8 @@ extension TracingSettings {
         hasExemplars = reader.choice(
             "OTEL_METRICS_EXEMPLAR_FILTER", of: ["trace_based": true, "always_off": false], default: "trace_based")
         guard !isDisabled else { return }
-        // The value `prometheus` turns the export of metrics off, because Prometheus reads the metrics page itself.
+        // `OTEL_METRICS_EXPORTER=prometheus` means that no metrics are pushed, because Prometheus scrapes the metrics
+        // page itself.
         let metricExporters = ["otlp": true, "none": false, "prometheus": false]
         if reader.choice("OTEL_METRICS_EXPORTER", of: metricExporters, default: "none") {
             metricsCollector = Self.collector(for: .metrics, &reader)
@@ -179,8 +180,8 @@ extension TracingSettings {
 
     private static let standardEndpoint = "http://localhost:4318"
 
-    /// Returns the URL of the collector for one signal, or nil if the configured value is not a URL: a guess could send
-    /// telemetry to the wrong place.
+    /// Returns the URL of the OpenTelemetry collector for traces, metrics or logs, as `signal` selects. Returns nil if
+    /// the configured value is not a URL, because a guess could send telemetry to the wrong place.
     private static func endpoint(_ signal: TelemetrySignal, _ reader: inout EnvironmentReader) -> String? {
         let names = Self.names("ENDPOINT", signal)
         let name = reader.first(names)

@@ -35,8 +35,8 @@ package struct TracingSettings: Equatable, Sendable {
         package var queueSize = 2_048
         package var batchSize = 512
 
-        /// For the export of metrics: the values of all metrics are exported together as one record. It is sent
-        /// immediately, and one more record can wait while it is being sent.
+        /// The batch settings for exporting metrics. One snapshot of all metrics counts as one element of the export
+        /// queue. A snapshot is sent at once, and at most one more waits meanwhile.
         package static let metrics = {
             var batching = Batching()
             (batching.delayMilliseconds, batching.queueSize, batching.batchSize) = (0, 1, 1)
@@ -55,7 +55,7 @@ package struct TracingSettings: Equatable, Sendable {
     }
 
     package enum SpanNames: String, CaseIterable, Sendable {
-        /// Spans of requests are named `http.request`, as in the dashboards of this project.
+        /// The span of every HTTP request is named `http.request`, the name that this project's dashboards expect.
         case seed
         /// Spans of requests are named `GET /api/v1/...`, as in the semantic conventions of OpenTelemetry.
         case semconv
@@ -82,7 +82,7 @@ package struct TracingSettings: Equatable, Sendable {
     package var logsCollector: Collector?
     package var metricsIntervalMilliseconds = 60_000
     package var logBatching = Batching.logs
-    /// Whether the metrics page has exemplars, which name a recorded trace as an example for a number.
+    /// Whether the metrics page has exemplars, which link a histogram bucket or a counter to a recorded trace.
     package var hasExemplars = true
     /// Whether the node logs a line when spans, metrics or log records could not be sent to a collector.
     package var logsProblems = true

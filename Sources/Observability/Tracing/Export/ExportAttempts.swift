@@ -7,15 +7,16 @@ package struct ExportAttempts: Sendable {
         /// The connection to the collector failed, or it was closed before a response arrived. The batch can be sent
         /// again.
         case unanswered
-        /// The attempt to send a batch timed out, or the response was too long or not HTTP. The collector has perhaps
-        /// accepted the batch, so it is not sent again.
+        /// Sending a batch of telemetry to the OTLP collector timed out, or the response was too long or not HTTP. The
+        /// collector may have accepted the batch, so the batch is not sent again.
         case unusable
     }
 
     package enum Verdict: Equatable, Sendable {
         case done
         case retry(afterMilliseconds: UInt64)
-        /// The batch of spans must be dropped, and nothing exported for `pauseMilliseconds`.
+        /// The export failed and is not retried. The exporter must drop this batch of spans and wait
+        /// `pauseMilliseconds` before it sends the next one.
         case giveUp(pauseMilliseconds: UInt64)
     }
 

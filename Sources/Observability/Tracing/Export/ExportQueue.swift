@@ -43,8 +43,8 @@ package struct ExportQueue {
     package var isEmpty: Bool { count == 0 }
     /// Whether the queue contains a full batch, which can be exported without waiting for more spans.
     package var hasFullBatch: Bool { !batches.isEmpty }
-    /// Whether the export queue has room for the spans of new traces. Its last quarter is reserved for spans of traces
-    /// that have already started; while only that is free, few new traces are recorded.
+    /// Whether the span export queue is at most three quarters full. Above that level, the tracer limits how many new
+    /// traces it records, to leave room for the spans of traces that have already started.
     package var hasRoomForNewTraces: Bool { count <= capacity / 4 * 3 && byteCount <= maximumBytes / 4 * 3 }
 
     /// Appends a span that has ended. Returns false, without storing the span, if the queue is full.

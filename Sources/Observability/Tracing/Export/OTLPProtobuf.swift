@@ -1,10 +1,10 @@
 internal import Base
 
-/// The OTLP message `ExportTraceServiceRequest` in Protocol Buffers: one resource, one scope and its spans. The
-/// messages for metrics and for log records have the same fields around their records.
+/// Encodes the OTLP message `ExportTraceServiceRequest` in Protocol Buffers: one resource, one scope and its spans.
+/// Export requests for metrics and logs have the same outer structure, so they are built here too.
 ///
-/// The field numbers are from opentelemetry-proto 1.x, `collector/trace/v1` and `trace/v1`. Counts and texts that have
-/// their default value are left out, as in proto3; attribute values are always written.
+/// The field numbers are from opentelemetry-proto 1.x, `collector/trace/v1` and `trace/v1`. Counts of 0 and empty
+/// strings are left out, as in proto3; attribute values are always written.
 enum OTLPProtobuf {
     /// Appends a span to the encoded spans that `bytes` contains, as a field of the OTLP message `ScopeSpans`.
     static func append(_ span: SpanRecord, to bytes: inout [UInt8]) {

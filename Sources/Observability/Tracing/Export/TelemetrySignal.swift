@@ -12,8 +12,8 @@ package enum TelemetrySignal: String, LabelValue {
         }
     }
 
-    /// The name of the metric that counts the records that were dropped instead of exported. Log lines about the export
-    /// refer to it.
+    /// The name of the metric that counts telemetry of this kind, such as spans, that was dropped instead of exported.
+    /// Log lines about the export name this metric.
     package var dropMetric: String {
         self == .traces ? MetricFamily.tracingSpansDropped.name : MetricFamily.otlpRecordsDropped.name
     }

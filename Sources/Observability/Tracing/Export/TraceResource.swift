@@ -21,8 +21,9 @@ package struct TraceResource: Equatable, Sendable {
         }
     }
 
-    /// Makes the attributes of the resource. Attributes from `OTEL_RESOURCE_ATTRIBUTES` override the facts about the
-    /// process, except the `telemetry.sdk` attributes, which identify the software that produced the data.
+    /// Builds the OpenTelemetry resource attributes, which describe this process. Values from
+    /// `OTEL_RESOURCE_ATTRIBUTES` override those from `facts`, such as the host name. They do not override the
+    /// `telemetry.sdk` attributes, which identify the software that produced the data.
     package init(_ facts: Facts, _ settings: TracingSettings) {
         scopeVersion = facts.version
         let own = Self.attributes(
