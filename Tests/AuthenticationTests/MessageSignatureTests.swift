@@ -17,8 +17,8 @@ import Testing
         Array(signed.headerLine.utf8)[(SignatureField.signature.utf8.count + 2)...]
     }
 
-    /// Signs a message for a node. To prevent replays, the signature includes a random number that the receiving node
-    /// has chosen (its challenge), which the signer learns first if necessary.
+    /// Signs a test message for `verifier`. To prevent replays, a signature must cover the verifier's challenge, a
+    /// random number. If `signer` does not have the challenge yet, this function passes it in and signs again.
     private func sign(_ body: [UInt8], by signer: MessageSigner) throws -> MessageSigner.Signed {
         let first = signer.sign(body, path: "/p", to: "a")
         guard signer.learn(challenge: verifier.challengeText, from: "a", answering: first) else { return first }

@@ -35,8 +35,8 @@ import Testing
             if text[index] < 0x20 { isFromSpace = false }
             if text[index] > 0x7E { isToTilde = false }
         }
-        // The test checks three searches for bytes against a simple loop. It does so in one assertion, because a
-        // million separate assertions are slow.
+        // The fast searches for a quote, a byte below 0x20 and a byte above 0x7E must agree with a byte-by-byte loop.
+        // One check covers all three, because a million separate assertions are slow.
         let areSame = text.allSatisfy { $0.bitmask(of: 0x22) == 0 } == isFreeOfQuotes
             && text.allSatisfy { $0.bitmask(below: 0x20) == 0 } == isFromSpace
             && text.allSatisfy { $0.bitmask(above: 0x7E) == 0 } == isToTilde

@@ -101,8 +101,8 @@ def count_instructions(test):
         began = time.monotonic()
         busy = profiled(lambda method=method: clients.perform(method, test.values.requests))
         seconds = time.monotonic() - began
-        # The node also works while no requests arrive, for example to measure its own load. The cost of that is
-        # measured for the same time, and subtracted from the cost of the requests.
+        # An idle node also does work, such as measuring its own load. So it is profiled while idle for as long as the
+        # requests took, and that cost is subtracted from the cost of the requests.
         idle = profiled(lambda seconds=seconds: time.sleep(seconds))
         results[method] = [max(0, one - other) / test.values.requests for one, other in zip(busy, idle)]
     node.terminate(timeout_seconds=60)

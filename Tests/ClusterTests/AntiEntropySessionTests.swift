@@ -96,8 +96,8 @@ import Testing
     ])
     func pages(ours: Int, theirs: Int) throws {
         let all = keys(ofLeaf: 3, count: max(ours, theirs))
-        // In this test, node 0 has the first `ours` keys of a leaf and node 1 the last `theirs` keys. One key is left
-        // out on each node, so that the two replicas differ even if both numbers are equal.
+        // From the keys of one Merkle tree leaf, node 0 stores the first `ours` and node 1 the last `theirs`. Each
+        // node skips a different key, so that the replicas differ even if `ours` equals `theirs`.
         for key in all.prefix(ours) where key != all[7] { group.plant("a", key, clock: 5, on: [0]) }
         for key in all.suffix(theirs) where key != all[all.count - 8] { group.plant("a", key, clock: 5, on: [1]) }
         let held = group.nodes.map { $0.store.state.items }
@@ -296,8 +296,8 @@ import Testing
     @Test("A recovering node does not recover from a peer that does not vote", arguments: [true, false])
     func unconfirmedPeer(isEmpty: Bool) throws {
         if !isEmpty { group.plant("a", clock: 5, on: [0]) }
-        // In this test, node 1 has just started. Its disk was perhaps rolled back, and no other member has confirmed
-        // the disk yet, so the answers of node 1 do not count towards read quorums.
+        // Node 1 has just started, and no peer has checked yet that its disk was not rolled back to an older copy.
+        // Until then, the answers of node 1 do not count towards read quorums.
         group.unconfirmed = [1]
         let outcome = try #require(group.compare(0, with: 1, takesAll: true))
         #expect(outcome.inSync.isEmpty)

@@ -1,8 +1,8 @@
 @testable import Cluster
 import Testing
 
-/// Tests of eventual writes of several items that their coordinator sends together. In a group of three, every node is
-/// a replica of every key.
+/// Tests of bulk writes, in which a coordinator sends several items to each replica together, with eventual
+/// consistency. The test cluster has three nodes, and each node is a replica of every key.
 @Suite struct BulkWriteTests {
     private let group: ReplicaGroup
 

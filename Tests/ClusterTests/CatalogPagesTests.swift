@@ -4,8 +4,8 @@ import Testing
 
 /// Tests of table catalogs that are too long for one heartbeat.
 @Suite struct CatalogPagesTests {
-    /// Returns a cluster whose heartbeats carry the states of at most eight tables: the four that changed last, and
-    /// four others.
+    /// Returns a test cluster in which a heartbeat describes at most eight tables: the four that changed last, and the
+    /// next four in a pass through the whole table catalog.
     private static func cluster(names: Int = 90_000) throws -> MemberGroup {
         try MemberGroup.bootstrapped {
             $0.catalogLimits.latestChanges = 4
@@ -45,9 +45,9 @@ import Testing
             try? GossipMessage(decoding: $0.bytes).catalog.count
         }
         #expect(carried.max() == 8)
-        // The test expects 35 entries in the catalog: thirty for dropped tables, one for a live table, and four that
-        // are no tables. One of these tells how old the deletions are, and the other three say, for each member, that
-        // it supports conditional writes.
+        // The table catalog has 35 names: 30 dropped tables, one live table, and four pseudo-tables by which members
+        // share metadata. One pseudo-table holds the time counter by which dropped tables expire. Each of the three
+        // members uses another to announce its support for conditional writes.
         #expect(group.member(2).catalog.nameCount == 35)
         group.run(milliseconds: 3_000)
         let idle = group.arrived.suffix(6).compactMap { try? GossipMessage(decoding: $0.bytes).catalog.count }

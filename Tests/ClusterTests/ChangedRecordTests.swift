@@ -86,8 +86,8 @@ import Testing
         }
     }
 
-    /// The test compares an encoded cluster record with fixed bytes, because users may have such records on their
-    /// disks. Another encoding needs a new format number.
+    /// The test compares an encoded cluster configuration with fixed bytes, because configurations on users' disks must
+    /// stay readable. A change of the encoding needs a new format number.
     @Test("The bytes of a record that follows another one never change")
     func frozen() throws {
         let record = ClusterRecord(

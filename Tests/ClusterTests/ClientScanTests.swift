@@ -65,9 +65,9 @@ private func run(_ rows: Rows, limit: Int, reverse: Bool, after: [UInt8]? = nil)
                 #expect(outcome.keys == expected, "every \(every)")
                 #expect(outcome.progress == (live.count > limit ? .itemsFollow : .complete), "every \(every)")
                 let walked = live.count > limit ? every * (limit + 1) : count
-                // The test limits the rounds and the rows of a scan, to show that the scan reads little more than it
-                // returns. It allows for ten rounds that read only few rows, and for a last round that reads more rows
-                // than needed.
+                // A scan reads rows in several rounds. The test limits the number of rounds and of rows, to show that
+                // the scan reads little more than it must. The limits allow for ten small rounds, and for a last round
+                // that reads more rows than needed.
                 #expect(outcome.rounds <= 10 + walked / (ClientScan.rowsPerRound / 2), "every \(every)")
                 #expect(outcome.requestedRows <= 5 * walked + 2 * ClientScan.rowsPerRound, "every \(every)")
             }

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests of how a node chooses, among the wall clocks of all members, the one that cluster time follows. Each clock is
-/// given by its offset from true time in milliseconds.
+/// Tests of how a node chooses, among the wall clocks of all members, the one by which it timestamps writes. The tests
+/// give each clock as its offset from true time, in milliseconds.
 @Suite struct ClockChoiceTests {
     private static let day: Int64 = 86_400_000
 
@@ -66,9 +66,9 @@ import Testing
 
     @Test("Stored time corrects an equally wrong clock after a restart, and never goes back", arguments: [
         (5_000, 5_000, 0), (-5_000, -5_000, 0), (0, 0, 0),
-        // In this test case, the wall clock was wrong before the restart, and the node stored its error. The clock was
-        // set right while the node was down. So the node corrects a clock that is right, and its cluster time is wrong
-        // until other members answer.
+        // In these test cases, the node saved that its wall clock was an hour off, and the clock was corrected while
+        // the node was down. After the restart, the node still compensates for that hour. So its time is wrong until it
+        // has compared clocks with other members.
         (3_600_000, 0, -60_000), (-3_600_000, 0, 3_600_000),
         // In this test case, the machine has no battery for its clock, which shows a time in the 1970s after a restart.
         (0, -1_700_000_000_000, -60_000),

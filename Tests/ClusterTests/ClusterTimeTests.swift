@@ -14,8 +14,8 @@ import Testing
         group.nodes[index].clock.wallMilliseconds = UInt64(wall)
     }
 
-    /// The error of cluster time on a node: by how many milliseconds it is ahead of the first node's wall clock, which
-    /// is right.
+    /// Returns by how many milliseconds the node's estimate of the cluster-wide time is ahead of the true time. In
+    /// these tests, the wall clock of node 0 shows the true time.
     private func error(_ index: Int) -> Int64 {
         Int64(group.member(index).dependencies.time.milliseconds) - Int64(group.nodes[0].clock.wallMilliseconds)
     }

@@ -67,9 +67,9 @@ import Testing
             node.store.submit(fence: fence, at: RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)) { _ in }
             node.store.settle()
         }
-        // In this test, only node 2 stores the put; the other nodes refuse it, because they have promised a conditional
-        // write to accept no older version. So node 2 tries again under a new version, and the test network holds back
-        // the messages of that attempt.
+        // Only node 2 stores the put. The other nodes refuse it, because the test has made them refuse low versions of
+        // the key, as a conditional write would. Node 2 then retries the put with a higher version, and the test
+        // network holds back the messages of that retry.
         group.held = { message in
             message.from == 2 && (message.isConditionalWrite || message.isFence && message.to == 2)
                 || message.from == 0 && message.isFence && message.to == 1
@@ -231,9 +231,9 @@ extension ReplicaGroup {
         }
     }
 
-    /// A fence is a replica's promise to a conditional write to refuse older writes of a key. Member `other` has lost
-    /// its fences with its disk, and asks a node to write each fenced key again under a new version, which ends the
-    /// fence. Returns true if the node has no fence left that the lost disk may have had, too.
+    /// Asks `node` to resolve its pending conditional writes of keys that it shares with `other`. Returns true if none
+    /// is pending. Member `other` needs this after losing its disk, because it has also lost the Paxos promises that it
+    /// made for those writes.
     fileprivate func settleFences(of node: MemberIndex, for other: MemberIndex) -> Bool {
         nodes[node].replica.settleFences(olderThanMilliseconds: 0, with: other) == .stored
     }

@@ -2,8 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests with failure schedules of writes. The part of a test name in square brackets describes a failure that would
-/// happen without the rule under test.
+/// Tests writes under specific sequences of faults, such as a timeout followed by a retry. Square brackets in a test
+/// name describe the bug that the test guards against.
 @Suite struct FailureScheduleTests {
     @Test("[A replica write that times out and is retried becomes a second write] All copies have one version")
     func timedOut() throws {

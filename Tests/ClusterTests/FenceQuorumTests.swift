@@ -2,16 +2,16 @@ import Testing
 
 @testable import Cluster
 
-/// Tests that a strong operation asks a fence quorum (the largest of R, N - W + 1 and a majority), and not only R
-/// replicas, in two cases: before a write chooses its version, and before a read answers that there is no item. Here R
-/// is 1, and the fence quorum is 2.
+/// Tests that strongly consistent operations ask more than R replicas if R is small. They must ask R, N - W + 1 or a
+/// majority of the replicas, whichever is most, in two cases: before a write chooses its version, and before a read
+/// reports that there is no item. Here R is 1, and 2 replicas must be asked.
 @Suite struct FenceQuorumTests {
     private let group: ReplicaGroup
 
     init() throws { group = try ReplicaGroup(quorums: (read: 1, write: 3)) }
 
-    /// The number of calls in which the coordinator has asked a replica for the item or its version. The tests check
-    /// that it asks a majority, even though R is smaller.
+    /// The number of read requests that replicas have received from the coordinator. R is 1 in these tests, but the
+    /// coordinator must ask a majority before it reports that an item does not exist.
     private var asked: Int { group.delivered.count { !$0.message.isWrite } }
 
     @Test("A strong read that finds nothing asks a majority of the replicas")
@@ -44,8 +44,8 @@ import Testing
         #expect(asked == 1)
         #expect(group.delete().value?.version != nil)
         #expect(asked == 3)
-        // In this test, a second delete of the item finds the tombstone of the first. Perhaps only two replicas hold
-        // the tombstone, so a strong read makes sure that enough do before the client learns that there is no item.
+        // A second delete of the item finds the tombstone of the first. Before the coordinator answers "no item", it
+        // makes a strong read, which ensures that a write quorum holds the tombstone.
         #expect(group.delete().value == .noItem)
         #expect(asked == 6)
     }

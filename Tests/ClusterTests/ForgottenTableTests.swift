@@ -2,7 +2,7 @@ import Testing
 
 @testable import Cluster
 
-/// Tests how the names of tables that were dropped long ago are forgotten.
+/// Tests that the table catalog eventually removes the tombstones of dropped tables.
 @Suite struct ForgottenTableTests {
     private static let start: UInt64 = 1_800_000_000_000
 
@@ -17,8 +17,9 @@ import Testing
         catalog.nextPeriod(nowMilliseconds: Self.start, uptime: uptime, uptimeAtStart: atStart)
     }
 
-    /// Returns a catalog that measures the age of deletions in periods of one second. The first period begins at an
-    /// uptime of 5 s. The catalog contains one deleted table, because it counts periods only after a deletion.
+    /// Returns a table catalog whose clock for the age of dropped tables is running. The clock ticks once a second,
+    /// starting at a node uptime of 5 s. The catalog contains one dropped table, because the first drop starts the
+    /// clock.
     private func catalog() throws -> Catalog {
         var catalog = Catalog(limits: Self.limits(periodMilliseconds: 1_000, periodsKept: 4))
         #expect(next(catalog, uptime: 5_000) == nil)
@@ -55,8 +56,8 @@ import Testing
         #expect(shorter.state(of: name) == nil && shorter.oldDeletionCount == 0)
         #expect(shorter.digest == catalog.digest)
         #expect(shorter.mergeResult(of: deletion) == .known)
-        // A table is created again under the name of a deleted one. It must get the same catalog entry whether the
-        // member that creates it still stores the deletion or has already removed it from its catalog.
+        // A table is created again under the name of a deleted one. The new table's metadata must be the same whether
+        // the table catalog still holds the old table's tombstone (`catalog`) or has purged it (`shorter`).
         let again = try shorter.creating(name, nowMilliseconds: Self.start + 4_000)
         #expect(try again == catalog.creating(name, nowMilliseconds: Self.start + 4_000))
         #expect(again.supersedes(deletion))
@@ -75,8 +76,8 @@ import Testing
         #expect(catalog.live(name) == again)
     }
 
-    /// Returns a cluster in which a table was dropped. Its members forget the name of a dropped table after twenty to
-    /// thirty seconds.
+    /// Returns a test cluster in which a table was dropped. Its members keep the tombstone of a dropped table for only
+    /// twenty to thirty seconds.
     private func cluster() throws -> MemberGroup {
         let group = try MemberGroup.bootstrapped {
             $0.catalogLimits = Self.limits(periodMilliseconds: 10_000, periodsKept: 2)
@@ -109,9 +110,9 @@ import Testing
         group.run(milliseconds: 40_000)
         #expect(group.member(0).catalog.oldDeletionCount == 11)
         try group.restart(2)
-        // The test waits until the names of dropped tables are forgotten. Then five entries of the catalog remain: one
-        // for the live table, one that tells how old deletions are, and three that say, for each member, that it
-        // supports conditional writes.
+        // The test waits until every node has removed the dropped tables from its table catalog. Five names remain: the
+        // live table, and four under which the catalog stores internal data (one time counter, and one feature flag for
+        // each of the three members).
         let haveForgotten = { group.nodes.allSatisfy { $0.member?.catalog.nameCount == 5 } }
         #expect(group.run(until: haveForgotten, atMost: 30_000) != nil)
         #expect(group.nodes.map(\.store.state.tables.count) == [5, 5, 5])

@@ -48,8 +48,8 @@ private func hint(_ clock: UInt64, bytes: Int = 1, storedAt wall: UInt64 = 0) ->
         totals.store(hint(1, storedAt: 5_000))
         totals.store(hint(2, storedAt: 6_000), replacing: hint(1, storedAt: 5_000))
         #expect(totals.waitingSinceMilliseconds == 5_000)
-        // In this test, the wall clock was set back before the third hint was stored. So the newest hint has the
-        // earliest time, from which the waiting time of all hints must be counted.
+        // In this test, the wall clock was set back before the third hint was stored, so this hint has the earliest
+        // timestamp. That timestamp must be reported as the time since which hints are waiting.
         totals.store(hint(3, storedAt: 4_000))
         #expect(totals.waitingSinceMilliseconds == 4_000)
         totals.remove(hint(3, storedAt: 4_000), .delivered)

@@ -3,7 +3,8 @@ import Testing
 @testable import Cluster
 
 extension ReplicaGroup {
-    /// The hints that a node stores, as "target key value", where "x" stands for a tombstone.
+    /// Returns one string for each hint stored on `node`: "<target member> <key> <value>". For a delete, the value is
+    /// "x".
     fileprivate func hints(at node: Int = 0) -> [String] {
         nodes[node].store.state.hints.values.sorted { ($0.target, $0.place) < ($1.target, $1.place) }.map {
             "\($0.target) \(String(decoding: $0.write.key.bytes, as: UTF8.self)) "
@@ -312,16 +313,18 @@ extension ReplicaGroup {
         let pending = group.nodes[0].pendingHints
         #expect(pending.exist(for: 2) && !pending.exist(for: 1))
         group.dead = []
-        // A node that has just returned may reject the first attempt to send it its hints, because it does not know the
-        // sender yet. So anti-entropy with that node waits for hinted handoff until three attempts have failed.
+        // Anti-entropy with a node waits until the node has received its hints, or until three deliveries have failed.
+        // One failure is not enough, because a node that has just come back online may not know the sender yet and
+        // reject the first delivery.
         group.lost = { $0.isWrite && $0.to == 2 ? .timedOut : nil }
         #expect(pending.exist(for: 2), "the anti-entropy session that a returning node starts must wait")
         group.tickHandoff(1_500)
         #expect(pending.exist(for: 2))
         group.tickHandoff(2_500)
         #expect(!pending.exist(for: 2) && group.totals(2).pending == 40)
-        // After three failed attempts to send a node its hints, anti-entropy waits for no other, not even for one that
-        // is running. Otherwise it would never start if hints happened to be under way whenever it was due.
+        // Anti-entropy with a node normally waits until all hints for that node are delivered. After three failed
+        // delivery attempts, anti-entropy may start even while another attempt is running. Otherwise, retries could
+        // postpone it forever.
         group.held = { $0.isWrite && $0.to == 2 }
         group.tickHandoff(2_000)
         #expect(!pending.exist(for: 2))

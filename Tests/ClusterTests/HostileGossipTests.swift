@@ -14,7 +14,8 @@ import Testing
             hintWindowMilliseconds: 0)
     }
 
-    /// Returns a heartbeat of node-2 which says that the nodes in `acceptedBy` have accepted the cluster record.
+    /// Returns a heartbeat in which node-2 reports that the nodes in `acceptedBy` have accepted `record`, the proposed
+    /// configuration of a new cluster.
     private func gossip(_ record: ClusterRecord, acceptedBy: [NodeID]) -> GossipMessage {
         GossipMessage(
             sender: group.nodes[1].description, wallMilliseconds: 0, target: "node-1", known: [],

@@ -2,7 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests changes of the members of a running cluster. The simulation tests what clients may rely on under faults.
+/// Tests membership changes in a running cluster. The consistency guarantees during such changes are tested separately,
+/// with injected faults, in `Tests/Simulation`.
 @Suite struct MemberChangeTests {
     private let group: MemberGroup
 
@@ -78,9 +79,9 @@ import Testing
         #expect(request(.add("node-4"), at: 0) == nil)
     }
 
-    /// In this test, tombstones count as purged up to the clock of the newest item, so a replica takes any item that it
-    /// lacks for a deleted one. A member that gets a partition back must therefore copy all of its rows before it
-    /// answers reads.
+    /// The test makes all items look old: it marks tombstones as purged up to the newest item's timestamp. An item of
+    /// that age that is missing on a replica normally counts as deleted. This rule must not apply to a member that gave
+    /// up a partition and gets it back: the member must copy all rows again before it answers reads.
     @Test("Rows of partitions that a member gives up are removed, and copied again when it gets them back")
     func releasing() throws {
         for number in 0..<50 { _ = group.write("\(number)", "k\(number)", at: number % 3) }

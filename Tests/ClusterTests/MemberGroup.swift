@@ -5,8 +5,8 @@
 final class MemberGroup {
     final class Node {
         let settings: MemberSettings
-        /// The description that the node gives of itself in its heartbeats: its id, its address and the state of its
-        /// disk. A stopped node keeps that of its last process.
+        /// The information that this test node sends in its heartbeats: its id, its address and the state of its disk.
+        /// The last value is kept while the node is stopped.
         fileprivate(set) var description: NodeDescription
         let store = MemoryReplica()
         let clock = ManualTimeSource()

@@ -2,7 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests of what one node knows about the other members: their states, their disks and their processes.
+/// Tests of how a node tracks the other members: whether they are alive, whether they have restarted, and whether their
+/// disks were replaced or rolled back.
 @Suite struct MembershipTests {
     private let membership: Membership
     private let persisted: Persisted
@@ -97,9 +98,9 @@ import Testing
         #expect(membership.liveness(of: "node-2") == .recovering)
         #expect(membership.storeID(of: Self.record.members[1]) == new.storeID)
         let old = Self.node(2, boot: 6, sequence: 200)
-        // The test delivers this heartbeat at 6,000 ms, when the failure timeout has passed. Before that, a heartbeat
-        // that names another disk (store id) of a live member would be taken for that of a second process with the same
-        // node id.
+        // The heartbeat `old` carries the id of node-2's previous disk. It is delivered at 6,000 ms, after the failure
+        // detector's timeout. Any earlier, node-2 would still count as alive, and the heartbeat would seem to come from
+        // a second process with the same node id.
         #expect(membership.apply(old, isDirect: true, nowMilliseconds: 6_000) == .contradicted(new))
         #expect(membership.apply(old, nowMilliseconds: 6_000) == .accepted)
         #expect(known == new)
@@ -175,7 +176,7 @@ import Testing
         #expect(membership.storeID(of: member) == StoreID(high: 9, low: 77))
         membership.apply(Self.node(2, store: 78), isDirect: true, nowMilliseconds: 0)
         #expect(membership.storeID(of: member) == StoreID(high: 9, low: 78))
-        // In this test, the disk of the member was replaced. A late message that still names its previous store id must
+        // In this test, the member's disk was replaced. A late message that still has the id of the old disk must
         // change nothing.
         membership.learn(of: member, storeID: member.storeID)
         #expect(membership.storeID(of: member) == StoreID(high: 9, low: 78))

@@ -36,8 +36,8 @@ final class MemoryReplica: ReplicaStore {
     var isOverloaded = false
     var nextWriteResult: WriteResult?
     var readError: StoreError?
-    /// The rows that the simulated disk cannot read. `state` keeps their items, because the digests of leaves are
-    /// computed from it, and damage to a row does not change the digest that a node has stored.
+    /// The rows that the simulated disk cannot read. Their items stay in `state`, from which the Merkle tree is
+    /// computed, because on a real node damage to a row does not change the stored Merkle hashes.
     var damagedRows: Set<RowPlace> = []
 
     var clusterRecord: [UInt8]? { state.rows[.record] }
@@ -64,8 +64,8 @@ final class MemoryReplica: ReplicaStore {
         }
     }
 
-    /// Queues a read. When the test calls `settle`, `completion` receives the value, or an error if the row is damaged
-    /// or the test has set `readError`.
+    /// Queues a read until the test executes this fake store's queued operations by calling `settle`. `completion` then
+    /// receives the result of `look`, or an error if `isDamaged` is true or the test has set `readError`.
     func read<Value>(
         _ completion: @escaping (Result<Value, StoreError>) -> Void, isDamaged: Bool = false,
         _ look: @escaping () -> Value

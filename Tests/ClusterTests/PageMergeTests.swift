@@ -1,8 +1,8 @@
 @testable import Cluster
 import Testing
 
-/// A random table on several members. Each key has one or more versions, and each version is stored on some of the
-/// members.
+/// A table with random contents, for testing how a scan merges the rows of several members. Each key has one or more
+/// versions, and each version is stored on some of the members.
 private struct SpreadTable {
     private(set) var members: [[ItemKey: StoredItem]]
     private(set) var newest: [ItemKey: StoredItem] = [:]

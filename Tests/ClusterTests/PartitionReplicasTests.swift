@@ -41,8 +41,9 @@ import Testing
     @Test("A replica that lost its disk finds every acknowledged write at a recovery quorum", arguments: allQuorums)
     func recovery(quorums: Quorums) {
         let replicas = Self.replicas(quorums)
-        // In this test, replica 0 has lost its disk, and with it its copy of each write. So every recovery quorum must
-        // contain another replica that holds the write.
+        // In this test, replica 0 has lost its disk. A recovery quorum is a set of other replicas that suffices to
+        // restore its data. Each such set must overlap every write quorum, unless replica 0 is that write quorum's only
+        // member (W = 1).
         for recovery in Self.sets(.recovery, of: replicas) where recovery & 1 == 0 {
             #expect(Self.sets(.write, of: replicas).allSatisfy { $0 & recovery != 0 || $0 == 1 })
         }

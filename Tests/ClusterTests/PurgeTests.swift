@@ -39,8 +39,8 @@ private func text(_ answer: Coordinator.ReadAnswer?) -> String {
         #expect(group.purge(upTo: 10) == "node-2: lacks a row that another replica holds")
         #expect(group.values == ["a", "a", "-"])
         #expect(members(3).map { group.mark($0).purged } == [.never, .never, .never])
-        // The test runs anti-entropy, which copies the item to the replica that missed it. After that the purge of the
-        // partition must succeed.
+        // The test runs anti-entropy, which copies the item to the replica that missed it. The replicas are then equal,
+        // so purging their tombstones must succeed.
         _ = group.compare(2, with: 0)
         #expect(group.purge(upTo: 10) == nil)
         #expect(group.values == ["a", "a", "a"])
@@ -69,8 +69,8 @@ private func text(_ answer: Coordinator.ReadAnswer?) -> String {
         group.plant(nil, clock: 5, on: [0, 1, 2])
         #expect(group.purge(upTo: 10) == nil)
         #expect(!group.transcript.contains { $0.contains("list") })
-        // In this test, a write has reached only one of the three replicas. It is newer than the clock up to which
-        // tombstones are to be purged, so the purge must succeed although the replicas differ.
+        // The write with timestamp 30 reaches only one of the three replicas. The purge of tombstones covers only
+        // timestamps up to 28, so it must succeed although the replicas differ.
         group.plant("b", leaf[0], clock: 30, on: [0])
         group.plant(nil, clock: 25, on: [0, 1, 2])
         #expect(group.purge(upTo: 28) == nil)
@@ -99,7 +99,7 @@ private func text(_ answer: Coordinator.ReadAnswer?) -> String {
         #expect(group.mark(2).purged == .never)
         let purged = members(2).map { group.mark($0).purged }
         #expect(purged == (which == "purge" ? [at(10), at(10)] : [.never, .never]))
-        // The test network delivers all calls again. Another purge round must then complete the purge that has failed.
+        // The test network stops losing requests. A second attempt to purge the tombstones must now succeed.
         group.lost = { _ in nil }
         #expect(group.purge(upTo: 10) == nil)
         #expect(members(3).map { group.mark($0).purged } == [at(10), at(10), at(10)])
@@ -142,7 +142,7 @@ private func text(_ answer: Coordinator.ReadAnswer?) -> String {
     }
 }
 
-/// Tests of late writes and reads of a key whose tombstone has been purged from all replicas.
+/// Tests of reads and delayed writes that arrive after their key's tombstone has been purged from all replicas.
 @Suite struct AfterPurgeTests {
     private let group: ReplicaGroup
 

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Cluster
 
-/// Tombstone purges between running members with a gc-grace of one minute.
+/// Tests how a running cluster purges tombstones. Tombstones are kept for at least one minute (gc-grace).
 @Suite struct PurgerTests {
     private let group: MemberGroup
 
@@ -66,8 +66,8 @@ import Testing
 
     @Test("A replica that missed the last step of a purge learns the mark by anti-entropy and purges up to it")
     func lagging() throws {
-        // In this test, node-3 takes the first step of a tombstone purge: it promises to reject writes as old as the
-        // tombstones. But the call that would make it remove them is lost.
+        // A tombstone purge has two steps: the replicas first promise to reject writes as old as the tombstones, and
+        // then remove the tombstones. This test drops the message that asks node-3 for the second step.
         let isPurge: ([UInt8]) -> Bool = { bytes in
             guard let batch = try? CallBatch(decoding: bytes) else { return false }
             return batch.calls.contains { if case .purge = $0.operation { true } else { false } }

@@ -277,9 +277,9 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         group.stop(0)
         group.run(milliseconds: 6_000)
         group.loses = { _, _ in false }
-        // In this test, the disk of node 0 returns to an earlier state. In one test case, that state is older than the
-        // last start of the node, so it has counted fewer starts. In the other it is newer than that start, and only
-        // the lower number of its last synced write shows the rollback.
+        // The test rolls the disk of node 0 back to an earlier state. In one test case, the disk's count of node starts
+        // goes down. In the other, that count is unchanged, and the rollback shows only in the lower sequence number of
+        // the last synced write.
         if what == "counter" { state.bootCounter -= 1 }
         try group.restart(0, on: state)
         #expect(!group.member(0).isRecovering, "no peer has detected the rollback yet")
@@ -330,9 +330,9 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         group.run(milliseconds: 2_000)
         group.stop(0)
         group.loses = { _, _ in false }
-        // In this test, the end of node 0's write-ahead log is lost. Only its heartbeats could show that to the other
-        // nodes, by a lower number of its last synced write. The test network loses all heartbeats until new writes
-        // have raised that number above the old one. The loss must be noticed nevertheless.
+        // In this test, node 0 loses the end of its write-ahead log, which lowers the write sequence number that its
+        // heartbeats report. The test network drops all heartbeats until new writes have raised the number above its
+        // old value. The loss of data must be detected nevertheless.
         group.losesMessage = { _, bytes in (try? GossipMessage(decoding: bytes)) != nil }
         state.bootCounter = group.nodes[0].store.state.bootCounter
         let lost = group.nodes[0].store.state.sequence

@@ -2,8 +2,8 @@
 
 func itemKey(_ text: String) -> ItemKey { ItemKey(stored: Array(text.utf8)) }
 
-/// Returns `count` different keys that all belong to one leaf of one partition, for tests that compare the rows of a
-/// leaf on several replicas. The cluster of these tests has sixteen partitions.
+/// Returns `count` different keys that all belong to the given leaf of a partition's Merkle tree, in a cluster with
+/// sixteen partitions.
 func keys(ofLeaf leaf: UInt8, partition: PartitionID = 7, count: Int) -> [ItemKey] {
     var found: [ItemKey] = []
     var number = 0
@@ -20,7 +20,7 @@ extension HybridTimestamp {
 }
 
 extension PeerCall.Operation {
-    /// A short description of a call between nodes, for test transcripts.
+    /// A short description of a request between nodes, such as "get a". Tests use it to check which requests were sent.
     var summary: String {
         switch self {
         case .version(_, let key): "version of \(text(key))"
@@ -65,7 +65,8 @@ extension PeerAnswer {
 private func text(_ key: ItemKey) -> String { String(decoding: key.bytes, as: UTF8.self) }
 
 extension ReplicaGroup {
-    /// The calls between test nodes and their answers as text, in the order of the answers.
+    /// One line of text for each request between the test nodes, with its sender, receiver, operation and response. The
+    /// lines are in the order in which the requests were answered.
     var transcript: [String] {
         delivered.map { message, answer in
             "\(message.from)>\(message.to) \(message.call.operation.summary): \(answer.summary)"
@@ -93,8 +94,8 @@ extension ReplicaGroup {
         return answer
     }
 
-    /// Purges the tombstones up to a clock from the partition of `key`, led by one node. Returns nil after a success,
-    /// otherwise the reason for the failure.
+    /// Purges the tombstones with timestamps up to `milliseconds` from the partition of `key`. `node` coordinates the
+    /// purge among the replicas. Returns nil after a success, otherwise the reason for the failure.
     func purge(upTo milliseconds: UInt64, ledBy node: MemberIndex = 0, of key: ItemKey = ReplicaGroup.key) -> String? {
         let answer = beginPurge(upTo: milliseconds, ledBy: node, of: key)
         settle()

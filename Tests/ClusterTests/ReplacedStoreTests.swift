@@ -2,7 +2,8 @@ import Testing
 
 @testable import Cluster
 
-/// Tests which replicas count as holders of an item: each once, and none whose disk has been replaced since its answer.
+/// Tests how a coordinator counts the replicas that have stored an item: each replica counts once, and not at all if
+/// its disk has been replaced since it answered.
 @Suite struct ReplacedStoreTests {
     private let group: ReplicaGroup
 
@@ -13,8 +14,8 @@ import Testing
         group.held = { $0.isWrite && $0.to != 0 }
         let answer = group.put("a", at: 3)
         #expect(answer.value == nil)
-        // In this test, the answer in which B acknowledges the write also reports that A's disk was replaced. The
-        // coordinator learns that before it counts B's acknowledgement.
+        // Node 0 has already acknowledged the write. The coordinator, node 3, now learns that the disk of node 0 was
+        // replaced, just before it counts the acknowledgement of node 1.
         group.nodes[3].calls.replaced[0] = StoreID(high: 7, low: 7)
         group.held = { $0.isWrite && $0.to == 2 }
         group.settle()
@@ -83,7 +84,7 @@ import Testing
     }
 }
 
-/// Tests that messages between members name the members whose disks were replaced, with the new store ids.
+/// Tests that messages between members list each member whose disk was replaced, with the id of its new data directory.
 @Suite struct EnvelopeReplacementTests {
     @Test("Each batch contains the store replacements that its sender knows, and its receiver adopts them")
     func envelopes() throws {

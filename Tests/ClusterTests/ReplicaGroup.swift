@@ -50,8 +50,8 @@ final class ReplicaGroup {
         }
     }
 
-    /// Decides, as the test has set it, whether the replica of a test node counts towards read quorums, takes writes
-    /// and agrees to purge tombstones.
+    /// A stub that lets a test control whether a replica counts towards read quorums, accepts writes and agrees to
+    /// purge tombstones.
     final class Policy: ReplicaPolicy {
         let partitions: Int
         private let index: MemberIndex
@@ -59,8 +59,8 @@ final class ReplicaGroup {
         var takesWrites: Bool { knowsCatalog }
         var grantsSettlingFences: Bool { !group.unconfirmed.contains(index) }
         var knowsCatalog = true
-        /// The partitions that this test node takes to be held by every other node, too, if a test sets them. Nil if
-        /// the preference lists tell which nodes hold a partition.
+        /// Lets a test override which partitions this node has in common with each other node. If nil, the common
+        /// partitions follow from the preference lists.
         var shared: [PartitionID]?
         var objection: (HybridTimestamp) -> String? = { _ in nil }
 
@@ -83,7 +83,7 @@ final class ReplicaGroup {
         let record: ClusterRecord
         let selfIndex: MemberIndex?
         private unowned let group: ReplicaGroup
-        /// The new store id of each member whose disk was replaced, as far as this node has learned of it.
+        /// The members whose disk this test node knows to be replaced, each with the id of its new data directory.
         var replaced: [MemberIndex: StoreID] = [:]
         var clockProblem: String?
 
@@ -168,14 +168,16 @@ final class ReplicaGroup {
     var unconfirmed: Set<MemberIndex> = []
     /// Test nodes that count as busy with client operations, which slows their hinted handoff down.
     var busy: Set<MemberIndex> = []
-    /// The calls between nodes that were delivered, with their answers, in the order of the answers.
+    /// The requests between test nodes that were delivered, each with its response, in the order in which they were
+    /// answered.
     private(set) var delivered: [(message: Message, answer: PeerAnswer)] = []
     /// References to the anti-entropy sessions that the test has started. Without them the sessions would be freed
     /// before they end.
     var sessions: [AntiEntropySession] = []
-    /// The members that hold each partition; nil if the first N members hold all partitions.
+    /// The members that hold each partition. If nil, the first N members of the test cluster hold all partitions, where
+    /// N is the replication factor.
     private(set) var placement: PreferenceLists?
-    /// Selects the calls between test nodes that are delivered only when the test calls `release`.
+    /// Returns true for the messages between test nodes that must be held back until the test calls `release`.
     var held: (Message) -> Bool = { _ in false }
     /// Decides which calls between test nodes are lost: returns the failure that the caller of a lost call gets, and
     /// nil for a call that is delivered.
@@ -205,8 +207,8 @@ final class ReplicaGroup {
         }
     }
 
-    /// Delivers all calls between test nodes that are not held back, and executes disk operations, until nothing more
-    /// happens.
+    /// Delivers messages between the test nodes and executes their disk operations until no work is left. Messages for
+    /// which `held` returns true stay undelivered.
     func settle() {
         var isBusy = true
         while isBusy {
@@ -280,7 +282,8 @@ final class ReplicaGroup {
         nodes[node].coordinator.replicas(of: Self.key, in: Self.table)
     }
 
-    /// The event that a test expects from node 0 when a replica has missed a write.
+    /// Returns the event that a test expects the coordinator to report when the replica `target` has missed a put.
+    /// `fate` tells whether a hint was stored.
     func missed(_ target: MemberIndex, _ fate: ClusterEvent.HintFate, _ result: SendResult) -> ClusterEvent {
         .missed(
             MissedWrite(target: target, result: result, isDelete: false, table: Self.table, trace: .none), fate)

@@ -5,8 +5,8 @@ import Testing
 @Suite struct DrainRateTests {
     private static let mebibyte = 1 << 20
 
-    /// Returns the speed that is measured for a simulated queue. For one second, the test takes a write of `bytes` from
-    /// the queue every `milliseconds`.
+    /// Returns a throughput meter that has observed a simulated queue for one second. During that second, a write of
+    /// size `bytes` leaves the queue every `milliseconds`.
     private static func steady(_ bytes: Int, every milliseconds: UInt64) -> DrainRate {
         var rate = DrainRate()
         rate.start(nowNanoseconds: 0)
@@ -43,9 +43,9 @@ import Testing
 @Suite struct ReplicaWindowTests {
     private static let mebibyte = 1 << 20
 
-    /// Returns the window of a simulated replica: the limit on the bytes of its unanswered writes, which follows its
-    /// speed. For one second, the replica has answered a write of 1 MiB every `milliseconds`, and always had another
-    /// write waiting.
+    /// Returns a flow-control window after one second of simulated traffic, in which a constantly busy replica answered
+    /// one 1 MiB write every `milliseconds`. The window limits the bytes of unanswered writes to a replica, and adapts
+    /// to the replica's speed.
     private static func window(answersEvery milliseconds: UInt64) -> ReplicaWindow {
         var window = ReplicaWindow(WriteLimits())
         window.enter(mebibyte, nowNanoseconds: 0)

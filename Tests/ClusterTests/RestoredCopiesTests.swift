@@ -7,8 +7,9 @@ import Testing
 @Suite struct RestoredCopiesTests {
     private static let orders = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]]
 
-    /// Simulates that a cluster is restored from copies of its disks: copies the data directories in one order, starts
-    /// nodes on the copies in another order, and returns the new cluster.
+    /// Simulates restoring a cluster from disk copies that were made at different times, and returns the new cluster.
+    /// `copied` is the order in which the nodes' disks are copied. `started` is the order in which the restored nodes
+    /// start.
     private func restored(
         copied: [Int], started: [Int], writesBetween: Bool, pauseMilliseconds: UInt64 = 700
     ) throws -> MemberGroup {
@@ -37,7 +38,7 @@ import Testing
         let took = group.run(until: { group.areReady }, atMost: 40_000)
         #expect(took != nil, "\(group.nodes.map { $0.member?.recovery?.explanation ?? "-" })")
         // The test waits for the next heartbeats, from which each member learns that the other members have recovered
-        // and vote again.
+        // and count towards read quorums again.
         group.run(milliseconds: 2_000)
         #expect((0..<3).map { group.read(at: $0) } == ["before", "before", "before"])
         #expect(group.write("after", at: started[0])?.version != nil)

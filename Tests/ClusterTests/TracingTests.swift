@@ -52,8 +52,8 @@ import Testing
         #expect(own.events.map(\.0) == [
             .versionsKnown(answers: 1, required: 1), .quorumReached(acks: 2, required: 2),
         ])
-        // The test checks the parent of each span. That of the coordinator's span is the client's request; that of a
-        // call span is the coordinator's span; that of a serving span is the call that it serves.
+        // The test checks that the spans nest in this order: the client's request, the coordinator's operation, the
+        // coordinator's call to a replica, and the replica's handling of that call.
         #expect(own.spans[0].cause == Self.request)
         let root = own.spans[0].id
         #expect(own.spans.dropFirst().allSatisfy { $0.cause.spanID == root })

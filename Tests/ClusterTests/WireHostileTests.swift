@@ -26,8 +26,8 @@ private struct Pieces {
         u8(UInt8(name.utf8.count)).raw(name).u64(generation).u8(flags).u64(createdAt)
     }
 
-    /// Appends the beginning of a message with one table and one call for it. The test appends the arguments of the
-    /// call.
+    /// Appends the beginning of a message between nodes that names one table and holds one request of the kind `code`.
+    /// The test appends the request's arguments.
     func call(_ code: UInt8, table index: UInt16 = 0) -> Pieces {
         u16(1).table().u16(1).u8(code).u32(1).u8(0).u64(0, 0, 0).u8(0).u16(index)
     }
@@ -41,12 +41,12 @@ private struct Pieces {
         return copy
     }
 
-    /// Appends the beginning of a message with one call that names no table. The test appends the arguments of the
-    /// call.
+    /// Appends the beginning of a message between nodes: an empty list of tables, and the header of one request of the
+    /// type `code`. The caller appends the request's arguments.
     func tableless(_ code: UInt8) -> Pieces { u16(0).u16(1).u8(code).u32(1).u8(0).u64(0, 0, 0).u8(0) }
 
-    /// Appends the beginning of a message with one answer that names no table. The test appends the fields of the
-    /// answer.
+    /// Appends the beginning of a replica's response message: an empty list of tables, an answer count of 1, and the
+    /// answer's type `code`. The test appends the fields of the answer.
     func answer(_ code: UInt8) -> Pieces { u16(0).u16(1).u8(code) }
 
     /// Appends one row to a message that lists the rows of a Merkle tree leaf. If `table` is nil, the row belongs to
@@ -91,8 +91,8 @@ private func gossip(_ pieces: Pieces) -> WireError? {
     } catch { return error }
 }
 
-/// The length of the header of a message with calls. The tests add it to an offset behind the header, to compute where
-/// in the message a decoder must report an error.
+/// The header length of a request message between nodes, in bytes. The tests add it to an offset in the message's body
+/// to get the position at which the decoder must report an error.
 private let start = Pieces.head(.calls).count
 private let none = Pieces()
 
@@ -328,8 +328,8 @@ private let none = Pieces()
 
     @Test("Store replacements that do not ascend by member, or outnumber the possible members, are rejected")
     func replacements() {
-        // This test appends its own list of replaced disks to the start of a message with calls. So it cuts off the
-        // valid list that ends this start: the length of the list (2 bytes) and its two entries (18 bytes each).
+        // The sample message header ends with a list of replaced disks: a count (2 bytes) and two entries (18 bytes
+        // each). The test cuts this list off, so that it can append lists of its own.
         let head = Array(Pieces.head(.calls).dropLast(2 + 2 * 18))
         func refusal(_ pieces: Pieces) -> WireError? {
             do throws(WireError) {

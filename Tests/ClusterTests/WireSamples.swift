@@ -2,7 +2,8 @@ import Base
 
 @testable import Cluster
 
-/// Sample values for messages between nodes, with at least one call, answer and message of each kind.
+/// Sample values for tests of the wire format between nodes. They cover every kind of message, and every kind of
+/// request and answer that a message can contain.
 enum WireSamples {
     static let envelope = Envelope(
         clusterID: ClusterID(high: 0x1112_1314_1516_1718, low: 0x191A_1B1C_1D1E_1F10),
@@ -37,8 +38,8 @@ enum WireSamples {
         clock: HybridTimestamp(milliseconds: 1_800_000_000_000), writeID: 0x7172_7374_0000_0009)
     static let item = StoredItem(version: version, isTombstone: false, value: Array(#"{"name":"Ada"}"#.utf8))
     static let tombstone = StoredItem(version: version, isTombstone: true, value: [])
-    /// A sample for tests of the wire format: an item that a conditional write has computed from an item with an
-    /// earlier version.
+    /// A sample for tests of the wire format: an item stored by a conditional write. It includes a write history with
+    /// the version that the write replaced.
     static let conditional: StoredItem = {
         let clock = HybridTimestamp(milliseconds: 1_799_999_999_999)
         let base = StoredItem(version: Version(clock: clock, writeID: 3), isTombstone: false, value: [])
@@ -99,7 +100,7 @@ enum WireSamples {
         .change(.progress), .change(.promise(Ballot(rawValue: .max))), .change(.accept(acceptance)),
     ]
 
-    /// A sample for tests of the wire format: the record of a cluster to which a member is being added.
+    /// A sample for tests of the wire format: the configuration of a cluster to which a member is being added.
     static var changedRecord: ClusterRecord {
         record().adding(
             ClusterRecord.Member(nodeID: "node-4", storeID: StoreID(high: 4, low: 4)), replicas: 3, stores: \.storeID)

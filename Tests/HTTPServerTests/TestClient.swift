@@ -103,7 +103,7 @@ final class TestClient: Sendable {
         }
     }
 
-    /// Receives from the server until the text ends with `ending` or no more arrives.
+    /// Reads from the server until the received text ends with `ending` or nothing more arrives. Returns that text.
     func receive(until ending: String) -> String {
         var all: [UInt8] = []
         while !all.suffix(ending.utf8.count).elementsEqual(ending.utf8) {
@@ -123,7 +123,7 @@ func readable(_ response: String) -> String {
         .joined(separator: "\n")
 }
 
-/// Replaces the line feeds of a transcript by CR LF, the line ends of HTTP.
+/// Replaces each line feed in `text` by CR LF, so that tests can write HTTP messages as multi-line strings.
 func wire(_ text: String) -> String {
     text.split(separator: "\n", omittingEmptySubsequences: false).joined(separator: "\r\n")
 }

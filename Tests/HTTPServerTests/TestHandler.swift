@@ -2,8 +2,8 @@ import HTTP
 import HTTPServer
 import Reactor
 
-/// A request handler for server tests. The first segment of a request's path selects how it responds; finished
-/// exchanges are logged.
+/// A request handler for tests of the HTTP server. The first segment of a request's path selects the response. Finished
+/// requests are listed in `log` for the tests to check.
 final class TestHandler: RequestHandler {
     private let loop: EventLoop
     private(set) var log: [String] = []
@@ -79,7 +79,8 @@ final class TestHandler: RequestHandler {
         }
     }
 
-    /// Responds to all waiting requests to /hang, and goes on reading the bodies of the requests to /parts/held.
+    /// Resumes the requests that this test handler has stalled on purpose: answers those to /hang, and continues to
+    /// read the bodies of those to /parts/held.
     func release() {
         for exchange in hanging { answer(exchange, Array("released\n".utf8)) }
         hanging = []

@@ -1,7 +1,7 @@
 import HTTP
 import Testing
 
-/// A parser case: a POST request with a chunked body. `chunks` are the bytes after its head.
+/// Returns a test case for the HTTP parser: a POST request whose body is `chunks`, including the chunk framing.
 private func chunked(_ chunks: String, _ expected: String..., limits: HTTPLimits = .standard) -> Case {
     let head = "POST /c HTTP/1.1↵Host: h↵Transfer-Encoding: chunked↵↵"
     switch expected.count {

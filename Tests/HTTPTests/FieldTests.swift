@@ -55,8 +55,8 @@ import Testing
         Case("GET / HTTP/1.1↵Host: h↵HOST: i↵↵", "refused 400 repeatedHost"),
         Case("GET / HTTP/1.0↵Host: h↵Host: h↵↵", "refused 400 repeatedHost"),
         Case("GET http://h/ HTTP/1.1↵↵", "refused 400 missingHost"),
-        // An empty Host is refused for a target in origin form, which takes its authority from Host: an http URI must
-        // have one.
+        // An empty Host header is refused if the request target is only a path, such as `/`. The request then names no
+        // host at all, but an http URI requires a host.
         Case("GET / HTTP/1.1↵Host:↵↵", "refused 400 emptyHost"),
         Case("OPTIONS / HTTP/1.1↵Host: ␉ ↵↵", "refused 400 emptyHost"),
         // An empty Host is accepted for a target in absolute form, whose authority replaces it, and for `*`, which

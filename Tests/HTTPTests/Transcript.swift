@@ -1,8 +1,8 @@
 import HTTP
 
-/// The events of a parser for some bytes, one line each: `GET /a keep-alive` or `GET /a close` for a head, `body: ...`
-/// for all of a non-empty body, `complete`, `refused 400 malformedField`; at the end `unfinished` if the bytes stop
-/// within a request.
+/// Feeds `bytes` to the HTTP request parser and returns one line for each parser event: `GET /a keep-alive` or `GET /a
+/// close` for a request head, `body: ...` for a whole non-empty body, `complete` for the end of a request, and a line
+/// like `refused 400 malformedField` for an error. The last line is `unfinished` if the bytes end within a request.
 func transcript(
     of bytes: [UInt8], cutAt cuts: [Int] = [], limits: HTTPLimits = .standard, maximumBodyBytes: Int? = nil
 ) -> [String] {

@@ -82,8 +82,8 @@ import Testing
         }
         let operations = lines.compactMap { $0.firstMatch(of: /operation["=:]+([a-z]+)/).map { String($0.1) } }
         #expect(operations == attempts.flatMap(\.operations))
-        // The node also logs events that belong to no request, more of them on a busy machine. These lines must not
-        // contain text that a client has sent.
+        // The log may also have lines about the node itself, which belong to no request. The test checks that no text
+        // sent by a client appears in these lines.
         let own = lines.filter { !$0.contains("operation") }
         #expect(!own.contains { $0.contains("forged") || $0.contains("status") || $0.contains("Host") }, "\(own)")
         #expect(lines.allSatisfy { $0.hasPrefix(format == "json" ? #"{"ts":"2"# : "2") }, "\(lines)")
@@ -115,8 +115,8 @@ import Testing
                 _ = client.ask("POST", "/metrics")
             })
         let requests = lines.filter { $0["msg"] as? String == "request" }.compactMap { $0["path"] as? String }
-        // The refused request POST /metrics is always logged, even if the log leaves out successful health checks and
-        // scrapes.
+        // The expected log always ends with POST /metrics, because the node refused that request. The setting under
+        // test hides only successful health checks and scrapes.
         #expect(requests == (setting == "on" ? probes + others + ["/readyz"] : others) + ["/metrics"])
     }
 

@@ -145,7 +145,8 @@ import Testing
             let nodes = client.get("/api/v1/cluster/nodes")?.json["nodes"] as? [[String: Any]] ?? []
             return nodes.contains { $0["id"] as? String == "node-3" && $0["state"] as? String == "recovering" }
         }
-        // A replica that lacks the item must not answer 404, because another replica may hold it.
+        // One node has lost its disk, and with it the item. That node must not answer 404, because the other replicas
+        // still hold the item.
         for index in 0..<3 {
             #expect(cluster.client(index).get(path + "?consistency=strong")?.status == 200)
             #expect(cluster.client(index).get(path)?.status == 200)

@@ -29,7 +29,8 @@ import Testing
         return [slashed, once, once.replacing(".", with: "%2e"), whole, whole.replacing("%", with: "%25")]
     }
 
-    /// Returns all paths that clients and proxies may send instead of the path of an item in this table.
+    /// Returns the URL paths of the test keys in `table`, in every form that results when clients and proxies
+    /// percent-encode or normalise them, for example by resolving `..`.
     private static func paths(ofTable table: String) -> Set<String> {
         var paths: Set<String> = []
         for key in keys.flatMap(spellings) {

@@ -20,9 +20,9 @@ final class ExportRun {
 
     private var logPath: String { directory.path + "-spans.log" }
 
-    /// Starts the tracing with the environment variables `environment`. If `steps` is not nil, a trace collector for
-    /// tests starts, too, which responds as the steps say. In the values of the variables, `COLLECTOR` stands for the
-    /// collector's address and `PORT` for its port. Without a collector, connections to the address are refused.
+    /// Starts tracing with the environment variables `environment`. `steps` lists how a fake trace collector responds
+    /// to successive requests. If it is nil, no collector starts and connections are refused. In the values of the
+    /// variables, `COLLECTOR` stands for the collector's address and `PORT` for its port.
     init(_ steps: [ScriptedCollector.Step]?, _ environment: [String: String] = [:]) throws {
         loop = try EventLoop()
         collector = try steps.map { [loop] in try ScriptedCollector(loop: loop, $0) }
@@ -90,8 +90,8 @@ final class ExportRun {
         }
     }
 
-    /// Stops the export of spans, which may take up to the given time to send those that wait. Returns the milliseconds
-    /// that it took.
+    /// Sends the queued spans to the collector for at most `limit` milliseconds, and stops the exporter. Returns the
+    /// elapsed milliseconds.
     func flush(withinMilliseconds limit: UInt64) -> UInt64 {
         let start = EventLoop.monotonicNanoseconds()
         var isDone = false
@@ -121,7 +121,8 @@ extension ExportRun {
     /// How many spans were dropped for each reason. Reasons that did not occur are absent.
     var drops: [String: Int] { byLabel("hedgehog_tracing_spans_dropped_total{reason=\"") }
 
-    /// How many export attempts had each result. Results that did not occur are absent.
+    /// The number of attempts to send spans to the collector, by result, such as `retry` or `failure`. Results that did
+    /// not occur are absent.
     var attempts: [String: Int] { byLabel("hedgehog_tracing_exports_total{result=\"") }
 
     func metric(_ name: String) -> Int {

@@ -5,8 +5,8 @@ import Testing
 private let path = "/api/v1/tables/bulk"
 
 extension TestNode {
-    /// Imports `lines` into a table and returns the lines of the answer. The connection is a new one, because it closes
-    /// after an import that takes longer than a second.
+    /// Imports `lines` into a table and returns the lines of the answer. Uses a new connection each time, because the
+    /// node closes the connection after an import that takes longer than a second.
     func importLines(_ lines: [String], _ path: String) -> [String] {
         let answer = client().ask("POST", path, [], Array(lines.joined(separator: "\n").utf8))
         #expect(answer?["Content-Type"] == "application/x-ndjson")
@@ -15,7 +15,7 @@ extension TestNode {
 }
 
 extension Answer {
-    /// The lines of the answer without those that show the progress of an import each second.
+    /// The lines of the response to an import, without the progress reports that the node sends every second.
     fileprivate var lines: [String] {
         text.split(separator: "\n").map(String.init).filter { !$0.hasPrefix(#"{"lines":"#) }
     }

@@ -86,9 +86,9 @@ import Testing
         #expect(try check(allowed) == allowed)
     }
 
-    /// A fast parser reads simple JSON text, and leaves text with an escape such as \u0061 to the full parser. To have
-    /// the full parser check the same text, too, the test puts the text into an object with such an escape in a field
-    /// name.
+    /// The test compares two JSON parsers: a fast one for simple text, and the full one. To force a text through the
+    /// full parser, the test wraps it in an object with the escape \u0061 in a field name, which the fast parser does
+    /// not handle.
     @Test("Random texts are accepted by the reader of plain text only if the full reader accepts them, too")
     func plainText() {
         let parts = [

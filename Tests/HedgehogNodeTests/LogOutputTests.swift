@@ -14,7 +14,7 @@ private func writeToEndsThatRefuse() throws {
     var ends: [Int32] = [0, 0]
     try #require(pipe(&ends) == 0)
     defer { ends.forEach { close($0) } }
-    // In this test, the log goes to the reading end of a pipe, so every write of a log line fails.
+    // The test gives the logger a read-only descriptor (the read end of a pipe), so that every write fails.
     var output = LogOutput(descriptor: ends[0])
     #expect(output.write(Array("one\ntwo\n".utf8)) == 2)
 

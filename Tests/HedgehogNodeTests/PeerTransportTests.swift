@@ -124,7 +124,8 @@ private final class PeerExchange {
     private let address: String
 
     /// Starts a test server that answers every request with the given status and body, or never answers if `status` is
-    /// nil. `names` are the host names that the client can resolve: each to the given addresses, then to the server's.
+    /// nil. `names` replaces DNS for the client: each host name resolves to its listed addresses, followed by the test
+    /// server's address.
     init(status: Status?, body: [UInt8], secret: String? = nil, names: [String: [String]] = [:]) throws {
         loop = try EventLoop()
         handler = Recorder(status: status, body: body)

@@ -266,8 +266,8 @@ import Testing
         for index in 0..<3 {
             let body = Array("{\"node\":\"node-\(index + 1)\"}".utf8)
             let answer = cluster.client(index).ask("POST", "/internal/v1/admin/accept-data-loss", [], body)
-            // Once two nodes serve reads again, the third has perhaps recovered its lost writes from them. It then
-            // refuses the operator's command to accept that these writes are lost, and the test allows that.
+            // The test sends `accept-data-loss` to three recovering nodes in turn. Once two have accepted, the third
+            // may finish its recovery from them. It then refuses the needless command with 409, which is allowed.
             #expect(answer?.status == 200 || index == 2 && answer?.status == 409, "\(answer?.text ?? "")")
         }
         for index in 0..<3 { cluster.poll(index, "is ready") { $0.get("/readyz")?.status == 200 } }

@@ -18,8 +18,8 @@ import Testing
         for number in 0..<all { try scan(number, isOpen: number != ScanQueue.concurrentPages) }
         #expect(began == Array(0..<ScanQueue.concurrentPages))
         #expect { try scan(all) } throws: { ($0 as? Failure)?.retryAfterSeconds == 1 }
-        // A scan that has begun may always wait for its next page. Only new scans are refused while too many scans
-        // wait.
+        // The queue of scans is full, so it refuses new scans. It must still accept the request for the next page of a
+        // scan that has already begun.
         queue.enqueue {
             began.append(-1)
             return true

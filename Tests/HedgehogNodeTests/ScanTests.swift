@@ -133,8 +133,8 @@ import Testing
             #expect(page["count"] as? Int == min(limit, 30))
             #expect((page["next"] != nil) == (limit < 30), "limit \(limit)")
         }
-        // Deletes the last ten items, so that only tombstones follow a page of 20 items. This page must not announce
-        // another one.
+        // Deletes the last ten of the 30 items. Only tombstones then follow the first page of 20 items, so the response
+        // must have no cursor for a next page.
         for key in reverse ? keys.prefix(10) : keys.suffix(10) {
             _ = client.ask("DELETE", "/api/v1/tables/\(table)/items/\(key)")
         }

@@ -25,8 +25,8 @@ private final class ScriptedCounts {
         return TableState(name: name, generation: 1, isDeleted: false, createdAtMilliseconds: 0)
     }
 
-    /// Requests the item counts of all tables, as the client with this number. When the counts arrive, `answers` stores
-    /// for this client how many of them are right.
+    /// Requests the item counts of all tables for a test client. When the counts arrive, `answers[client]` is set to
+    /// the number of tables that have the expected count, 7.
     func read(_ client: Int) throws {
         try counter.read(isWanted: { [unowned self] in !closed.contains(client) }) { [unowned self] counts in
             precondition(answers[client] == nil, "a client was answered twice")
@@ -34,7 +34,7 @@ private final class ScriptedCounts {
         }
     }
 
-    /// Answers all waiting requests for the item count of a table, as the members of a cluster would.
+    /// Completes every pending request for a table's item count with a fixed result, so that the test needs no cluster.
     func answerAll() {
         while !asked.isEmpty { asked.removeFirst().1(.init(total: 7, members: [7])) }
     }

@@ -9,8 +9,8 @@ import Darwin
 
 /// Tests that a node which is told to stop exits with status 0, whatever work it has not finished.
 @Suite struct UnfinishedWorkTests {
-    /// Each test stops one of three nodes while another one accepts connections but never answers. So messages between
-    /// the two are under way when the first one stops.
+    /// Each test case stops one of three nodes while a second node accepts connections but never answers. The stopping
+    /// node therefore still has unanswered requests to the second node.
     @Test("A node that waits for a silent peer stops without a crash", arguments: [
         ("GET", "/api/v1/tables/t/export"), ("GET", "/api/v1/tables/t/items"),
         ("GET", "/api/v1/tables/t/items?limit=1&reverse=true"),

@@ -114,8 +114,8 @@ private let invalid: [HistorySample] = [
             guard violation == nil || violation?.kind == .notLinearizable else { continue }
             let expected = Oracle.isLinearizable(operations)
             if expected { valid += 1 } else { invalid += 1 }
-            // The history checker has a known gap: if reads that found no item overlap in time, it sometimes accepts an
-            // inconsistent history with eventual deletes. This test allows that.
+            // The linearizability checker can miss a violation if the history contains deletes with eventual
+            // consistency and concurrent reads that found no item. This test tolerates that known weakness.
             let mayMiss = operations.contains { $0.action == .delete && !$0.isStrong }
             #expect((violation == nil) == expected || mayMiss && expected == false, "\(operations.map(\.description))")
             if mayMiss, (violation == nil) != expected { missed += 1 }

@@ -1,9 +1,10 @@
 import HistoryChecker
 
-/// Parses a history with one operation per line, `called-returned kind`. The kind is `put a`, `delete`, `read a` or
-/// `read -` for no item, or `change a b` for a conditional write that replaced a by b. The prefix `eventual` makes an
-/// operation eventual; without it the operation is strong. The suffix `?` stands for the outcome unknown and `!` for
-/// not applied. A `-` in place of `returned` means that no answer came.
+/// Parses a test history with one operation per line. For example, `1-5 put a` is a put of the value a that starts at
+/// time 1 and returns at time 5. A `-` in place of the second time means that no answer came. The other operations are
+/// `delete`, `read a`, `read -` (no item found) and `change a b` (a conditional write that replaced a by b). An
+/// operation is strongly consistent unless `eventual` precedes its name. A final `?` means that its outcome is unknown,
+/// and a final `!` that it was not applied.
 func history(_ text: String) -> KeyHistory {
     let lines = text.split(separator: "\n").filter { !$0.allSatisfy { $0 == " " } }
     return KeyHistory(key: "k", operations: lines.enumerated().map { operation(String($1), client: $0) })

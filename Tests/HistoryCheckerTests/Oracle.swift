@@ -10,8 +10,8 @@ struct Oracle {
         return Oracle(operations: operations).canFinish(Array(operations.indices), value: nil, sent: 0)
     }
 
-    /// Whether the operations `rest` have a linearization if the register contains `value` at first. `sent` is the time
-    /// at which the request that wrote `value` was sent: no read that ended earlier can have returned it.
+    /// Whether the remaining operations `rest` of a key can be linearized, starting from the value `value`. `sent` is
+    /// the time at which the write of `value` was sent; a read that ended earlier cannot have returned that value.
     private func canFinish(_ rest: [Int], value: String?, sent: UInt64) -> Bool {
         if !rest.contains(where: { mustBePlaced(operations[$0]) }) { return true }
         for next in rest where mayComeFirst(next, of: rest) {
@@ -32,9 +32,9 @@ struct Oracle {
         return false
     }
 
-    /// The latest time at which a conditional write may have taken effect, so that a linearization must not place it
-    /// later. It is the return of the write; or, if its client never learned the outcome, the first return of an
-    /// operation that found its result.
+    /// The latest time at which a conditional write may have taken effect. If the write was acknowledged, this is the
+    /// time of the acknowledgement. Otherwise, it is the earliest time at which an operation that saw the written value
+    /// was answered.
     private func latestEffect(of change: HistoryOperation, result: String?) -> UInt64 {
         if change.mustTakeEffect, let returned = change.returned { return returned }
         return operations.filter { mustBePlaced($0) && $0.requires(result) }.compactMap(\.returned).min() ?? .max
@@ -70,8 +70,9 @@ struct RandomHistory {
     }
 
     private mutating func operation(_ index: Int, _ span: Int, _ values: inout [String]) -> HistoryOperation {
-        // Most operations of a generated history are called later than those generated before them. A read is generated
-        // after the write whose value it returns, so with random times most reads would come before that write.
+        // In this random test history, a read returns the value of a write that was generated before it. Start times
+        // therefore grow roughly with `index`. With fully random times, many reads would end before the write whose
+        // value they return.
         let called = UInt64(index * 2 + below(span) / 3)
         let returned = called + UInt64(below(5))
         let isStrong = below(4) > 0

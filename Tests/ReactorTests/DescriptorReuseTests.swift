@@ -39,8 +39,8 @@ private final class EndRecorder: TCPStreamDelegate {
         let new = pair()
         let poller = try SocketPoller(loop: loop, descriptor: old.0)
         try poller.start(.readable) { _ in Issue.record("the old socket was reported") }
-        // Closes the old socket while the event loop still watches it, and gives its descriptor number to a new socket.
-        // Events of the new socket must not be reported as events of the old one.
+        // `dup2` closes the socket that `poller` is still watching, and gives its descriptor number to a new socket.
+        // The event loop must not report the new socket's events to `poller`.
         #expect(dup2(new.0, old.0) == old.0)
         close(new.0)
         let stream = TCPStream(loop: loop, descriptor: old.0, peer: nil)

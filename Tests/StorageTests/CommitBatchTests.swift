@@ -4,7 +4,8 @@ import Testing
 
 @testable import Storage
 
-/// Tests of the batches that the commit thread makes of commands that had all queued before it started.
+/// Tests how the store groups queued writes into RocksDB batches. All writes are queued before committing starts, so
+/// the grouping does not depend on timing.
 @Suite struct CommitBatchTests {
     private let users: TableState
 
@@ -12,7 +13,8 @@ import Testing
         users = try table("users")
     }
 
-    /// Executes the commands as the commit thread does, and passes the results of each batch to `body`.
+    /// Commits the given write operations to a temporary database in batches, as the store's writer thread does, and
+    /// passes the results of all batches to `body`.
     private func commit(_ commands: [CommitCommand], _ body: ([CommitOutcome], Database) throws -> Void) throws {
         let scratch = try Scratch()
         let engine = try Engine(directory: scratch.path + "/store", blockCacheBytes: 1 << 20, openFiles: 64)

@@ -72,8 +72,8 @@ import Testing
 
 func identity(_ hash: UInt64) -> OperationIdentity { OperationIdentity(hash: hash, fingerprint: 9) }
 
-/// Returns a sample item for tests, as a conditional write with the given version would have computed it from the item
-/// `base`.
+/// Returns a test item that looks as if a conditional write with `version` had replaced the item `base`. Its value is
+/// always `{"a":1}`.
 func conditional(_ version: Version, on base: StoredItem?) -> StoredItem {
     StoredItem(
         version: version, isTombstone: false, value: Array(#"{"a":1}"#.utf8),

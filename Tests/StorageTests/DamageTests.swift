@@ -146,11 +146,11 @@ import Testing
         #expect(fixture.store.damagedPlaces.count == 1)
     }
 
-    /// Damages the largest table file, makes RocksDB merge it with another one, and waits until the store has replaced
-    /// it. Returns the name of the file.
+    /// Flips a bit in RocksDB's largest table file and runs a compaction, which finds the damage. Then waits until the
+    /// store's repair has removed the damaged file, and returns that file's name.
     private func compactOverDamage(_ fixture: StoreFixture, _ table: TableID) throws -> String {
-        // The test makes RocksDB merge the damaged table file with another one. RocksDB reads a file for that only if
-        // its range of keys overlaps with that of the other file, so the first and the last key are written again.
+        // The test needs a compaction that reads the damaged table file. A compaction reads a file only if its key
+        // range overlaps that of another file, so the test writes the first and the last key again.
         #expect(fixture.submit(put(table, keys[0], 8_000)) == .committed)
         #expect(fixture.submit(put(table, keys[499], 8_000)) == .committed)
         let files = TableFiles(directory: fixture.directory)

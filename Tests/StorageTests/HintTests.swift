@@ -20,9 +20,8 @@ import Testing
         hint(target, put(users.id, key, clock, value))
     }
 
-    /// Expects that the hint totals of each target match its stored hints, both now and after the store has been opened
-    /// again. `expected` lists the hints that must be stored for a target: for the number of each key, the clock of the
-    /// write.
+    /// Expects that the hint counters for each target node match the hints stored for it, both now and after reopening
+    /// the store. `expected` gives the hints that each target must have, as a map from key number to write timestamp.
     private func expectConsistent(_ expected: [MemberIndex: [Int: UInt64]] = [:]) throws {
         for _ in 0..<2 {
             for (target, totals) in fixture.store.hintTotals {

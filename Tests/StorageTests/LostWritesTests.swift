@@ -179,9 +179,9 @@ import Testing
             }
             file.committed(database.sequence, synced: true)
             var watch = LogWatch()
-            // The test repeats the check of RocksDB's log files until it has recorded the oldest log that the database
-            // needs. The check cannot record it while a flush runs, and RocksDB counts a flush as running for a moment
-            // after it has ended.
+            // The test needs `watch.check` to save, in `file`, the number of the oldest write-ahead log that RocksDB
+            // still needs. The method skips this during a flush, and RocksDB reports a flush as running for a moment
+            // after its end. So the test retries until the number is saved.
             repeat {
                 #expect(watch.check(database, in: directory, file).isEmpty)
             } while DurabilityFile(directory: directory).earlier?.oldestLog == 0
@@ -236,8 +236,8 @@ import Testing
         var restored: [String] = []
         fixture.submit(users)
         fixture.store.onRestoredLogs = { restored += $0 }
-        // Twice a second, the store records the numbers of its log files in the file `SYNCED`, and the test does not
-        // learn when. So it writes items until this has happened once.
+        // Twice a second, the store records the numbers of its write-ahead log files in the file `SYNCED`. The test
+        // keeps writing items until that file names a log.
         var written = 0
         let log = try log(in: directory)
         let listed = { DurabilityFile(directory: fixture.directory).earlier?.newestLog ?? 0 > 0 }

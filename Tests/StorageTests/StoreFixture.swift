@@ -4,8 +4,8 @@ import Foundation
 
 @testable import Storage
 
-/// A store for tests, in a directory of its own and without an event loop. The test receives the results of its
-/// commands only when it calls `iterate`, or a method that calls `iterate`.
+/// A store for tests, in a directory of its own and without an event loop. The completion handlers of submitted writes
+/// run only when the test calls `iterate`, directly or through another method.
 final class StoreFixture {
     let directory: String
     private let woken = Mailbox<Bool>(capacity: .max)
@@ -69,7 +69,7 @@ final class StoreFixture {
         while unanswered > 0 { iterate() }
     }
 
-    /// Waits until the store has results, and processes them as one iteration of an event loop would.
+    /// Waits until the store has finished some operations, and calls their completion handlers as an event loop would.
     func iterate() {
         var batch: [Bool] = []
         _ = woken.takeAll(into: &batch)
@@ -101,7 +101,7 @@ final class StoreFixture {
         answer { $0.submit(row, bytes, completion: $1) }
     }
 
-    /// Submits one command to the store and waits for its result.
+    /// Calls `submit`, which queues one write in the store, and waits for the result of that write.
     func answer(_ submit: (Store, @escaping (WriteResult) -> Void) -> Void) -> WriteResult {
         var answer: WriteResult?
         submit(store) { answer = $0 }
@@ -111,8 +111,8 @@ final class StoreFixture {
         }
     }
 
-    /// Submits several commands to the store before the first is answered. Returns their results in the order of
-    /// submission.
+    /// Submits several writes to the store without waiting in between. Then waits for all results, and returns them in
+    /// the order of submission.
     func answers(_ submits: [(Store, @escaping (WriteResult) -> Void) -> Void]) -> [WriteResult] {
         var answers: [WriteResult] = []
         for submit in submits { submit(store) { answers.append($0) } }

@@ -4,7 +4,7 @@ import Foundation
 struct TableFiles {
     let directory: String
 
-    /// The largest table file of RocksDB, which a test damages. It contains items if these take up most of the store.
+    /// Returns the name of the largest SST file in the data directory. Tests corrupt this file to damage stored items.
     func largest() throws -> String {
         let names = try FileManager.default.contentsOfDirectory(atPath: directory).filter { $0.hasSuffix(".sst") }
         let sizes = try names.map { name in

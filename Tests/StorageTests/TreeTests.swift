@@ -55,8 +55,8 @@ private struct TreeModel {
         }
     }
 
-    /// Returns a command to purge rows of a random partition. It names all rows of the partition, each with a version.
-    /// For about half of them this is not the stored version, and the store must keep these rows.
+    /// Returns a request to purge all rows of a random partition, each listed with a version. About half of the
+    /// versions are deliberately wrong, and the store must keep those rows.
     private func randomPurge(_ model: TreeModel, clock: UInt64, _ random: inout SeededRandom) -> Purge {
         let partition = PartitionID(Int.random(in: 0..<16, using: &random))
         var rows: [Purge.Row] = []

@@ -16,9 +16,8 @@ import Testing
         var table = VersionTable(sets: 4)
         var random = SeededRandom(seed: 3)
         var truth: [String: EntryHeader] = [:]
-        /// The test needs both to know which versions the tested cache must hold: `written` has the keys that were
-        /// written in the current batch, and `returned` the entries that the cache has handed back, because it had no
-        /// room for them.
+        /// The test tracks which keys the cache of item versions must hold. `written` has the keys of the current batch
+        /// of writes. `returned` has the keys and versions that the cache reported it had no room for.
         var (written, returned): (Set<String>, [ItemAddress: EntryHeader]) = ([], [:])
         var hits = 0
         for clock in 1...5000 as ClosedRange<UInt64> {

@@ -31,7 +31,8 @@ from harness.node_queries import ask_json, item_target
 
 CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
 FILL = "x" * 175  # makes items of 200 bytes
-# By how many MiB the memory of a node may grow in the second half of an import, in which its caches still fill.
+# The test fails if a node's memory grows by more than this many MiB during the second half of an import. Some growth is
+# expected, because the node's caches are still filling.
 GROWTH_MEBIBYTES = 64
 
 

@@ -53,8 +53,8 @@ def value(found, name):
 def prepare(node):
     node.ask("POST", "/api/v1/tables", b'{"name":"known"}')
     for number in range(50):
-        # The keys are longer than any key in the random test requests, so that those requests never find an item.
-        # A GET that found one would add a series with another status to the metrics page.
+        # The test stores these items under keys longer than any in its random requests, so those requests never find an
+        # item. A random GET that found one would add a series for another HTTP status to the metrics page.
         key = f"a-key-that-no-random-request-contains-{number}"
         node.ask("PUT", f"/api/v1/tables/there/items/{key}", b'{"n":1}')
         node.ask("GET", f"/api/v1/tables/there/items/{key}")
@@ -92,7 +92,8 @@ def check_protobuf(node, test):
     prometheus.start(json.dumps({"scrape_configs": [job]}), "--enable-feature=native-histograms")
     found = wait_until(lambda: prometheus.ask("query", query='{operation="put_item"}')["result"], "a scrape succeeds")
     prometheus.end()
-    # Prometheus drops labels with an empty value, so they are dropped from the text format, too.
+    # Prometheus drops labels with an empty value. The test drops them from the node's own metrics page, too, so that it
+    # can compare the page with what Prometheus has stored.
     text = {(name, tuple(pair for pair in labels if pair[1])): number
             for (name, labels), number in samples(node).items()}
     wrong, counted = [], 0

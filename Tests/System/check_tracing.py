@@ -37,13 +37,13 @@ ENVIRONMENT = {
     "OTEL_BSP_SCHEDULE_DELAY": DELAY_MILLISECONDS, "OTEL_EXPORTER_OTLP_TIMEOUT": TIMEOUT_MILLISECONDS,
     "OTEL_BSP_EXPORT_TIMEOUT": 10000, "HEDGEHOG_TRACE_MAX_PER_SECOND": 0,
     "OTEL_METRICS_EXPORTER": "otlp", "OTEL_METRIC_EXPORT_INTERVAL": 1000, "OTEL_LOGS_EXPORTER": "otlp",
-    # With this setting, nodes record a request even if its caller does not record the trace. The W3C's test cases for
-    # trace headers, which this test runs, contain such requests.
+    # This sampler makes nodes trace a request even if its `traceparent` header lacks the sampled flag. The W3C's test
+    # cases for trace headers, which this test runs, contain such requests.
     "OTEL_TRACES_SAMPLER": "always_on",
 }
-# The faults of the trace collector that the test causes. Each has a name and settings, and then two values that the
-# metrics of the node must show: why it dropped spans, and how its exports ended. None stands for a value that is not
-# checked.
+# The faults that the test injects into the trace collector. Each tuple is (fault name, fault options, reason for
+# dropped spans, export result). The last two are label values that the node's metrics must show after the fault; `None`
+# skips that check.
 COLLECTOR_FAULTS = [
     ("429", {"retry_after": "1", "times": 2}, None, "retry"), ("503", {"times": 2}, None, "retry"),
     ("500", {"times": 2}, "export_failed", "failure"), ("partial", {"times": 2}, "rejected", None),

@@ -40,8 +40,8 @@ READING = [
     "scan notes --prefix a --output jsonl", "export notes", "status", "ready", "ready --all", "cluster-status",
     "cluster-nodes", "replica-nodes notes a", "hints", "trace no-such-request",
 ]
-# Commands that must answer with exit code 1 in this test: one asks whether all members are ready, while one of them is
-# frozen, and the other asks for a request that does not exist.
+# Commands that must exit with code 1 in this test. `ready --all` fails because one member is frozen, and `trace` fails
+# because it is given an unknown request id.
 FAILING = {"ready --all", "trace no-such-request"}
 WRONG = ["get notes nothing", "get nothing a", "put notes a junk", "patch notes nothing {}", "increment notes a /x",
          "put notes a {} --if-match 00", "create-table notes", "delete-table nothing", "gett notes a"]

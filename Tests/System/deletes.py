@@ -17,8 +17,8 @@ from harness.convergence import Convergence
 from harness.node_queries import CounterSum, item_target, metric, table_counts, tombstones_of
 
 WINDOW_SECONDS, GRACE_SECONDS = 10, 20
-# How many seconds after gc-grace the last tombstone must be purged. The test also waits this long before it checks that
-# no tombstone is purged while a replica is down.
+# The extra seconds that the test waits after the tombstones' grace period (gc-grace), to give the nodes time to attempt
+# a purge. The test then checks that no tombstone was purged while a replica is down.
 MARGIN_SECONDS = 5
 TABLE = "deletes"
 POLL_SECONDS = 0.25
@@ -33,8 +33,8 @@ class Deletes:
     def __init__(self, test):
         values = test.values
         self.count = values.count
-        # The time limits for the replicas to become equal, and for the purge of tombstones, assume that anti-entropy
-        # repairs 1,000 keys per second. It must repair all keys, because no hint is left.
+        # The time limits for replica convergence and for the purge of tombstones assume that anti-entropy repairs 1,000
+        # keys per second. In this test no hints remain, so anti-entropy has to repair every key.
         self.equal_seconds = values.equal_seconds or 60 + values.count // 1000
         self.purge_seconds = values.purge_seconds or 60 + values.count // 1000
         self.checks = test.checks

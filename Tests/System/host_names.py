@@ -22,8 +22,8 @@ from harness.node_queries import item_target, unequal_keys
 DOMAIN = "hedgehog.test"
 # How many seconds the nodes may take to react to a change of another node's address. After that, the test fails.
 PATIENCE_SECONDS = 60
-# The address of a name server that never answers, and settings that make the nodes ask it for each host name with
-# several endings, as in Kubernetes.
+# The address of a DNS server that never answers, and a resolv.conf that makes the nodes query it with several search
+# domains for each host name, as in Kubernetes.
 NAME_SERVER = "127.81.0.53"
 RESOLVER = f"nameserver {NAME_SERVER}\nsearch a.test b.test c.test d.test\noptions ndots:5\n"
 MOUNTS = 'mount --bind "$0" /etc/hosts && mount --bind "$0.resolver" /etc/resolv.conf && exec "$@"'

@@ -38,8 +38,8 @@ def overwrite(connections, count):
         times.append(time.perf_counter() - started)
         expect(response, number, "write")
         if number % READ_EVERY == 0:
-            # The test reads the key through one of the two nodes that did not coordinate the write, in turn. The read
-            # must return this write although the clocks of the nodes differ.
+            # The test reads the key back, alternating between the two nodes that did not coordinate the write. The read
+            # must return the value just written, although the clocks of the nodes differ.
             read(connections[(number + 1 + number // READ_EVERY % 2) % len(connections)], number)
         if number % PROGRESS_EVERY == 0:
             print(f"  {number} writes", flush=True)

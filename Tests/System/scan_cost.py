@@ -22,8 +22,8 @@ from harness.node_queries import ask_json, item_target, metric
 
 ROWS_PER_PAGE = 1024
 PAGES_AT_A_TIME = 8
-# How many small pages the test allows for each scan. A scan begins with few rows at a time; while it finds few items,
-# it reads more rows each time, until it reads full pages.
+# How many reads of the store the test allows each scan request, beyond those needed to fetch its rows in full pages.
+# The extra reads occur because a scan begins with small pages and enlarges them gradually.
 FIRST_ROUNDS = 6
 LIMITS = [1, 10, 1000, 10000]
 SCANS = 20
@@ -177,9 +177,9 @@ class ScanCost:
             self.checks.expect(statuses == {200}, f"all {LISTERS * LISTS_EACH} lists are answered")
             if len(self.nodes) == 1:
                 continue
-            # The test limits the bytes that a node sends to the others while it counts the items of all tables. The
-            # count needs at least 40 bytes for each table and other node, and heartbeats add a few hundred bytes a
-            # second.
+            # Listing tables must cause little traffic between nodes. For each peer and second, the test allows 4,000
+            # bytes for heartbeats, which need a few hundred. If the list has item counts, it also allows 200 bytes for
+            # each table, whose count needs at least 40.
             rounds = 0 if path == "/api/v1/tables" else elapsed + 1
             allowed = (rounds * 200 * self.tables + 4000 * (elapsed + 1)) * (len(self.nodes) - 1)
             self.checks.expect(sent <= allowed, f"at most {allowed:.0f} bytes are sent to peers for them")

@@ -76,8 +76,8 @@ class Skew:
                 if response.status != 200:
                     raise CheckFailed(f"an eventual write answered {response.status} {response.body!r}")
         lost = [key for key in keys if self.shows_first(connections[0], key)]
-        # The test writes each key twice and looks for lost second writes. Most replicas may not have the second write
-        # yet, so reads that return the first one are repeated for a few seconds.
+        # Each key was written twice. A read that returns the first value means that the second write is either lost or
+        # still being replicated. So such keys are read again for a few seconds before they count as lost.
         deadline = time.monotonic() + ARRIVAL_SECONDS
         while lost and time.monotonic() < deadline:
             time.sleep(0.1)

@@ -14,8 +14,8 @@ from grafana_foundation_sdk.models.dashboard import Dashboard
 from dashboard_queries import boards, filled, panels
 from prometheus_config import MONITORING
 
-# Fields of a dashboard that Grafana reads although its schema does not have them: those that the data source Prometheus
-# defines for annotations, and the text of a variable's query in the list of variables.
+# The dashboard fields that the schema check allows although Grafana's schema lacks them, because Grafana does read
+# them. `definition` is the query text of a dashboard variable. The other fields configure Prometheus annotations.
 BEYOND_SCHEMA = {"step", "titleFormat", "tagKeys", "textFormat", "useValueForTime", "definition"}
 # The fields that a node graph panel of Grafana needs from its query for nodes and from its query for edges.
 GRAPH_FIELDS = {"nodes": {"id", "title", "mainstat"}, "edges": {"id", "source", "target", "mainstat"}}

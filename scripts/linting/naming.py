@@ -18,8 +18,8 @@ STANDARD = set("""
     OutputSpan Range RawSpan Result Sendable Sequence Set Slice Span String Substring SuspendingClock Task UInt UInt16
     UInt32 UInt64 UInt8 UTF8View Unicode Void
 """.split())
-# The lint refuses types with the names of standard library types. These names are allowed, because protocols of the
-# standard library require nested types with them.
+# The lint refuses a type that has the name of a Swift standard library type. The names below are exempt, because
+# protocols such as `Collection` require nested types with these names.
 REQUIRED = {"Iterator", "Element", "Index"}
 
 TYPE = re.compile(r"\b(?P<kind>class|struct|enum|protocol|actor|typealias)\s+`?(?P<name>[A-Z]\w*)`?")

@@ -77,7 +77,8 @@ struct Transcript: Equatable {
         entries.append(.body(joined))
     }
 
-    /// Requires that the HTTP parser reports the head and the end of requests in turn, and nothing after a refusal.
+    /// Checks the order of the HTTP parser's events: head, body parts and end for each request, and no event after a
+    /// parse error.
     func checkOrder() {
         var isOpen = false
         for (index, entry) in entries.enumerated() {

@@ -55,8 +55,8 @@ private func checkRowKeys(_ row: Span<UInt8>) {
     }
 }
 
-/// Checks the decoders of stored hints, times of tombstone purges and counts of hints with a fuzz input: its first byte
-/// is the length of a row's key, then come the key and the row's value.
+/// Fuzzes the decoders of three kinds of stored rows: hints, hint counters and the cutoff timestamps of tombstone
+/// purges. The input is one row: a byte with the length of the key, then the key, then the value.
 private func checkHint(_ bytes: Span<UInt8>) {
     guard bytes.count > 1 else { return }
     let rowEnd = min(bytes.count, 1 + Int(bytes[0]))
@@ -80,8 +80,8 @@ private func checkHint(_ bytes: Span<UInt8>) {
     require(again == Array(copying: record), "a hint has two encodings")
 }
 
-/// Checks the decoder of the catalog's rows with a fuzz input: its first byte is the length of a row's key, then come
-/// the key and the row's value.
+/// Fuzzes the decoder of the stored rows that hold table metadata. The input is one row: a byte with the length of the
+/// key, then the key, then the value.
 private func checkMeta(_ bytes: Span<UInt8>) {
     guard bytes.count > 1 else { return }
     let keyEnd = min(bytes.count, 1 + Int(bytes[0]))

@@ -41,8 +41,8 @@ import Testing
         Case(traceID: [uuid], expected: "\(uuid) \(hex) 00"),
         Case(requestID: ["demo-1"], traceID: [hex], expected: "demo-1 \(hex) 00"),
         Case(requestID: ["no good"], traceID: [hex], expected: "\(hex) \(hex) 00 refused"),
-        // Test cases in which the value of the header field X-Trace-ID can serve as the request id, but not as the
-        // trace id
+        // These values of the header X-Trace-ID are valid request ids. They are not valid trace ids, because they have
+        // the wrong format or consist only of zeros.
     ] + [
         "abc", "0123456789ABCDEF0123456789ABCDEF", "00000000000000000000000000000000",
         "00000000-0000-0000-0000-000000000000", "012345678-9ab-cdef-0123-456789abcdef",

@@ -1,7 +1,7 @@
 import Foundation
 import HistoryChecker
 
-/// The requests that a recorded history file lists, grouped by key.
+/// The client requests and results that a test has logged to a file, grouped by key for the linearizability check.
 struct RecordedHistory {
     enum Failure: Error, CustomStringConvertible {
         case unreadable(String)
@@ -15,7 +15,7 @@ struct RecordedHistory {
         }
     }
 
-    /// The recorded history of each key, sorted by key.
+    /// The recorded client operations and their results, grouped by key and in key order.
     let keys: [KeyHistory]
 
     /// Reads a recorded history from the file at `path`, or from standard input if `path` is nil.

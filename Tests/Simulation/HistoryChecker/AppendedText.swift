@@ -1,5 +1,5 @@
-/// The values of conditional writes in a history: each is the value that it replaced, a plus sign and a text of its
-/// own. So a value shows all conditional writes since the last put.
+/// Builds and parses the values that conditional writes store in consistency tests. Each such write appends a plus sign
+/// and a unique text to the old value: "a" becomes "a+x". So a value lists all conditional writes since the last put.
 package enum AppendedText {
     private static let separator: Character = "+"
 
@@ -8,7 +8,8 @@ package enum AppendedText {
         (base.map { $0 + String(separator) } ?? "") + text
     }
 
-    /// The text that the latest conditional write has appended to a value. It identifies this write.
+    /// Returns the text that was appended to `value` last. Simulated conditional writes append unique texts to an
+    /// item's value, so the result identifies the latest write.
     static func last(of value: String) -> String { value.split(separator: separator).last.map(String.init) ?? value }
 
     /// The text that a conditional write appends to the value, by which later reads identify the write; nil for all
@@ -21,8 +22,8 @@ package enum AppendedText {
         }
     }
 
-    /// The conditional write that appended `text`, with the values before and after it. Both are taken from `value`, to
-    /// which later writes may have appended more. Nil if `value` does not contain the text.
+    /// Reconstructs the conditional write that appended `text` from a value that was seen later. For the text "x" and
+    /// the value "a+x+y", the write changed "a" to "a+x". Returns nil if `value` does not contain the text.
     private static func change(appending text: String, in value: String) -> HistoryOperation.Action? {
         let texts = value.split(separator: separator)
         guard let index = texts.firstIndex(where: { $0 == text }) else { return nil }
@@ -30,9 +31,9 @@ package enum AppendedText {
         return .change(from: base, to: appending(text, to: base))
     }
 
-    /// Completes the conditional writes without a known result: where a strong read, or another conditional write, has
-    /// found the text of such a write, the write took effect on the value before that text. Other operations stay as
-    /// they are.
+    /// Infers the effect of appends whose simulated clients got no response, so that the history can be checked. If a
+    /// strong read or a conditional write saw the value "a+x", then the append of "x" is replaced by a change from "a"
+    /// to "a+x". Appends whose text was never seen, and all other operations, are returned unchanged.
     static func resolve(_ history: [HistoryOperation]) -> [HistoryOperation] {
         let observed = history.compactMap { operation -> String? in
             guard operation.isStrong, operation.outcome == .done else { return nil }

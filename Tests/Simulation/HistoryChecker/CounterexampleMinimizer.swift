@@ -1,4 +1,5 @@
-/// Reduces a history that cannot be linearized to the few operations that prove it.
+/// Shrinks a non-linearizable history to a few operations that still show the violation, so that a test failure is
+/// easier to understand.
 enum CounterexampleMinimizer {
     /// Reduces a history that cannot be linearized to a few operations that cannot be linearized either, and returns
     /// them sorted by call time. It cuts the history where it first becomes impossible to linearize, and removes the
@@ -8,8 +9,8 @@ enum CounterexampleMinimizer {
         let prefix = shortestViolatingPrefix(history)
         var kept = prefix.filter { !isIrrelevant($0, in: prefix) }
         drop(kept.filter(\.isRead)[...], from: &kept)
-        // Reads are removed from the counterexample before writes, because a write must stay as long as a read of its
-        // value does.
+        // To shrink the non-linearizable history, reads are removed first and writes second, because a write can be
+        // removed only when no remaining read returns its value.
         drop(kept.filter { !$0.isRead && isRemovable($0, from: kept) }[...], from: &kept)
         return kept.sorted { ($0.called, $0.client) < ($1.called, $1.client) }
     }
@@ -50,13 +51,13 @@ enum CounterexampleMinimizer {
         }
     }
 
-    /// Whether a write may be removed from a counterexample. A put must stay if a read returned its value. A delete
-    /// must stay if a read that found no item returned after the delete was called.
+    /// Whether a write may be removed while a non-linearizable history is shrunk to a small example. A put must stay if
+    /// a read returned its value. A delete must stay if a read that found no item ended after the delete began.
     private static func isRemovable(_ write: HistoryOperation, from kept: [HistoryOperation]) -> Bool {
         switch write.action {
         case .put: return isUnread(write, in: kept)
-        // A conditional write always stays in the counterexample, because later ones may have been computed from its
-        // result.
+        // When a history that fails the linearizability check is reduced to a small counterexample, every conditional
+        // write is kept, because a later write may have been computed from its result.
         case .change, .append: return false
         case .delete, .read: break
         }

@@ -11,8 +11,9 @@ package struct HistoryOperation: Equatable, Sendable {
         /// A conditional write that replaced the value `from` by `to`, with no other write between them; nil stands for
         /// no item. The values must be unique, like those of puts.
         case change(from: String?, to: String?)
-        /// A conditional write without a known result. It appends the given text to the value that it replaces. No
-        /// other write may append the same text, so that later reads show whether this write took effect.
+        /// A conditional write in a test history that appends the given text to the item's value; the resulting value
+        /// is unknown. No other write may append the same text, so that later reads show whether this write took
+        /// effect.
         case append(String)
     }
 

@@ -14,7 +14,8 @@ package struct KeyHistory: Sendable {
         operations.append(operation)
     }
 
-    /// The number of completed strong operations, which the history checker has to bring into an order.
+    /// The number of strongly consistent operations on this key that completed successfully. They are checked for
+    /// linearizability.
     package var strongCount: Int {
         operations.count { $0.isStrong && $0.outcome == .done }
     }
@@ -37,8 +38,8 @@ package struct KeyHistory: Sendable {
         LinearizationSearch.verdict(on: ReducedHistory(operations)) != .notLinearizable
     }
 
-    /// Two puts of the same value in the history, which make it useless, because a read of the value does not tell
-    /// which put it found. Nil if the values of all puts are different.
+    /// Two recorded puts that wrote the same value to this key; nil if there are none. The linearizability check
+    /// requires unique values, to tell which put each read has observed.
     private var duplicates: [HistoryOperation]? {
         var writers: [String: HistoryOperation] = [:]
         for operation in operations {
@@ -48,7 +49,8 @@ package struct KeyHistory: Sendable {
         return nil
     }
 
-    /// A read, strong or eventual, of a value that no write of the key can have written before the read returned.
+    /// Looks for a read that returned a value which no write of the key can have stored by that time. Such a read is a
+    /// violation even under eventual consistency. Returns nil if there is none.
     private static func impossibleRead(in operations: [HistoryOperation], of key: String) -> Violation? {
         var writers: [String: HistoryOperation] = [:]
         for operation in operations {
@@ -61,9 +63,9 @@ package struct KeyHistory: Sendable {
         for operation in operations where operation.outcome == .done {
             guard let value = operation.foundValue else { continue }
             guard let writer = writers[value] else {
-                // A node sometimes computes a conditional write twice, the second time from a newer item. An eventual
-                // read may then return the first result, although only the second one took effect. The checker allows
-                // that.
+                // A coordinator may retry an append on a newer value: the first attempt writes "a+x" to too few
+                // replicas, and the second writes "b+x". Only "b+x" takes effect, but an eventually consistent read is
+                // allowed to return "a+x".
                 if !operation.isStrong, texts.contains(AppendedText.last(of: value)) { continue }
                 return Violation(.valueNeverWritten, key: key, counterexample: [operation])
             }

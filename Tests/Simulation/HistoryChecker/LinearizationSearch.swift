@@ -13,13 +13,13 @@ struct LinearizationSearch {
     enum Verdict: Equatable {
         case linearizable
         case notLinearizable
-        /// The check gave up after it had tried `maximumConfigurations` ways to begin a sequential order of the
-        /// operations.
+        /// The linearizability check gave up without a result, after trying `maximumConfigurations` partial orderings
+        /// of the operations.
         case undecided
     }
 
-    /// How many ways to begin a sequential order of a key's operations the linearizability check tries at most. A
-    /// history of a thousand operations by ten clients needs far fewer.
+    /// The largest number of search states (partial orderings of a key's operations) that the linearizability check
+    /// explores before it gives up. A history of a thousand operations by ten clients needs far fewer.
     static let maximumConfigurations = 2_000_000
 
     /// The beginning of a sequential order that the linearizability check builds for a key: the operations that it
@@ -52,9 +52,10 @@ struct LinearizationSearch {
 
     private let history: ReducedHistory
     private var stack: [Configuration] = []
-    /// The states that the linearizability check has explored: which operations it had ordered, and the key's value
-    /// then. Each maps to the fewest deletes of uncertain effect that had to be assumed to get there. A second visit
-    /// that has used up as many or more of these deletes cannot find anything new.
+    /// The states that the linearizability search has explored. A state is the set of operations linearized so far, and
+    /// the key's value. To explain a read that found no item, the search may assume that a delete with an unknown
+    /// outcome took effect, but only once per delete. Each state maps to the fewest such deletes used to reach it, and
+    /// is explored again only if it is reached with fewer.
     private var visited: [Placed: Int] = [:]
 
     private init(_ history: ReducedHistory) {
@@ -84,8 +85,9 @@ struct LinearizationSearch {
         return .notLinearizable
     }
 
-    /// Extends the sequential order that the linearizability check builds by all operations for which no alternative
-    /// needs to be tried. Returns the candidates for the next position, or nil if the order cannot be completed.
+    /// One step of the search for a linearization. Appends to the order found so far every operation that can safely
+    /// come next without backtracking, such as a read of the current value. Returns the operations among which the
+    /// search must choose next, or nil at a dead end.
     private func placeForcedSteps(_ configuration: inout Configuration) -> Frontier? {
         while true {
             let frontier = frontier(&configuration)
@@ -98,20 +100,22 @@ struct LinearizationSearch {
                 continue
             }
             if hasUnplacedReads(of: value, configuration) {
-                // Some reads of the key's current value are still missing from the sequential order being built, and a
-                // write must come before them. They fit later only if the value comes back. That is possible for an
-                // absent item, by another delete, but not for other values, because each is written only once.
+                // Some reads returned the key's current value, but can only be linearized after another write. That is
+                // possible only if the key gets the same value again. Every put writes a unique value, so only "no
+                // item" can come back, through another delete.
                 if value == ReducedHistory.absent { return frontier }
-                // If the only operation left that saw the key's current value is the conditional write that replaced
-                // it, that write comes next in the sequential order. Otherwise, the order cannot be completed.
+                // Some operations that saw the key's current value are not linearized yet, and the value cannot recur
+                // once it is overwritten. So this branch of the search fails, unless the only such operation is the
+                // conditional write that replaced the value, and that write can come next.
                 guard let change = replacement(of: value, configuration), frontier.steps.contains(change) else {
                     return nil
                 }
                 place(change, in: &configuration)
                 continue
             }
-            // All reads of the key's current value are already ordered. So a put whose value was never read can come
-            // next in the linearization: no read could tell whether it came earlier or later.
+            // The linearization built so far includes all reads that returned its latest value, so that value may be
+            // overwritten. A put whose value was never read can come next: no read could tell whether it came earlier
+            // or later.
             guard let unread = frontier.steps.first(where: isUnreadPut) else { return frontier }
             place(unread, in: &configuration)
         }
@@ -123,8 +127,8 @@ struct LinearizationSearch {
             let step = history.steps[step]
             return (step.isWrite ? step.replaces : step.value) == ReducedHistory.absent
         }
-        // A delete of unknown outcome helps only directly before a read that found no item, so the search for a
-        // linearization tries it nowhere else.
+        // The linearizability search assumes that a delete of unknown outcome took effect only where this explains a
+        // result: directly before an operation that found no item.
         if readsAbsent, configuration.placed.value != ReducedHistory.absent,
             available > configuration.optionalDeletesUsed
         {
@@ -144,11 +148,10 @@ struct LinearizationSearch {
         }
     }
 
-    /// The number of deletes that may have taken effect by `time`, but need not have. Each of them may explain why a
-    /// read found no item. They are the strong deletes of unknown outcome that were called by `time`, and the eventual
-    /// deletes that were called before the end of a read that had begun by `time` and found no item. The
-    /// linearizability check does not record which delete explains which read. So if such reads overlap, it sometimes
-    /// accepts a history that is not linearizable.
+    /// Returns how many deletes with an uncertain effect the linearizability check may use at `time` to explain "not
+    /// found" reads. A strong delete of unknown outcome is usable if it began by `time`. An eventual delete is usable
+    /// if it began by the end of some "not found" read that began by `time`. Deletes are not matched to particular
+    /// reads, so if these reads overlap, the check may accept a history that is not linearizable.
     private func optionalDeletes(by time: UInt64) -> Int {
         let strong = history.optionalDeletes.prefix { $0 <= time }.count
         guard !history.eventualDeletes.isEmpty else { return strong }
@@ -184,8 +187,9 @@ struct LinearizationSearch {
         history.reads[value].contains { !configuration.placed.contains($0) }
     }
 
-    /// Returns the conditional write that replaced `value`, if it can come next in the linearization: every other
-    /// operation that found this value must be in the linearization already. Otherwise nil.
+    /// Returns the index of the conditional write that replaced `value`, if that write can come next in the
+    /// linearization being built; otherwise nil. It can come next once all other operations that read `value` are in
+    /// the linearization.
     private func replacement(of value: ReducedHistory.Value, _ configuration: Configuration) -> Int? {
         let unplaced = history.reads[value].filter { !configuration.placed.contains($0) }
         return unplaced.count == 1 && history.steps[unplaced[0]].isWrite ? unplaced[0] : nil

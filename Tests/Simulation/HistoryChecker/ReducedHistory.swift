@@ -26,13 +26,16 @@ struct ReducedHistory {
 
     /// All operations of the key that the linearizability check has to bring into an order, sorted by call time.
     private(set) var steps: [Step] = []
-    /// The sorted call times of strong deletes whose outcome is unknown. They may never have taken effect.
+    /// The sorted start times of the strongly consistent deletes whose outcome is unknown. The linearizability check
+    /// may treat each of these deletes as executed or not.
     private(set) var optionalDeletes: [UInt64] = []
-    /// The sorted call times of eventual deletes. In the linearization, such a delete may stand before operations that
-    /// ended before its call. But no read that returned before the call may observe it.
+    /// The start times of eventually consistent deletes, sorted. Such a delete may get a lower version than earlier
+    /// writes, so the linearizability check may order it before them. But a read that ended before the delete began
+    /// must not observe the delete.
     private(set) var eventualDeletes: [UInt64] = []
-    /// For each value, the strong reads that returned it and the conditional writes that replaced it, as positions in
-    /// the list of all operations that are checked for linearizability.
+    /// For each value that the checked key has had, the operations that observed the value: strong reads that returned
+    /// it, and conditional writes that replaced it. Each operation is given by its index in the list of operations to
+    /// linearize.
     private(set) var reads: [[Int]] = [[]]
 
     /// Selects from the recorded operations of a key those that the search for a linearization needs. The caller must
@@ -106,9 +109,9 @@ struct ReducedHistory {
         steps.append(Step(called: called, returned: returned, value: value, isWrite: isWrite, source: source))
     }
 
-    /// The earliest call time and the earliest return time of the strong reads that returned a certain value. The write
-    /// of the value must take effect before the first return. Both times are the largest possible number if no strong
-    /// read returned the value.
+    /// The earliest start time and the earliest end time among the strong reads that returned one particular value. The
+    /// write of that value must take effect before this end time. Both times are `UInt64.max` if no strong read
+    /// returned the value.
     fileprivate struct Reading {
         var firstCall = UInt64.max
         var firstReturn = UInt64.max
@@ -128,9 +131,9 @@ struct ReducedHistory {
             else { continue }
             first[value].add(called: operation.called, returned: returned)
         }
-        // A conditional write that took effect counts as a read of the value that it replaced. Sometimes only later
-        // writes, which replaced its own result, prove that it took effect. So later writes are examined first: they
-        // have the longer values, because each conditional write of the tests appends text.
+        // For the consistency check, a conditional write that took effect is also a read of the value that it replaced.
+        // If the write got no answer, a later write that replaced its result proves that it took effect. So the writes
+        // are examined newest first. Every write here appends text, so the newest has the longest value.
         let changes = history.filter(\.isAppend).sorted { $0.appendedLength > $1.appendedLength }
         for operation in changes where operation.outcome != .notApplied {
             guard case .change(let from?, let to?) = operation.action, let value = numbers[from],
@@ -157,14 +160,15 @@ extension HistoryOperation {
         if case .change(_, let to?) = action { to.utf8.count } else { 0 }
     }
 
-    /// The latest time at which a conditional write may have taken effect, so that the linearization must not place it
-    /// later: its own return, or the first return of an operation that found its result, if that is earlier. The
-    /// largest possible number if nothing proves that it took effect.
+    /// The latest time at which this conditional write may have taken effect. It is the earlier of two times: when the
+    /// write was acknowledged, and when an operation that saw the written value was first answered. Returns
+    /// `UInt64.max` if neither happened.
     fileprivate func latestReturn(_ reading: ReducedHistory.Reading) -> UInt64 {
         min(mustTakeEffect ? returned ?? .max : .max, reading.firstReturn)
     }
 
-    /// The number that stands for the value which a conditional write replaced; nil for all other operations.
+    /// Returns the integer id of the item value that this conditional write replaced; nil for all other operations.
+    /// `numbers` maps each written value to its id.
     fileprivate func replaced(_ numbers: [String: ReducedHistory.Value]) -> ReducedHistory.Value? {
         guard case .change(let from, _) = action else { return nil }
         return from.flatMap { numbers[$0] } ?? ReducedHistory.absent

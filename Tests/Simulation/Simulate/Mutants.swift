@@ -2,10 +2,10 @@ import Cluster
 import Foundation
 import Simulation
 
-/// The mutation test of the simulation: each planted fault must be detected within a hundred seeds, and the same build
-/// without a planted fault must pass.
+/// The mutation test of the simulation. It enables deliberate bugs in the database, one at a time, and the simulation
+/// must detect each within a hundred random seeds. With no bug enabled, the same build must pass.
 struct Mutants {
-    /// The situations in which the simulation detects planted faults that random runs detect too rarely.
+    /// For each deliberately planted bug that random simulation runs detect too rarely, the scenario that exposes it.
     private static let situations: [PlantedFault: Situation] = [
         .readBeforeWHold: .readOfOneCopy, .versionWithoutWriteID: .writesAtTheSameTime,
         .hintAckDeletesNewer: .hintReplacedInFlight, .noMemoryOfPurge: .rollbackBehindPurge,
@@ -42,9 +42,8 @@ struct Mutants {
         .fenceNotHeldOff: .editsInQuickSuccession,
         .fenceOfOldMembers: .editOfLeavingMember,
     ]
-    /// The seeds with which the random runs for some planted faults begin, instead of 1, because they detect the fault
-    /// sooner. This only saves time: if the fault is detected by other seeds after a change of the code, as many runs
-    /// as for other faults are tried.
+    /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
+    /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.
     private static let firstSeeds: [PlantedFault: UInt64] = [
         .wallClockDeadlines: 21, .twoRecords: 21, .catalogUncut: 17,
     ]
@@ -78,7 +77,8 @@ struct Mutants {
         return allCaught && passes
     }
 
-    /// Runs the simulation without a planted fault. Returns whether the cluster kept all of its guarantees.
+    /// Runs the simulation with none of the deliberate bugs of mutation testing switched on. Returns true if no run
+    /// violated a guarantee of the database.
     private func runUnmodified(seeds: Int, situation: Situation?) throws -> Bool {
         let failure = try pool(seeds: seeds, fault: nil, situation: situation).run().failures.first
         let name = situation.map { "none: \($0.rawValue)" } ?? "none"

@@ -15,7 +15,8 @@ struct Totals {
     private var faults = FaultCounts()
     private var repairs = RepairCounts()
     private(set) var failures: [Failure] = []
-    /// The hash of each run's transcript, by the seed of the run. A repetition of the run must have the same hash.
+    /// The hash of each simulation's event log, keyed by its random seed. It checks determinism: a second simulation
+    /// with the same seed must give the same hash.
     private(set) var hashes: [UInt64: UInt64] = [:]
 
     mutating func add(_ outcome: Run.Outcome) {

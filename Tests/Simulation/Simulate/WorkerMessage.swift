@@ -1,6 +1,7 @@
 import Simulation
 
-/// A line that a worker process writes to its standard output, for the process that started it.
+/// The report that a simulation run has begun or ended. A worker process sends it to its parent process as one line of
+/// standard output.
 enum WorkerMessage {
     case begun(UInt64)
     case ended(Run.Outcome)

@@ -2,8 +2,8 @@ import Foundation
 import Simulation
 import Synchronization
 
-/// Distributes the seeds over worker processes, a few at a time. If a worker process crashes, only the run of its
-/// current seed fails.
+/// Runs the simulation for each random seed in a range, in parallel worker processes. If a worker crashes, only the
+/// seed that it was running counts as failed.
 struct WorkerPool {
     private static let seedsPerProcess: UInt64 = 100
     private static let seedsRepeated: UInt64 = 10
@@ -46,8 +46,8 @@ struct WorkerPool {
         return totals
     }
 
-    /// Executes the first seeds a second time in another process, in which hash tables have another order. Each run
-    /// must be identical to the first one with its seed.
+    /// Checks that the simulation is deterministic: runs the first few random seeds again in another process, where
+    /// hash tables iterate in a different order. Each seed must produce the same run as before.
     private func repeatSome(_ totals: inout Totals) {
         let again = work(through: first..<min(first + Self.seedsRepeated, first + UInt64(seeds)))
         for (seed, hash) in again.hashes where totals.hashes[seed] != hash {
@@ -59,7 +59,8 @@ struct WorkerPool {
         progress.withLock { progress in
             if stopsAtFailure, !progress.totals.failures.isEmpty { return nil }
             guard progress.next < end else { return nil }
-            // The first worker processes get few seeds, so that a failure at an early seed is reported early.
+            // Each worker process runs the simulation for a range of random seeds. The first ranges are short, so that
+            // a failure at one of the first seeds is reported quickly.
             let count = min(Self.seedsPerProcess, max(5, progress.next - first))
             let range = progress.next..<min(end, progress.next + count)
             progress.next = range.upperBound

@@ -1,12 +1,12 @@
 internal import Cluster
 internal import HistoryChecker
 
-/// A client that writes several items of one table in each request, as a batch or an import does, until it is stopped.
-/// Every item of a request is an operation of its own in the history of its key.
+/// A simulated client that writes several items of one table in each request, as a batch or an import does, until it is
+/// stopped. The consistency checker treats each item as a separate write.
 final class BatchClient: ItemClient {
     private static let itemsPerRequest = 2...5
 
-    /// The items of one request with what the client knows of each result. A result is nil while it is not known.
+    /// A batch write of a simulated client: its items, and the outcome for each item (nil while not known).
     private final class Request {
         let called: UInt64
         let consistency: Consistency
@@ -45,8 +45,8 @@ final class BatchClient: ItemClient {
     private func serve(_ request: Request, _ process: SimulatedProcess, _ member: ClusterNode, _ name: TableName) {
         guard member.record != nil, let table = member.catalog.live(name) else { return end(request) }
         let subjects = request.items.map { InvariantChecker.Subject(table: table, key: $0.key) }
-        // A frozen node handles a request late. If the client has given up waiting by then, it never learns the
-        // outcomes, and they are recorded as unknown.
+        // The client may have timed out while the node was paused. The writes of its batch request are then recorded
+        // for the linearizability check as writes that may or may not have taken effect.
         guard !request.hasEnded else { return record(request, subjects, returned: nil) }
         request.subjects = subjects
         world.note("client \(number) sends a batch: \(request.consistency) \(subjects.map(\.name))")
@@ -61,8 +61,8 @@ final class BatchClient: ItemClient {
         }
     }
 
-    /// Records the results of a request and schedules the next one. Called when the client has received all results or
-    /// has waited long enough.
+    /// Adds the results of a simulated client's batch request to the history that is checked for consistency, and
+    /// schedules the client's next request. Called when all results have arrived or the request has timed out.
     private func end(_ request: Request) {
         guard !request.hasEnded else { return }
         request.hasEnded = true

@@ -1,8 +1,8 @@
 internal import Cluster
 
-/// A client that creates and drops tables at random, so that the table catalog gets many names. It sends each request
-/// to any node and does not wait for answers. If a run is to have no such tables, the client draws no random numbers,
-/// because that would change everything else in the run.
+/// A simulated client that creates and drops tables at random, so that the table catalog gets many names. It sends each
+/// request to any node and does not wait for answers. With `tables` set to 0 it draws no random numbers, so that it
+/// does not affect the other random choices of the run.
 final class CatalogClient {
     private let world: World
     private let nodes: [SimulatedNode]

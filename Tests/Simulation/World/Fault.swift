@@ -21,8 +21,8 @@ package struct Fault: Sendable {
         case degradedNetwork = "degraded network"
         case damagedItem = "damaged item"
 
-        /// The kinds of faults among which the nemesis chooses at random. Damage of items is not among them and has
-        /// random times of its own, because one more kind in this list would change the faults of every seed.
+        /// The kinds of faults among which the simulation chooses at random. Item corruption is scheduled separately,
+        /// because adding a kind to this list would change which faults each existing seed produces.
         static let drawn = allCases.filter { $0 != .damagedItem }
     }
 }

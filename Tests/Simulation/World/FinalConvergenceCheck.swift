@@ -1,9 +1,9 @@
 internal import Cluster
 internal import HistoryChecker
 
-/// The requests at the end of a run, when the cluster has converged and no fault is left: a read, a write and a read of
-/// every key through random nodes, and a scan and a count of every table. Each of them must succeed. The answers enter
-/// the history of the key, so that the checker sees whether a write was lost.
+/// The last check of a simulation, made when all faults have ended and the replicas have converged. It reads, writes
+/// and again reads every key through random nodes, and scans and counts every table. Every request must succeed. The
+/// answers are added to each key's operation history, so that the linearizability check detects lost writes.
 final class FinalConvergenceCheck {
     private let world: World
     private let nodes: [SimulatedNode]
@@ -27,8 +27,8 @@ final class FinalConvergenceCheck {
         }
     }
 
-    /// Checks that every node soon knows the right time, whatever its own clock shows. Only runs in which a minority of
-    /// the clocks is wrong are checked.
+    /// Checks that every node soon learns the true simulated time from its peers, even if its own clock is wrong. The
+    /// check applies only to simulations that give a minority of the nodes a wrong clock.
     private func checkClocks() {
         guard scenario.faults.wrongClocks != nil else { return }
         let end = world.now + scenario.timing.heartbeatMilliseconds * 10_000
@@ -75,7 +75,8 @@ final class FinalConvergenceCheck {
     }
 }
 
-// The reads and writes of single keys that the simulation makes at the end of a run.
+// At the end of a simulation, every key is read, written and read again, to check that no write was lost and that the
+// cluster still serves requests.
 extension FinalConvergenceCheck {
     private func read(_ node: SimulatedNode, _ subject: InvariantChecker.Subject) {
         let called = world.now
@@ -129,9 +130,9 @@ extension FinalConvergenceCheck {
     }
 }
 
-// Checks that scans and counts of a table are right at the end of a run. For each key, a scan must return the newest
-// version on any disk. That need not be the last write: an eventual write through a node whose clock was ahead may have
-// a higher version.
+// Checks a table's scan results and item count at the end of a simulation. For each key, a scan must return the highest
+// version on any disk. That need not be the last write: an earlier, eventually consistent write may have a higher
+// version if its coordinator's clock was ahead.
 extension FinalConvergenceCheck {
     private func scan(_ table: TableState) {
         let node = world.random.pick(nodes)

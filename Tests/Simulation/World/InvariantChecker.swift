@@ -20,15 +20,15 @@ final class InvariantChecker {
         let process: SimulatedProcess
         let begun: UInt64
         let consistency: Consistency
-        /// How many disks the simulated run had lost before the operation began. From this, the checker computes how
-        /// many were lost since then, each perhaps with a copy of the written item.
+        /// The number of disks that were lost in the simulated run before this operation began. Each disk lost after
+        /// that may have held the written item, so the checker allows for it when it counts the item's copies.
         let lostBefore: Int
         /// How many microseconds the coordinator's process had been frozen in total when the operation began. The
         /// checker needs it to leave out frozen time when it checks that the operation was answered in time.
         let frozenBefore: UInt64
-        /// Returns whether the coordinator knows cluster time (the median of the members' clocks) at the moment, and
-        /// how large its error may be. The checker needs the error to judge whether the versions of two writes are in
-        /// the right order.
+        /// Returns whether the coordinator currently has an estimate of cluster time (the median of the members'
+        /// clocks), and the estimate's error bound. The simulation allows for this error when it checks that a later
+        /// write has a higher version.
         let clusterTime: () -> ClusterTimeStatus
         let timeBefore: ClusterTimeStatus
         var isAnswered = false
@@ -64,8 +64,8 @@ final class InvariantChecker {
     private var pending: [PendingOperation] = []
     private var histories: [KeyHistory] = []
     private var historyIndexes: [String: Int] = [:]
-    /// The highest acknowledged version of each item, by the item's name. At least one disk must hold it, or a newer
-    /// one, at the end of the run.
+    /// The highest acknowledged version of each item, by the item's name. When the simulation ends, at least one node's
+    /// disk must hold that version or a newer one.
     private var acknowledged: [String: (subject: Subject, version: Version)] = [:]
     /// The time at which the deletion of each deleted table was acknowledged. Strong operations that begin later must
     /// not find the table.
@@ -98,8 +98,8 @@ final class InvariantChecker {
 
 // The checks that the simulation makes of each client operation when a node has answered it.
 extension InvariantChecker {
-    /// Registers an operation that a node begins for a client. The caller must pass its result to `complete` exactly
-    /// once, unless the process dies before.
+    /// Starts tracking a client operation, so that the simulation can check the node's response. The caller must pass
+    /// the returned object and the response to `complete` exactly once, unless the simulated node crashes first.
     func begin(
         _ subject: Subject, on process: SimulatedProcess, of member: ClusterNode, _ consistency: Consistency
     ) -> PendingOperation {
@@ -181,15 +181,15 @@ extension InvariantChecker {
         world.now - operation.begun - (operation.process.frozenMicroseconds - operation.frozenBefore)
     }
 
-    /// Checks that a strong operation did not succeed after its timeout, not even if its coordinator was frozen. A
-    /// member that has lost its disk relies on this: before it votes again, it waits until all earlier operations must
-    /// have timed out.
+    /// Checks that a strong operation did not succeed after its timeout, even with a frozen coordinator. A member that
+    /// has lost its disk relies on this: it waits out the timeout before it rejoins read quorums, so that no operation
+    /// can still succeed with an acknowledgement from the lost disk.
     private func requireDeadline(_ operation: PendingOperation) {
         guard operation.consistency == .strong else { return }
         let limit = scenario.timing.operationMilliseconds * 1000
         let took = world.now - operation.begun
-        // The check allows an eighth more than the timeout, because the coordinator's monotonic clock may run up to a
-        // tenth slow.
+        // A strongly consistent operation must finish within the operation timeout. An extra eighth is allowed, because
+        // the coordinator's simulated clock may run up to 10 % slow.
         if took > limit + limit / 8 + 2_000 {
             fail("a strong operation on \(operation.subject.name) took \(took) us, the timeout is \(limit) us")
         }
@@ -207,11 +207,11 @@ extension InvariantChecker {
     /// Checks that enough disks hold the version that an operation wrote or read: W disks after a strong operation, so
     /// that the loss of W - 1 disks cannot lose the version, and one after an eventual write.
     private func requireHolders(of version: Version, _ operation: PendingOperation, _ event: String) {
-        // For each disk that was lost since the operation began, the checker expects the version on one disk fewer: a
-        // replica may have acknowledged the version before its disk was lost.
+        // Each disk lost since the operation began lowers the required number of copies by one, because a replica may
+        // have acknowledged the write and then lost its disk.
         let lost = lostDisks - operation.lostBefore
-        // A change of the members may lower W. So the checker expects the version of a strong write on as many disks as
-        // the smallest W that the cluster has had during the run.
+        // A membership change may lower the write quorum W. So a strong write has to be on only as many disks as the
+        // smallest W that the cluster has had during the simulation.
         let writeQuorum = records.values.map(\.quorums.write).min() ?? scenario.writeQuorum
         let required = (operation.consistency == .strong ? writeQuorum : 1) - lost
         let holders = disks().count { $0.holds(version, of: operation.subject, partitions: scenario.partitions) }
@@ -265,8 +265,8 @@ extension InvariantChecker {
 
     func diskLost() { lostDisks += 1 }
 
-    /// Checks that the target of a delivered hint holds the hint's version or a newer one. Runs in which a disk was
-    /// lost are not checked.
+    /// Checks that the replica to which a hint was delivered now holds the hint's version or a newer one. The check is
+    /// skipped if the simulation has wiped a disk or is set up to corrupt data.
     func delivered(_ hint: Hint, by node: NodeID) {
         repairs.hintsDelivered += 1
         let record = records.sorted { $0.key < $1.key }.map(\.value).first { hint.target.rawValue < $0.members.count }
@@ -298,7 +298,8 @@ extension InvariantChecker {
     }
 }
 
-// Checks of the clients' histories and of the disks, made at the end of a run.
+// Checks made at the end of a simulated run: the results that clients received must be consistent, and the disks must
+// have lost no acknowledged write.
 extension InvariantChecker {
     func record(_ operation: HistoryOperation, of subject: Subject) {
         let name = subject.name
@@ -326,8 +327,8 @@ extension InvariantChecker {
         }
     }
 
-    /// Checks, when no operation is under way any more, that every operation was answered, that no acknowledged write
-    /// was lost, and the history of every key.
+    /// Checks at the end of a simulated run that every operation was answered, that no acknowledged write was lost, and
+    /// that the reads and writes of each key satisfy the consistency guarantees.
     func checkEndOfRun() {
         if let stuck = pending.first { fail("an operation on \(stuck.subject.name) was never answered") }
         for (subject, version) in acknowledged.sorted(by: { $0.key < $1.key }).map(\.value) {
@@ -342,8 +343,9 @@ extension InvariantChecker {
 }
 
 extension SimulatedDisk {
-    /// Whether the disk holds this version of an item or a newer one. The answer is also true if the disk has purged a
-    /// tombstone of the key that may have been newer, or if it records that the item's table was deleted.
+    /// Checks that a write is not lost on this simulated disk. Returns true if the disk holds `version` of the item or
+    /// a newer one. Also returns true if a deletion explains the absence: the item's table was deleted, or a newer
+    /// tombstone of the key may have been purged.
     func holds(_ version: Version, of subject: InvariantChecker.Subject, partitions: Int) -> Bool {
         if let held = item(subject.table.id, subject.key) {
             if held.version >= version { return true }
@@ -356,7 +358,8 @@ extension SimulatedDisk {
     }
 }
 
-/// Passes what one member reports, such as the failure of another member, to the invariant checker and the transcript.
+/// Passes the events of one simulated node, such as detecting a peer's failure, to the invariant checker and to the log
+/// of the simulated run.
 final class CheckingObserver: ClusterObserver {
     private let id: NodeID
     private let checker: InvariantChecker

@@ -1,7 +1,7 @@
 internal import Cluster
 
-/// A client that sends one request after another to random nodes, with a pause before each, until it is stopped. The
-/// subclasses decide what a request is, and record its results in the histories of the keys.
+/// A simulated client that sends one request after another to random nodes, with a pause before each, until it is
+/// stopped. Subclasses choose the requests and record the results for the linearizability check.
 class ItemClient {
     final let number: Int
     final let world: World
@@ -14,7 +14,8 @@ class ItemClient {
     final var requests = 0
     private var isRunning = true
 
-    /// `number` names the client in the transcript and in histories. No two clients have the same.
+    /// Creates a simulated client. `number` must be unique: it identifies the client in the simulation's log and in the
+    /// operations that are recorded for the consistency check.
     init(_ number: Int, _ world: World, _ nodes: [SimulatedNode], _ scenario: Scenario, _ checker: InvariantChecker) {
         self.number = number
         self.world = world
@@ -29,7 +30,7 @@ class ItemClient {
     /// Stops the client: it sends no further requests, and the one that is under way completes.
     final func stop() { isRunning = false }
 
-    /// Sends the next request after a pause. A subclass calls this when a request has ended.
+    /// Sends this simulated client's next request after a random pause. A subclass calls this when a request has ended.
     final func scheduleNext() {
         world.after(random.skewed(scenario.workload.thinkMicroseconds)) { [self] in
             if isRunning { sendRequest() }

@@ -53,17 +53,17 @@ final class MemberOperator {
         world.after(world.random.within(50...1_000) * 1000) { [self] in act() }
     }
 
-    /// Makes a member fail before it is removed, in runs of the simulation that test this. Its process ends, and starts
-    /// again only when all faults of the run have ended.
+    /// Kills a simulated member that is about to be removed from the cluster, if the scenario tests the removal of
+    /// failed members. The member restarts only after the simulation has stopped injecting faults.
     private func letFail(_ nodeID: NodeID) {
         guard scenario.removedNodesFail, mayCancel, let node = nodes.first(where: { $0.id == nodeID }) else { return }
-        // The operator's request perhaps runs in the process that is to end, and no simulated process may end in the
-        // middle of a loop iteration. So the member fails only after the iteration.
+        // The node is killed in a separate simulation event. This code may be running inside that node's event loop,
+        // and a simulated process must not end in the middle of a loop iteration.
         world.after(0) { node.fail() }
     }
 
-    /// Whether a node that is no member was removed and has not noticed it yet: it still has an older list of members.
-    /// A new node has none.
+    /// Whether `node`, which is not in the current member list, was removed from the cluster without noticing. Such a
+    /// node still has an older member list, whereas a node that has never joined has no list at all.
     private func hasBeenRemoved(_ node: SimulatedNode, _ record: ClusterRecord) -> Bool {
         node.member?.record.map { $0.epoch < record.epoch } ?? false
     }

@@ -90,7 +90,8 @@ final class Nemesis {
         }
     }
 
-    /// Writes the beginning of a fault to the transcript, and undoes the fault after a random time.
+    /// Writes to the simulation's log that an injected fault has begun, and calls `undo` after a random time to end the
+    /// fault.
     private func begin(_ description: String, undo: @escaping () -> Void) {
         world.note("FAULT \(description)")
         world.after(random.within(plan.durationMilliseconds) * 1000) { [self] in
@@ -125,8 +126,8 @@ extension Nemesis {
         plan.losesDisks && node.process != nil && !hasUndetectedRollback
             && nodes.allSatisfy { other in
                 guard let member = other.member, member.record != nil else { return false }
-                // A restarted node waits for a peer to confirm that its disk was not rolled back. Until then no disk is
-                // lost or rolled back, because the node may still detect an earlier rollback.
+                // A restarted node waits for a peer to confirm that its disk was not rolled back. Meanwhile, the
+                // simulation wipes or rolls back no disk, because this node may yet turn out to have lost data, too.
                 return !member.isRecovering && !member.isUnconfirmed
             }
     }
@@ -143,8 +144,9 @@ extension Nemesis {
         begin("\(node.id) loses its disk") { node.start() }
     }
 
-    /// Whether the disk of `node` may be replaced by its earlier copy. All other members must have stored a later state
-    /// of this disk durably: a rollback to a state that no member knows to be outdated cannot be detected.
+    /// Whether the simulation may roll the disk of `node` back to an earlier copy. The other members must be able to
+    /// detect the rollback: each must have stored a higher restart count or write sequence number for `node` than the
+    /// copy has.
     private func mayRollBackDisk(of node: SimulatedNode) -> Bool {
         mayLoseDisk(of: node) && nodes.allSatisfy { $0 === node || $0.knowsLaterDisk(of: node) }
             && node.diskCopy != nil
@@ -157,8 +159,8 @@ extension Nemesis {
         begin("\(node.id) restarts on an earlier copy of its disk") { node.start() }
     }
 
-    /// Whether `node` may change its address. At most one node of a run may, so that it finds all others at the
-    /// addresses with which it was configured.
+    /// Whether the simulation may move `node` to another network address. At most one node moves in a simulated run, so
+    /// that the moved node can still reach all other nodes at their original addresses.
     private func mayMove(_ node: SimulatedNode) -> Bool {
         counts[.addressChange] == 0 && node.process != nil && nodes.allSatisfy { $0.member?.record != nil }
     }
@@ -213,7 +215,7 @@ extension Nemesis {
     }
 }
 
-// The nemesis's faults that damage single items on a disk.
+// Fault injection that corrupts single items on a simulated disk.
 extension Nemesis {
     private func scheduleDamage() {
         guard let interval = plan.damageIntervalMilliseconds else { return }
@@ -224,8 +226,8 @@ extension Nemesis {
         }
     }
 
-    /// Damages a random item on the disk of `node`, unless another node's disk has damage. The node finds the damage
-    /// when it reads the item, or when it checks the whole disk, within three seconds.
+    /// Corrupts a random item on the simulated disk of `node`, unless another node has a corrupt item already. A
+    /// simulated background check of the disk finds the damage within three seconds, unless a read finds it first.
     private func damageItem(of node: SimulatedNode) {
         guard nodes.allSatisfy({ $0 === node || $0.disk.damaged.isEmpty }), !node.disk.items.isEmpty else { return }
         let addresses = node.disk.items.keys.sorted { ($0.table, $0.key) < ($1.table, $1.key) }
@@ -237,11 +239,11 @@ extension Nemesis {
     }
 }
 
-// The nemesis's faults of disks and clocks that leave the process running.
+// Injection of the disk and clock faults during which the simulated node keeps running.
 extension Nemesis {
-    /// Whether a fault of this kind may affect the node, in a run in which only the first `wrongClocks` nodes have
-    /// wrong clocks. Only their clocks jump. These nodes do not crash, because a clock might jump while no process runs
-    /// that can notice it.
+    /// Whether a fault of this kind may be injected into `node`. Clock jumps are limited to the first `wrongClocks`
+    /// nodes, and crashes to the other nodes. No node gets both, because a node can detect and compensate for a jump of
+    /// its clock only while it is running.
     private static func may(_ kind: Fault.Kind, happenTo node: SimulatedNode, wrongClocks: Int) -> Bool {
         switch kind {
         case .clockJump: node.index < wrongClocks
@@ -271,8 +273,8 @@ extension Nemesis {
         let milliseconds = random.within(-plan.clockJumpMilliseconds...plan.clockJumpMilliseconds)
         node.clock.jump(byMilliseconds: Int64(milliseconds))
         begin("the wall clock of \(node.id) jumps by \(milliseconds) ms") { [self] in
-            // The nemesis undoes half of the jumps of a wall clock when the fault ends. After the others, the clock
-            // stays wrong.
+            // When the injected fault ends, the clock jump is undone in half of the cases. Otherwise the clock stays
+            // wrong.
             if random.chance(50) { node.clock.jump(byMilliseconds: Int64(-milliseconds)) }
         }
     }

@@ -8,8 +8,8 @@ package struct RepairCounts: Sendable {
 
     package init() {}
 
-    /// Restores the counts of repairs from the four numbers that a worker process reports. If there are not exactly
-    /// four, all counts are 0.
+    /// Creates the counts from the list that a simulation worker process reports: hints delivered, rows repaired,
+    /// tombstones purged and disks recovered. If the list has another length, all counts are 0.
     package init(counts: [Int]) {
         guard counts.count == 4 else { return }
         (hintsDelivered, rowsRepaired, tombstonesPurged, disksRecovered) = (counts[0], counts[1], counts[2], counts[3])

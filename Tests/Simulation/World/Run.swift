@@ -16,7 +16,7 @@ package final class Run {
         package let events: UInt64
         package let messages: UInt64
         package let transcriptHash: UInt64
-        /// The lines of the transcript; empty unless the run keeps it.
+        /// The log of the events of the simulation run, line by line; empty unless the run was told to keep the log.
         package let transcript: [String]
 
         package init(
@@ -36,8 +36,8 @@ package final class Run {
         }
     }
 
-    /// The time limit for the bootstrap of a cluster without faults, and for each step of the convergence at the end of
-    /// a run.
+    /// The simulated time for which a run waits for all nodes to reach an expected state, such as having formed the
+    /// cluster. If they take longer, the run fails.
     private static let convergenceTimeoutMicroseconds: UInt64 = 30_000_000
 
     private let seed: UInt64
@@ -112,7 +112,8 @@ package final class Run {
             strongOperations: checker.strongCount, faults: nemesis.counts, repairs: checker.repairs,
             events: world.eventCount,
             messages: network.delivered, transcriptHash: world.transcript.hash, transcript: world.transcript.lines)
-        // Ends all simulated processes. A running one always has a scheduled event, which would keep it in memory.
+        // Ends all simulated processes to free their memory. A running process is always referenced by a scheduled
+        // event, so it would never be freed.
         for node in nodes { node.kill() }
         return outcome
     }
@@ -134,8 +135,8 @@ extension Run {
         }
     }
 
-    /// Undoes all faults of a run that has one node more than the bootstrap expects. It does not matter whether a
-    /// cluster has formed and which nodes belong to it. The run fails only if two different clusters form.
+    /// Ends all injected faults in a simulation that has one node more than the configured initial cluster size. Such a
+    /// simulation need not form a cluster at all. It fails only if two different clusters form.
     private func undoFaultsWithExtraNode() {
         nemesis.undoAllFaults()
         run(microseconds: 10_000_000)
@@ -161,8 +162,9 @@ extension Run {
         batchClient.stop()
     }
 
-    /// Undoes all faults and waits until the cluster has converged: all members alive, equal catalogs, recovered disks,
-    /// no pending hints, equal replicas. Every request that was under way has been answered or has timed out by then.
+    /// Undoes all injected faults and waits until the cluster has converged: all members are alive and know the same
+    /// tables, lost disks are recovered, no hints are pending, and replicas hold the same data. Every request that was
+    /// under way has been answered or has timed out by then.
     private func awaitConvergence() {
         nemesis.undoAllFaults()
         if scenario.joiningNodes > 0 {
@@ -203,8 +205,8 @@ extension Run {
         }
     }
 
-    /// Whether the node has deleted the rows, and the records of tombstone purges, of all partitions that it no longer
-    /// holds, as it must after a change of the members.
+    /// Whether the node has cleaned up after a membership change: its disk has neither rows nor tombstone purge
+    /// timestamps for partitions of which it is no longer a replica.
     private func holdsOnlyOwnPartitions(_ node: SimulatedNode) -> Bool {
         guard let member = node.member, let record = member.record else { return false }
         let used = Set(node.disk.items.keys.map { KeyPlace(key: $0.key, partitions: record.partitions).partition })

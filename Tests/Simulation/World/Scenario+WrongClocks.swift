@@ -1,6 +1,7 @@
 extension Scenario {
-    /// Configures a tenth of the runs so that most writes are eventual, while a minority of the wall clocks is wrong
-    /// and jumps. Returns nil for all other seeds.
+    /// Returns simulation settings in which most writes are eventually consistent, and a minority of the nodes have
+    /// wall clocks that are wrong and jump. About one seed in ten gets these settings; the result is nil for the
+    /// others.
     static func wrongClocks(seed: UInt64) -> Scenario? {
         var random = SeededRandom(seed: seed ^ 0xC10C_5EED)
         guard random.chance(10) else { return nil }

@@ -1,7 +1,7 @@
 internal import Cluster
 
-/// The configuration of a run: the cluster, the clients, the network and the faults. The seed determines it before the
-/// run begins.
+/// The configuration of one simulation run: the cluster, the clients, the network and the injected faults. It is
+/// derived from the run's random seed before the run begins.
 package struct Scenario: Sendable {
     var members = 5
     var replicas = 3
@@ -29,10 +29,11 @@ package struct Scenario: Sendable {
     var joiningNodes = 0
     /// How many members leave the simulated cluster during the run, after new ones have joined.
     var removedNodes = 0
-    /// Whether members fail before the simulated operator removes them. They start again only when all faults of the
-    /// run have ended.
+    /// Whether the members that the simulation removes from the cluster fail before their removal. These members are
+    /// restarted only after the simulation has stopped injecting faults.
     var removedNodesFail = false
-    /// Whether the simulated cluster has one node more than `--bootstrap-expect` says.
+    /// Whether the simulation starts one node more than the configured initial cluster size (`--bootstrap-expect`), to
+    /// check that this mistake never produces two clusters.
     var hasExtraNode = false
     /// The share of reads of single items that the simulated store cannot answer from memory.
     var memoryMissPercent = 15.0
@@ -41,12 +42,12 @@ package struct Scenario: Sendable {
     /// The limit for the total size of the hints that one node stores, in bytes.
     var hintBudgetBytes: UInt64 = 1 << 20
     var antiEntropyIntervalMilliseconds: UInt64 = 1_000
-    /// Whether many clients overload a cluster without any fault. No write may then have an unknown outcome or miss a
-    /// replica: what cannot be done has to be refused before it begins.
+    /// Whether the simulation overloads the cluster with many clients and injects no faults. Every write must then
+    /// either reach all its replicas or be refused before it begins; an unknown outcome fails the test.
     private(set) var isOverload = false
     var writeLimits = WriteLimits()
-    /// The minimum age of a tombstone before it is purged: a day, or so short that tombstones are purged during the
-    /// run. A short gc-grace requires clocks that differ little.
+    /// The minimum age of a tombstone before it is purged. It is either a day, or short enough for purges to happen
+    /// during the simulation. A short value requires a small clock skew between the simulated nodes.
     var gcGraceMilliseconds: UInt64 = 86_400_000
     /// How many tables are created and dropped at random during the run, besides those that have items.
     var changingTables = 0
@@ -56,8 +57,8 @@ package struct Scenario: Sendable {
     /// In some simulated runs, one node has a long operation timeout. This is the shorter timeout of the remaining
     /// nodes; nil if all nodes have the same timeout.
     var shortOperationMilliseconds: UInt64?
-    /// The index of the simulated node that has a longer operation timeout than the others in some runs. It holds no
-    /// replica in these runs, so a replica that has lost its disk can recover while this node is frozen.
+    /// The index of the simulated node that has a longer operation timeout than the others in some runs. These runs
+    /// test that a replica which has lost its disk waits out the longest timeout in the cluster before it serves reads.
     static let nodeWithLongTimeout = 1
 
     struct Timing: Sendable {
@@ -91,8 +92,9 @@ package struct Scenario: Sendable {
         var losesDisks = false
         /// The largest jump of a wall clock during the run, in either direction.
         var clockJumpMilliseconds = 600_000
-        /// The number of nodes with wrong wall clocks. All other clocks are right, and the run checks the order of
-        /// eventual writes. If the number is nil, every clock may be wrong and this order is not checked.
+        /// The number of simulated nodes with wrong wall clocks. If it is set, the simulation checks that the later of
+        /// two eventually consistent writes of a key gets the higher version. If it is nil, every clock may be wrong,
+        /// and that check is skipped.
         var wrongClocks: Int?
         /// Whether the machines' wall clocks are set to true time when all faults are undone.
         var resetsClocks = false
@@ -113,8 +115,8 @@ package struct Scenario: Sendable {
             self = scenario
             return
         }
-        // The configuration of the run has a random number generator with a seed of its own. With the seed of the run,
-        // the configuration and the first events of the run would be made from the same numbers.
+        // The simulation's settings are drawn with a different seed than its events. With the same seed, the settings
+        // and the first events would come from the same random numbers, and be correlated.
         var random = SeededRandom(seed: seed ^ 0x5CEA_A210)
         chooseCluster(&random)
         chooseWork(&random)
@@ -129,8 +131,8 @@ package struct Scenario: Sendable {
         if seed % 10 == 7, !hasExtraNode { changeManyTables(&random) }
         chooseDamage(seed)
         chooseConditionalWrites(seed)
-        // Some runs overload a healthy cluster. A random number generator of their own selects them, so that the
-        // selection does not change the configuration of any other run.
+        // About 6 % of the seeds simulate the overload of a healthy cluster. A separate random number generator makes
+        // this choice, so that it does not shift the random numbers that configure the remaining seeds.
         var overload = SeededRandom(seed: seed ^ 0x0E2_10AD)
         if overload.chance(6) { self = .overload(&overload) }
         chooseMemberChanges(seed)
@@ -168,7 +170,8 @@ package struct Scenario: Sendable {
         workMilliseconds = min(workMilliseconds, 8_000)
     }
 
-    /// Configures a run in which tables are created and dropped at random, more of them than one heartbeat can carry.
+    /// Configures a simulated run in which many tables are created and dropped at random. Heartbeats announce only the
+    /// latest few table changes, so nodes must also fetch the changes that they have missed.
     private mutating func changeManyTables(_ random: inout SeededRandom) {
         changingTables = random.pick([20, 40])
         catalogLimits.latestChanges = 4
@@ -202,13 +205,13 @@ package struct Scenario: Sendable {
         return scenario
     }
 
-    /// Configures a run that consists of little more than the bootstrap, while heartbeats arrive late, out of order or
-    /// not at all.
+    /// Configures a simulation that mainly tests how nodes form a new cluster while their heartbeats arrive late, out
+    /// of order or not at all.
     private mutating func testBootstrap(_ random: inout SeededRandom) {
         bootstrapsUnderFaults = random.chance(80)
         hasExtraNode = random.chance(20)
-        // In this run, one node more starts than the bootstrap expects, and it may or may not become a member. Two
-        // replicas, of which a read needs one and a write both, suit a cluster of two members and one of three.
+        // `hasExtraNode` starts one node more than `--bootstrap-expect` specifies, so the cluster may form with two
+        // members or with three. N = 2, R = 1 and W = 2 are valid for both sizes.
         if hasExtraNode { (replicas, readQuorum, writeQuorum) = (2, 1, 2) }
         networkConditions.delayMicroseconds = random.pick([50...20_000, 1_000...200_000, 1_000...400_000])
         networkConditions.stragglerPercent = random.pick([0, 5, 20])
@@ -257,8 +260,8 @@ package struct Scenario: Sendable {
         clockErrorMilliseconds = random.pick([0, tolerance / 4, tolerance])
         faults.clockJumpMilliseconds = Int(gcGraceMilliseconds) / 2
         faults.resetsClocks = true
-        // In runs that purge tombstones, the store's write queue is never very short, because purges and anti-entropy
-        // need room in it.
+        // The store's write queue must have a capacity of at least 50 here, so that the writes of tombstone purges and
+        // of anti-entropy find room in it.
         queueLimit = max(queueLimit, 50)
         // The run has few partitions, so that each of them has tombstones to purge, and long intervals between
         // anti-entropy sessions, so that replicas differ for long.
@@ -269,14 +272,15 @@ package struct Scenario: Sendable {
         workload = Workload(putPercent: 25, deletePercent: random.pick([20, 35]), thinkMicroseconds: 1_000...400_000)
         workMilliseconds = random.within(8_000...20_000)
         if random.chance(50) {
-            // Requests are rare, so that a replica which missed a write is not repaired by the next read or write of
-            // the same key.
+            // The simulated clients pause long between requests. A replica that missed a write then stays stale for a
+            // while, instead of being repaired at once by another read or write of the key.
             (tables, keys) = (1, 10)
             workload.thinkMicroseconds = 300_000...3_000_000
         }
         if faults.intervalMilliseconds != nil { faults.intervalMilliseconds = random.pick([300...3_000, 500...6_000]) }
-        // Half of the runs that purge tombstones also roll disks back, which may bring back items whose tombstones are
-        // gone everywhere else. Runs with W = 1 do not, because a rollback could destroy the only copy of a write.
+        // Half of the simulation runs that purge tombstones also reset disks to an earlier state, to test that deleted
+        // items do not return. Runs with a write quorum of 1 are excluded, because a reset could destroy the only copy
+        // of a write.
         guard writeQuorum > 1, random.chance(50) else { return }
         faults.losesDisks = true
         faults.kinds += Array(repeating: .diskRollback, count: faults.kinds.count / 2 + 1)

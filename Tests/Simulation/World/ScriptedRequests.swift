@@ -1,11 +1,11 @@
 internal import Cluster
 internal import HistoryChecker
 
-/// Sends the requests of a scripted run, all for one item. Each request enters the history of the item, so that the
-/// consistency guarantees are checked at the end of the run.
+/// Sends the client requests of a simulation test with a fixed sequence of steps. All requests concern one item. They
+/// are saved with their results, and this history is checked for consistency when the simulation ends.
 final class ScriptedRequests {
-    /// A request of a scripted run, by which the script waits for its answer: `answer` is nil until the node has
-    /// answered.
+    /// A request that a test script has sent to a simulated node. The script can wait for `answer`, which is nil until
+    /// the node has answered.
     final class Request<Answer> {
         fileprivate(set) var answer: Answer?
     }
@@ -13,8 +13,8 @@ final class ScriptedRequests {
     private let world: World
     private let checker: InvariantChecker
     let subject: InvariantChecker.Subject
-    /// The puts and reads that the script has sent, with what is known of their results. They enter the history of the
-    /// item.
+    /// The puts and reads of the item that this test has sent, with their results as far as they are known. They are
+    /// recorded for the consistency check.
     private var operations: [HistoryOperation] = []
 
     init(_ world: World, _ checker: InvariantChecker, _ table: TableState, key: String) {
@@ -65,8 +65,9 @@ final class ScriptedRequests {
         }
     }
 
-    /// Sends the request of an `append` call to another node as well, as a client does that gets no answer from the
-    /// first one. The history contains the request only once, because it must take effect only once.
+    /// Sends an earlier request to append `text` to the test item again, to another node, like a client that retries.
+    /// The retry is not added to the history that is checked for linearizability, because the text must be appended
+    /// only once.
     func appendAlso(_ text: String, at node: SimulatedNode) -> Request<Coordinator.ChangeAnswer> {
         let sentAt = world.now
         return send(to: node, .strong) { [self] member, pending, done in
@@ -110,7 +111,8 @@ final class ScriptedRequests {
         }
     }
 
-    /// Adds a delete to the history, with an unknown outcome because the coordinator of the delete has failed.
+    /// Records a delete whose coordinator has failed, so that the linearizability check treats the delete as one that
+    /// may or may not have taken effect.
     func noteLostDelete() { _ = begin(.delete, .strong) }
 
     func get(at node: SimulatedNode) -> Request<Coordinator.ReadAnswer> {

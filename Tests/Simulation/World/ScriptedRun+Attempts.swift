@@ -1,13 +1,13 @@
 internal import Cluster
 
-// Scripted runs of the simulation in which a conditional write is sent to the replicas, most of them refuse it because
-// of another one, and its coordinator has to find out whether it took effect. It must take effect exactly once.
+// Scripted simulations in which most replicas refuse a conditional write because of a competing conditional write. The
+// coordinator must find out whether the refused write took effect anyway, so that it is applied exactly once.
 extension ScriptedRun {
     private func fence(on node: SimulatedNode) -> Version { node.disk.fences.values.max() ?? .zero }
 
-    /// Makes `coordinator` begin a conditional write that appends a text to the item. Returns when all replicas in
-    /// `granting` have promised to refuse older writes and their answers are on the way, so that the script can then
-    /// delay or lose the write itself.
+    /// Makes `coordinator` begin a conditional write that appends `text` to the test item. Returns after its prepare
+    /// phase has reached the replicas in `granting`: they have promised to refuse writes with lower versions, and their
+    /// answers are in transit. The test can then delay or drop the messages that carry the new value.
     private func beginAppend(
         _ text: String, at coordinator: SimulatedNode, granting: [SimulatedNode]
     ) -> ScriptedRequests.Request<Coordinator.ChangeAnswer> {
@@ -21,9 +21,9 @@ extension ScriptedRun {
     }
 
     /// Tests that a coordinator which retries a conditional write X checks whether any earlier attempt took effect.
-    /// [Otherwise: the first attempt is stored on A only, because B and C expect a newer write. During the second
-    /// attempt, another coordinator finds X on A and computes its own write from it, so X has taken effect. The second
-    /// attempt is refused, and with a third one X takes effect twice.]
+    /// [Otherwise: only replica A stores the first attempt; B and C refuse it because a newer write is in progress.
+    /// During the second attempt, another coordinator reads X from A and bases its own write on X, so X has taken
+    /// effect. The second attempt is refused, and a third one applies X again.]
     func takeAttemptFromOneReplica() {
         guard let (first, second) = others else { return }
         waitForConditionalWrites()
@@ -50,9 +50,9 @@ extension ScriptedRun {
     }
 
     /// Tests that a coordinator does not retry a conditional write X if it cannot tell whether X took effect.
-    /// [Otherwise: X reaches A only, and takes effect, because another write is computed from it. So many others follow
-    /// that X drops out of the item's list of its latest changes. Then B and C refuse X as too old, its coordinator
-    /// retries it, and it takes effect twice.]
+    /// [Otherwise: X reaches only one of three replicas, but takes effect, because the next write builds on it. After
+    /// many more writes, the list of recent writes stored with the item no longer includes X. Then the other two
+    /// replicas refuse X as too old, the coordinator retries X, and X takes effect twice.]
     func changeOftenAfterAttempt() {
         guard let (second, third) = others else { return }
         waitForConditionalWrites()

@@ -2,9 +2,10 @@ internal import Cluster
 
 // Scripted runs of the simulation in which a disk is lost or damaged.
 extension ScriptedRun {
-    /// Tests that a strong read does not count a copy on a disk that its coordinator knows to be lost. [Only A holds
-    /// the newest version. C reads it there and writes it to its own disk, which is slow. Meanwhile A's disk is
-    /// replaced, and C learns that. If C still counted A's copy, it would return a version that only one disk holds.]
+    /// Tests that a strong read does not count a copy on a disk that its coordinator knows to be lost. [Only replica A
+    /// holds the newest version. The coordinator C reads that version from A and writes it to its own slow disk.
+    /// Meanwhile C learns that A's disk was replaced. If C still counted A's copy toward the quorum, C would return a
+    /// version that only one disk holds.]
     func loseDiskDuringRead() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         putEverywhere("old", item)
@@ -25,9 +26,9 @@ extension ScriptedRun {
         }
     }
 
-    /// Tests that a replica with a lost disk counts for no read quorum until it has caught up. [Otherwise: A and B
-    /// acknowledge a write that C misses. A's disk is replaced by an empty one, and B is unreachable. A read asks A and
-    /// C and does not find the item.]
+    /// Tests that a replica that lost its disk does not count towards a read quorum until it has recovered its data. A
+    /// and B acknowledge a write that C misses. Then A gets an empty disk, and B becomes unreachable. If A counted, a
+    /// read from A and C would miss the write.
     func askEmptyDisk() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         cut(c, from: a, b)
@@ -89,8 +90,8 @@ extension ScriptedRun {
         let a = nodes[0]
         guard let process = a.process else { return checker.fail("the coordinator is not running") }
         let write = item.put("a", at: a)
-        // The script freezes the coordinator 20 ms after the write began. By then, the coordinator has learned the
-        // replicas' versions and sent them the write, and their acknowledgements are on their way.
+        // The test pauses the coordinator's process 20 ms after the write began. By then, the coordinator has sent the
+        // write to the replicas, but has not received their acknowledgements yet.
         run(milliseconds: 20)
         process.freeze()
         run(milliseconds: 2_000)

@@ -24,15 +24,16 @@ extension ScriptedRun {
         guard let d = rest.first(where: { item.stored(on: $0) != nil }) else { return }
         rest.removeAll { $0 === d }
         run(milliseconds: 3_000)
-        // The coordinator of the plain write first asks the replicas for their versions. The script then delays the
-        // write itself, so that it is sent again after the members of the cluster have changed.
+        // The coordinator of this put first asks the replicas for their versions, and then sends them the value. The
+        // test delays the messages with the value, so that the membership changes meanwhile and the put must be
+        // retried.
         let put = item.put("w", at: rest[0])
         run(milliseconds: 8)
         delayNextMessages(milliseconds: 4_000)
         let coordinator = rest[1]
         _ = item.append("x", at: coordinator)
-        // After 12 ms, the coordinator of the conditional write has read the item, and is asking the replicas for a
-        // promise to refuse older writes. The script then cuts it off from C and D, so that only A and B promise.
+        // After 12 ms, the coordinator of the conditional write has read the item and is in the Paxos prepare phase.
+        // The test then disconnects the coordinator from replicas C and D, so that only A and B give their promise.
         run(milliseconds: 12)
         cut(coordinator, from: c, d)
         wait(until: "A and B have granted the fence") { !a.disk.fences.isEmpty && !b.disk.fences.isEmpty }

@@ -13,7 +13,8 @@ extension ScriptedRun {
         let change: ScriptedRequests.Request<Coordinator.ChangeAnswer>
     }
 
-    /// A fault of replica A after it has promised the coordinator of a conditional write to refuse older writes.
+    /// A conditional write first makes the replicas promise to refuse writes of the key with lower versions. This is
+    /// the fault that a test injects into one replica after that promise.
     enum Accident {
         case none, restarts, losesDisk
     }
@@ -45,9 +46,9 @@ extension ScriptedRun {
         network.conditions.delayMicroseconds = usualDelay
     }
 
-    /// Begins a conditional write of an item with the value "a". The messages that carry the write to the replicas take
-    /// `delayMilliseconds`. Before they arrive, replica A restarts or loses its disk, if `accident` says so. Returns
-    /// nil if the simulated run has failed.
+    /// Stores the value "a" and begins a conditional write that appends to it. The write takes `delayMilliseconds` to
+    /// reach the replicas. Meanwhile, one replica restarts or loses its disk, if `accident` says so. Returns nil if the
+    /// simulated run has failed.
     private func beginLateWrite(
         delayMilliseconds: Int, _ accident: Accident, _ plain: (SimulatedNode) -> Void
     ) -> LateWrite? {
@@ -59,8 +60,8 @@ extension ScriptedRun {
         cut(coordinator, from: c)
         let change = item.append("x", at: coordinator)
         wait(until: "A and B have granted the fence") { !a.disk.fences.isEmpty && !b.disk.fences.isEmpty }
-        // A and B have promised to refuse older writes, and their answers are on their way to the coordinator. The
-        // script now slows the network down, so that the write which the coordinator sends next arrives late.
+        // Replicas A and B have just promised to refuse writes older than the conditional write. The test now slows the
+        // network down, so that the conditional write itself, which the coordinator sends next, arrives late.
         run(milliseconds: 1)
         network.reconnectAll()
         delayNextMessages(milliseconds: delayMilliseconds)
@@ -80,8 +81,8 @@ extension ScriptedRun {
         var put: ScriptedRequests.Request<Coordinator.WriteAnswer>?
         let late = beginLateWrite(delayMilliseconds: 3_500, accident) { c in
             put = item.put("w", at: c)
-            // C coordinates the plain write and has asked the other replicas for their versions. The script now slows
-            // the network down, so that the write which C sends after their answers arrives late.
+            // Node C coordinates this put, and first asks the other replicas for their versions of the item. The script
+            // then slows the network down, so that C's next messages, which carry the value, arrive late.
             run(milliseconds: 8)
             network.conditions.delayMicroseconds = 2_500_000...2_500_001
             run(milliseconds: 8)
@@ -93,17 +94,17 @@ extension ScriptedRun {
         wait(for: item.get(at: late.b))
     }
 
-    /// Tests that before a replica recovers a lost disk, its peers decide their unfinished conditional writes, by
-    /// writing these items again with new versions. [Otherwise: A and B promise to refuse writes older than a
-    /// conditional write, and A loses the promise with its disk. A recovers an older write that only C held, and both
-    /// return it to a reader. Then the conditional write, computed without it, arrives at B and C and hides it.]
+    /// Tests that before a replica recovers a lost disk, its peers rewrite each item with a pending conditional write
+    /// under a new version, so that the pending write cannot take effect later. [Otherwise: A and B promise to refuse
+    /// writes older than conditional write X, and A loses the promise with its disk. A recovers an older write Y from
+    /// C, and a client reads Y. Then X, computed without Y, arrives at B and C and overwrites Y.]
     func recoverWithoutFence() {
         guard let late = beginLateWrite(delayMilliseconds: 6_000, .losesDisk, putOnlyAtOneReplica) else { return }
         wait(until: "the lost disk is recovered") {
             late.a.member.map { !$0.isRecovering && $0.record != nil } ?? false
         }
-        // The script waits for the next heartbeat, from which the other nodes learn that A has recovered and votes
-        // again.
+        // The script waits for the next heartbeat, from which the other nodes learn that replica A has recovered its
+        // lost data and counts towards read quorums again.
         run(milliseconds: 400)
         cut(late.b, from: late.a, late.c)
         wait(for: item.get(at: late.c))
@@ -119,9 +120,10 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// Tests that a replica which has promised to refuse writes older than a conditional write also refuses them in a
-    /// read repair. [Otherwise: A and B have promised that. A strong read finds an older write on C, copies it to A,
-    /// and returns it. Then the conditional write, computed without it, arrives and hides it.]
+    /// Tests that read repair cannot bypass a replica's promise to refuse writes older than a pending conditional
+    /// write. [Otherwise: replicas A and B make the promise. A strong read finds an older value X on replica C, copies
+    /// X to A and returns X. The conditional write then overwrites X, although its condition was never checked against
+    /// X.]
     func copyBesideFence() {
         guard let late = beginLateWrite(delayMilliseconds: 2_000, .none, putOnlyAtOneReplica) else { return }
         cut(late.b, from: late.a, late.c)

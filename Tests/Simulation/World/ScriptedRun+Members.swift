@@ -49,9 +49,9 @@ extension ScriptedRun {
     /// by one replica, whose member then leaves the cluster. If the members that take over the partition copied it from
     /// a single other replica, the write would be lost.]
     func removeMemberWithNewestItem() {
-        // A member that takes over a partition copies it from the replicas in the order of their node numbers. The
-        // script gives the new item to the last replica and removes it, because a copy of the first replica alone would
-        // lack this item.
+        // A member that takes over a partition must copy it from more than one replica, and it starts with the
+        // lowest-numbered node. The test writes the new value only to the highest-numbered replica, and removes that
+        // node from the cluster. So the value is lost if the copying wrongly stops after the first replica.
         guard let leaving = replicas.max(by: { $0.index < $1.index }) else { return }
         let staying = others(than: leaving)
         putEverywhere("old", item)

@@ -19,9 +19,9 @@ extension ScriptedRun {
         c.start()
     }
 
-    /// Tests that replicas purge the tombstones of a partition only when their rows are equal, because afterwards a
-    /// missing old item counts as deleted. [Otherwise: C lacks an item that A and B hold, and after the purge C takes
-    /// the item for deleted.]
+    /// Tests that the replicas of a partition purge tombstones only when they all hold the same rows. After a purge, a
+    /// replica assumes that any old item that it lacks was deleted. [Otherwise: replica C has missed an item that A and
+    /// B hold, and after the purge C treats the item as deleted.]
     func purgeWithMissingItem() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         putEverywhere("a", otherItem)
@@ -57,9 +57,9 @@ extension ScriptedRun {
         wait(for: item.get(at: replicas[0]))
     }
 
-    /// Tests that a replica which has missed a purge of tombstones makes up for it during anti-entropy. [Otherwise: all
-    /// replicas agree to a purge, and the one that leads it is frozen. Another one loses its disk and recovers before
-    /// the purge. Its new disk has no record of the agreement, so it keeps its tombstones for ever.]
+    /// Tests that a replica which has missed a purge of tombstones catches up on the purge during anti-entropy.
+    /// [Otherwise: all replicas agree to a purge, and its coordinator is frozen. Meanwhile replica B loses its disk and
+    /// copies the tombstones back from its peers. B no longer knows of the agreement, so it never purges them.]
     func loseDiskDuringPurge() {
         putEverywhere("a", item)
         deleteEverywhere(item)
@@ -69,8 +69,8 @@ extension ScriptedRun {
         wait(until: "all replicas have promised the purge") {
             replicas.allSatisfy { $0.disk.mark(of: 0).promised > deleted }
         }
-        // The replica that leads the purge of tombstones asks the others for the digests of all rows. The script
-        // freezes it before their answers arrive.
+        // The replica that leads the tombstone purge now asks the other replicas for digests of their rows. The test
+        // suspends the leader's process before the answers arrive.
         run(milliseconds: 9)
         process.freeze()
         run(milliseconds: 12)

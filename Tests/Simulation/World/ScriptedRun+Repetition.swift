@@ -19,10 +19,10 @@ extension ScriptedRun {
         wait(for: item.get(at: nodes[1]))
     }
 
-    /// Tests that a node does not execute a conditional write that has waited too long to be recognised as a
-    /// repetition. [Otherwise: a frozen node gets an increment. The client repeats it at another node, where it takes
-    /// effect. Other clients then change the item so often that it no longer remembers this increment. The frozen node
-    /// continues, and adds once more.]
+    /// Tests that a node refuses a conditional write that has waited so long that a duplicate could go undetected. An
+    /// item stores the ids of its latest changes only. [Otherwise: a frozen node gets an increment. The client retries
+    /// at another node, with success. Many later changes push the increment's id out of the item. The frozen node
+    /// resumes and applies the increment a second time.]
     func readRequestLate() {
         waitForConditionalWrites()
         guard let process = nodes[2].process else { return }

@@ -25,8 +25,8 @@ extension ScriptedRun {
     func createForgottenTable() {
         let (a, b, c) = (nodes[0], nodes[1], nodes[2])
         let name = tableName("fresh")
-        // The members measure the age of deletions only once a table has been dropped, so the script drops another
-        // table first.
+        // Members measure how long ago a table was dropped with a shared clock, which starts only when the cluster
+        // first drops a table. The test drops an unrelated table first to start that clock.
         for name in [tableName("first"), name] {
             guard create(name, at: a) == .done, drop(name, at: a) == .done else {
                 return checker.fail("a table cannot be created and dropped")
@@ -98,7 +98,8 @@ extension ScriptedRun {
         if isAcknowledged, nodes.contains(where: { $0.member?.catalog.live(name) == nil }) {
             checker.fail("an acknowledged write was lost with a table that was deleted because it was empty")
         }
-        // The script drops the table at its end, because the checks at the end of the run do not expect its items.
+        // Drops the table that this scenario created, because the checks at the end of the simulation do not expect its
+        // items.
         _ = drop(name, at: a)
     }
 

@@ -31,12 +31,13 @@ extension ScriptedRun {
         wait(for: item.put("first", at: a))
         wait(until: "a hint is stored") { a.disk.hints.keys.contains { $0.target == MemberIndex(c.index) } }
         c.disk.syncMicroseconds = 1_000_000...1_000_001
-        // The script cuts B off from C, so that C learns of the write only by the hint that A has stored.
+        // The test cuts the network between nodes B and C, so that C can get the write that it missed only from the
+        // hint that node A has stored.
         cut(c, from: b)
         c.start()
         wait(until: "the hint has reached its target") { c.store?.isWriting(item.subject.key) ?? false }
-        // The script cuts the network from A to C, but not from C to A. So C can still acknowledge the first hint, but
-        // new messages from A are lost, and A gets an error for them at once.
+        // The test cuts the network from node A to node C, but not from C to A. So C can still acknowledge the hint
+        // that it has just received from A, while every new message from A to C fails at once.
         network.cut(from: a.index, to: c.index)
         network.conditions.breakPercent = 100
         wait(for: item.put("second", at: a, .eventual))

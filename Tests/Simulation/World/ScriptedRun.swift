@@ -1,7 +1,7 @@
 internal import Cluster
 
-/// The part of a run that follows a script: requests and faults at exact moments. What the cluster answers is checked
-/// as in every other run, and by the script itself where the usual checks cannot see the damage.
+/// Drives a simulation by a script that sends requests and injects faults at exact moments. The cluster's answers get
+/// the same checks as in a random simulation. A script adds its own checks for errors that those would miss.
 final class ScriptedRun {
     private static let timeLimitMicroseconds: UInt64 = 30_000_000
 
@@ -9,8 +9,8 @@ final class ScriptedRun {
     let network: SimulatedNetwork
     let nodes: [SimulatedNode]
     let checker: InvariantChecker
-    /// The requests for two items of one partition. Most scripts need only the first. Others delete the second one, so
-    /// that the partition has a tombstone to purge.
+    /// Helpers that read and write two test items in the same partition, one helper per item. Most test scenarios use
+    /// only `item`. Some delete `otherItem`, so that the partition has a tombstone to purge.
     let item: ScriptedRequests
     let otherItem: ScriptedRequests
 

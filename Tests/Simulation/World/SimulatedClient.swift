@@ -85,8 +85,9 @@ extension SimulatedClient {
         if current?.number == request.number {
             current?.subject = subject
         } else {
-            // The node was frozen until now, and the simulated client has given up waiting. So the request is recorded
-            // with an unknown outcome.
+            // The simulated client timed out while the node's process was paused, but the node still executes the
+            // request now. So the request is added, with an unknown outcome, to the history that is checked for
+            // consistency.
             record(request, subject, nil)
         }
         world.note("client \(number) sends to \(node.id): \(request.consistency) \(request.action) \(subject.name)")
@@ -151,8 +152,8 @@ extension SimulatedClient {
         _ request: Request, _ pending: InvariantChecker.PendingOperation, _ member: ClusterNode
     ) {
         let identity = OperationIdentity(hash: UInt64(number) << 32 | UInt64(request.number), fingerprint: 1)
-        // The results of this conditional write, which is computed again when it finds a newer item. At most one of
-        // them takes effect.
+        // The coordinator recomputes a conditional write whenever it finds a newer version of the item. This list
+        // collects the old and new value of each attempt. At most one attempt takes effect.
         var results: [HistoryOperation.Action] = []
         let change = ItemChange(identity: identity) { item in
             let base = item.map { String(decoding: $0.value, as: UTF8.self) }
@@ -178,9 +179,9 @@ extension SimulatedClient {
         }
     }
 
-    /// The client's record of a conditional write that took effect and left `item`. If the write was computed from
-    /// several items with the same result, such as a delete, the client cannot tell which one was replaced, and records
-    /// the outcome as unknown.
+    /// Describes, for the linearizability check, a successful conditional write that stored `item`. `results` has the
+    /// old and new value of each attempt of the write. If several attempts produced the stored value, as with a retried
+    /// delete, it is unclear which old value was replaced, so the outcome is reported as unknown.
     private func observation(
         of item: StoredItem, among results: [HistoryOperation.Action], _ request: Request
     ) -> Observation {
@@ -236,7 +237,8 @@ extension SimulatedClient {
 }
 
 extension SimulatedClient.Action {
-    /// The operation that is recorded for this request in the history of its key while the client knows no result.
+    /// This request as an operation in the history that the consistency checker examines. The result is not known yet,
+    /// so a read has no value.
     fileprivate var recorded: HistoryOperation.Action {
         switch self {
         case .put(let value): .put(value)
@@ -253,8 +255,8 @@ extension SimulatedClient.Action {
         }
     }
 
-    /// The value that a conditional write stores in place of `base`, where nil stands for no item. The result is nil if
-    /// nothing is to be written.
+    /// Returns the item's value after this conditional write, given its current value `base` (nil if there is no item).
+    /// Returns `.some(nil)` if the write deletes the item, and nil if it writes nothing.
     fileprivate func result(replacing base: String?) -> String?? {
         switch self {
         case .append(let text): AppendedText.appending(text, to: base)

@@ -84,9 +84,9 @@ extension SimulatedDisk {
         return LeafList(rows: Array(rows.prefix(request.limit)), hasMore: rows.count > request.limit)
     }
 
-    /// The version of each item of a partition on this simulated disk, without the tombstones up to the timestamp
-    /// `purged`, which some replicas may have removed already. Replicas have converged when their disks give the same
-    /// result.
+    /// Returns the version of each item of a partition on this simulated disk. Replicas have converged when their disks
+    /// give the same result. Tombstones with a timestamp at or before `purged` are left out, because some replicas may
+    /// have removed them already.
     func versions(of partition: PartitionID, _ partitions: Int, purged: HybridTimestamp) -> [Address: Version] {
         items.filter { address, item in
             KeyPlace(key: address.key, partitions: partitions).partition == partition

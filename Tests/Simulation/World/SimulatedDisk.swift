@@ -32,11 +32,12 @@ final class SimulatedDisk {
     private(set) var dropped: Set<TableID> = []
     private(set) var rows: [ClusterRow: [UInt8]] = [:]
     private(set) var marks: [PartitionID: PurgeMark] = [:]
-    /// The fences on this disk: for each item, the version below which the replica refuses writes.
+    /// For each key, the version below which this replica refuses writes. A conditional write sets it, like a Paxos
+    /// promise, so that no older write is accepted after the condition was checked.
     private(set) var fences: [Address: Version] = [:]
-    /// The highest timestamp below which this replica has ever promised a conditional write to refuse other writes. A
-    /// write up to this timestamp that arrives after a newer one of the same key is not acknowledged, because a
-    /// conditional write was perhaps computed without it.
+    /// The highest timestamp of any conditional write, on any key, that was announced to this replica. A put that finds
+    /// a newer version of its key is normally acknowledged as already overwritten. A put at or below this timestamp is
+    /// not, because the newer version may come from a conditional write whose condition was checked without that put.
     private(set) var fencedClock = HybridTimestamp(rawValue: 0)
     private(set) var hints: [HintAddress: Hint] = [:]
     private(set) var hintTotals: [MemberIndex: HintTotals] = [:]
@@ -44,8 +45,8 @@ final class SimulatedDisk {
     private(set) var highestClock = HybridTimestamp(rawValue: 0)
     private(set) var storeID: StoreID
     private(set) var bootCounter: UInt64 = 0
-    /// How long all processes on this disk have run in total, as stored with the last change of a hint. The age of
-    /// hints is measured with it.
+    /// The simulated node's total uptime across restarts, saved to disk whenever the stored hints change. It serves to
+    /// measure the age of hints.
     private(set) var uptimeMilliseconds: UInt64 = 0
 
     struct HintAddress: Hashable, Comparable {
@@ -69,16 +70,17 @@ final class SimulatedDisk {
         (fences, fencedClock) = (other.fences, other.fencedClock)
     }
 
-    /// Damages an item. The scrub of the disk finds the damage at the given time, if no read finds it before.
+    /// Marks an item on the simulated disk as corrupt. The background check of the disk finds the corruption at the
+    /// given simulated time, unless a read finds it earlier.
     func damage(_ address: Address, foundAt microseconds: UInt64) { damaged[address] = microseconds }
 
-    /// Records that a read has met a damaged item, so that the damage counts as found before the scrub of the disk gets
-    /// there.
+    /// Records that a read has detected a damaged item on the simulated disk at the given time. If the damage was
+    /// detected before, the earlier time is kept.
     func foundDamage(_ address: Address, at microseconds: UInt64) {
         damaged[address] = min(damaged[address] ?? microseconds, microseconds)
     }
 
-    /// Raises the disk's boot counter, because a process of the node starts.
+    /// Adds one to the number of node starts that the simulated disk stores. Called at each start of the node.
     func incrementBootCounter() {
         bootCounter += 1
         if PlantedFault.hintsForgotten.isPlanted { hints = [:] }
@@ -125,7 +127,8 @@ final class SimulatedDisk {
     }
 }
 
-/// The changes that the commit thread writes to the disk in one sync. A nil value deletes its entry.
+/// The changes that are written to the simulated disk in one sync. A nil value in one of the dictionaries means that
+/// its key is deleted from the disk.
 struct SimulatedBatch {
     var items: [SimulatedDisk.Address: StoredItem?] = [:]
     var tables: [TableState] = []

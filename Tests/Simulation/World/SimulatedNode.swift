@@ -1,7 +1,7 @@
 internal import Cluster
 
-/// One machine of the cluster. Its clocks exist for the whole run, its disk too unless a fault replaces it, and its
-/// processes run one after another.
+/// One machine of a simulated cluster. It runs at most one database process at a time. Its clocks and its disk survive
+/// restarts of that process, unless an injected fault replaces the disk.
 final class SimulatedNode {
     let index: Int
     let id: NodeID
@@ -91,7 +91,7 @@ final class SimulatedNode {
     private func boot(
         _ process: SimulatedProcess, _ store: SimulatedStore, _ spanChecker: SpanChecker
     ) throws(MemberStartError) -> ClusterNode {
-        // The random numbers are drawn in a fixed order, because another order would change the run of every seed.
+        // Keep the order of the following random draws: another order would change the run that each seed produces.
         let description = NodeDescription(
             nodeID: id, address: address, storeID: disk.storeID, bootCounter: disk.bootCounter,
             bootNonce: world.random.next(), durableSequence: disk.sequence)
@@ -123,7 +123,8 @@ final class SimulatedNode {
         spanChecker = nil
     }
 
-    /// The problems that the node reports about its bootstrap and its recovery, for failure messages.
+    /// Describes why the simulated node has not finished its bootstrap or its recovery. A failing test prints this
+    /// text.
     var problems: String {
         guard let member else { return "it is not running" }
         let recovery = member.recovery.map { [$0.explanation] } ?? []
@@ -147,11 +148,12 @@ final class SimulatedNode {
         start()
     }
 
-    /// Copies the node's disk for a later rollback, unless there is a copy already.
+    /// Takes a snapshot of the node's simulated disk, unless one exists already. The simulation can later restore the
+    /// snapshot to test a disk rollback.
     func copyDisk() { diskCopy = diskCopy ?? SimulatedDisk(copying: disk) }
 
-    /// Whether this node's disk records a state of the node `other` that is newer than the saved copy of `other`'s
-    /// disk. If no node has such a record, a rollback of `other` to that copy cannot be detected.
+    /// Whether this node could detect a rollback of `other` to the disk snapshot that the simulation took earlier. It
+    /// could if it has stored a higher boot counter or write sequence number for `other` than the snapshot contains.
     func knowsLaterDisk(of other: SimulatedNode) -> Bool {
         guard let copy = other.diskCopy, let row = disk.rows[.member(other.id)],
             let known = ClusterNode.latestState(in: row)
@@ -160,7 +162,8 @@ final class SimulatedNode {
             && (known.bootCounter > copy.bootCounter || known.durableSequence > copy.sequence)
     }
 
-    /// Replaces the node's disk by its earlier copy. There must be a copy, and no process may be running.
+    /// Simulates a restore from an old backup: replaces the node's disk by a copy taken earlier in the simulation. The
+    /// copy must exist, and the node must be stopped.
     func rollBackDisk() {
         precondition(process == nil, "a disk was rolled back while its process was running")
         guard let copy = diskCopy.take() else { preconditionFailure("there is no copy of the disk") }
@@ -168,15 +171,15 @@ final class SimulatedNode {
         checker.diskLost()
     }
 
-    /// Changes the address at which the node's next process listens. No process may be running.
+    /// Changes the address at which the simulated node listens after its next start. The node must be stopped.
     func move() {
         precondition(process == nil, "an address was changed while its process was running")
         address = "10.1.0.\(index + 1):8080"
         network.move(index, to: address)
     }
 
-    /// Lets the node's process continue if it is frozen. If `frozen` is given, only that process continues, and not one
-    /// that was started after it.
+    /// Resumes the simulated node's process if it is paused, like SIGCONT. If `frozen` is given and is no longer the
+    /// node's current process, because the node has restarted, nothing happens.
     func thaw(_ frozen: SimulatedProcess? = nil) {
         guard let process, process.state == .frozen, frozen == nil || frozen === process else { return }
         process.thaw()

@@ -79,8 +79,8 @@ final class SimulatedProcess {
         }
     }
 
-    /// Executes the actions that were ready when the iteration began. Actions added meanwhile wait for the next one, as
-    /// in an event loop that handles the events of one poll.
+    /// Runs one iteration of the simulated event loop: executes the actions that are queued now. Actions that are
+    /// queued meanwhile wait for the next iteration.
     private func runIteration() {
         guard state == .running else { return }
         let actions = ready

@@ -50,7 +50,7 @@ final class SimulatedStore: ReplicaStore {
     var onWrite: (ReplicaWrite) -> Void = { _ in }
     /// How many changes may wait for the simulated commit thread. The store refuses further ones.
     var queueLimit = 200
-    /// The share of reads of single items, in percent, for which the store has to read the disk.
+    /// The percentage of single-item reads that the simulated store treats as cache misses, which need a disk read.
     var memoryMissPercent = 15.0
 
     /// The limit for the total size of all stored hints, in bytes.
@@ -74,14 +74,15 @@ final class SimulatedStore: ReplicaStore {
 
     var uptimeMilliseconds: UInt64 { uptimeAtOpening + clock.monotonicMilliseconds - openedAt }
 
-    /// Ends the store with its process. Chance decides for each batch that was not synced whether it is durable.
+    /// Simulates a crash of the store. Each batch of writes that was not synced survives with a chance of 50 %.
     func crash() {
         for batch in failedBatches + [committing].compactMap({ $0 }) where world.random.chance(50) { disk.apply(batch) }
         failedBatches = []
         committing = nil
     }
 
-    /// Opens the store again after a disk failure. Chance decides which of the failed batches the log contains.
+    /// Reopens the simulated store after a disk failure. Each batch of writes whose sync failed takes effect with a
+    /// chance of 50 %, as if it had reached the write-ahead log.
     func reopen() {
         guard isFailed, !process.isDead, disk.health == .good else { return }
         for batch in failedBatches where world.random.chance(50) { disk.apply(batch) }
@@ -281,7 +282,8 @@ extension SimulatedStore {
         guard committing == nil, !queue.isEmpty else { return }
         let commands = queue
         queue = []
-        // After a batch has failed, the store writes nothing until it is opened again.
+        // After a batch of writes has failed to reach the disk, the simulated store refuses all writes until it is
+        // reopened.
         if isFailed {
             return answer(commands, commands.map { _ in .refused(.inputOutput(Self.brokenMessage)) })
         }
@@ -409,8 +411,8 @@ extension SimulatedStore {
     }
 }
 
-// The part of the simulated store that keeps fences: promises to refuse writes of a key that are older than a
-// conditional write under way.
+// The simulated store's support for conditional writes. Such a write first stores a fence on the replicas: a version
+// below which they refuse all writes of the key.
 extension SimulatedStore {
     var fences: [RowPlace: Version] {
         if disk.fences.isEmpty { return [:] }
@@ -477,8 +479,8 @@ extension SimulatedStore {
 }
 
 extension WriteResult {
-    /// The result of a write after its batch could not be synced to disk. A write that had been refused before was not
-    /// in the batch and keeps its result.
+    /// The result to report for a write when the disk sync of its batch fails. A write that was rejected outright, for
+    /// example because its table is deleted, keeps that result. All other writes fail.
     fileprivate var afterFailedSync: WriteResult {
         switch self {
         case .tableDeleted, .refused, .expired: self

@@ -1,7 +1,8 @@
 internal import Cluster
 
-/// A situation that random runs reach too rarely, although one of the protocol's rules exists for it. A run can be made
-/// to produce it, so that `make mutants` shows that the rule is needed.
+/// A scenario that the protocol must handle, but that random simulation runs reach too rarely, so a run can be told to
+/// produce it. `make mutants` disables one safeguard of the protocol at a time, and uses these scenarios to show that
+/// the simulation then fails.
 package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: many clients overload a healthy cluster with random requests.
     case overload
@@ -15,11 +16,11 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a member has left the cluster, but two nodes do not know that yet, and one of them reads an
     /// item.
     case readByOutdatedMember = "read-by-outdated-member"
-    /// Simulated situation: the network between two members is cut, and operators remove each of them through the
-    /// other.
+    /// Simulated situation: the network between members A and B is cut. Operators ask A to remove B from the cluster,
+    /// and ask B to remove A.
     case membersRemoveEachOther = "members-remove-each-other"
-    /// Simulated situation: a member has proposed a new list of members, and fails when it alone has put the list in
-    /// force.
+    /// Simulated situation: a member proposes a membership change, switches to the new list of members, and fails
+    /// before any other member has switched.
     case proposerFailsAfterDecision = "proposer-fails-after-decision"
     /// Simulated situation: a member is removed because it seems to have failed, but it runs and is asked for an item.
     case removedMemberIsAsked = "removed-member-is-asked"
@@ -35,8 +36,8 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: an item is damaged on one replica, and a read asks this replica and one that missed the
     /// write of the item.
     case damagedItemIsAsked = "damaged-item-is-asked"
-    /// Simulated situation: a strong read needs only one replica (R = 1), and asks the only one that holds the newest
-    /// version.
+    /// Simulated situation: only one replica holds the newest version of an item, and a strongly consistent read with a
+    /// read quorum of 1 is answered by that replica.
     case readOfOneCopy = "read-of-one-copy"
     /// Simulated situation: two nodes write the same item in the same millisecond.
     case writesAtTheSameTime = "writes-at-the-same-time"
@@ -53,14 +54,14 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a replica that has agreed to purge old tombstones loses its disk, and recovers before the
     /// other replicas purge.
     case diskLostDuringPurge = "disk-lost-during-purge"
-    /// Simulated situation: a coordinator with a long operation timeout is frozen, while a node with a shorter
-    /// timeout loses its disk and recovers.
+    /// Simulated situation: a replica loses its disk while a coordinator is frozen. The replica's recovery must wait
+    /// for the coordinator's operation timeout, which is longer than the replica's own.
     case frozenCoordinatorWithLongTimeout = "frozen-coordinator-with-long-timeout"
     /// Simulated situation: a member that knew a new table loses its disk, and then reaches only members that do not
     /// know the table.
     case tableUnknownToReachableMembers = "table-unknown-to-reachable-members"
-    /// Simulated situation: a table is created under the name of a dropped table that all members but one have
-    /// forgotten.
+    /// Simulated situation: a table is dropped, all members but one later remove its deletion marker from their
+    /// catalogs, and then a table with the same name is created.
     case nameForgottenByMostMembers = "name-forgotten-by-most-members"
     /// Simulated situation: a table is dropped after the clocks of all members were wrong, and a write to the table
     /// arrives late.
@@ -80,17 +81,19 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: replicas have promised to refuse writes older than a conditional write. Before that write
     /// arrives, a strong read tries to copy an older write of the item to them.
     case copyBesideFence = "copy-beside-fence"
-    /// Simulated situation: a conditional write reaches only one replica and is tried again. Meanwhile another
-    /// conditional write is computed from the first attempt.
+    /// Simulated situation: a conditional write reaches only one replica, so its coordinator retries it. Meanwhile a
+    /// second conditional write reads the new value from that replica and modifies it.
     case attemptTakenFromOneReplica = "attempt-taken-from-one-replica"
-    /// Simulated situation: a conditional write reaches only one replica and takes effect. Before its coordinator tries
-    /// again, so many writes follow that it drops out of the item's list of its latest changes.
+    /// Simulated situation: a conditional write reaches only one replica and takes effect. Before the coordinator
+    /// retries, the item changes so often that its stored list of recent writes no longer shows that the first attempt
+    /// succeeded.
     case attemptBehindManyChanges = "attempt-behind-many-changes"
-    /// Simulated situation: a replica that has promised to refuse writes older than a conditional write loses its disk.
-    /// Before the conditional write arrives, the replica recovers a plain write of the same item from another replica.
+    /// Simulated situation: a replica prepares a conditional write by promising to refuse older writes of the key, and
+    /// then loses that promise with its disk. Before the conditional write arrives, the recovery copies an
+    /// unconditional write of the key from another replica.
     case recoveryBesideFence = "recovery-beside-fence"
-    /// Simulated situation: a member leaves the cluster, and the coordinator of a conditional write reaches only the
-    /// leaving member and one that stays. Afterwards the replicas of the new member set store an older write.
+    /// Simulated situation: while a member leaves, a conditional write reaches only that member and one other replica.
+    /// After the member has left, the replicas that missed the conditional write accept a put with a lower version.
     case editOfLeavingMember = "edit-of-leaving-member"
     /// Simulated situation: a client sends one conditional write to two nodes, one after the other.
     case repeatedRequest = "repeated-request"
@@ -149,8 +152,8 @@ extension Scenario {
         case .changingMembers?, .editsWhileMembersChange?:
             var random = SeededRandom(seed: seed)
             self.init(seed: seed)
-            // In some runs, a minority of the members has wrong clocks. It could become a majority when members leave,
-            // so such a run gets the standard settings instead.
+            // Some random scenarios give a minority of the members wrong clocks. When other members leave, those with
+            // wrong clocks could become the majority. These scenarios are therefore replaced by the default settings.
             let hasWrongClocks = situation == .editsWhileMembersChange && faults.wrongClocks != nil
             if hasExtraNode || isOverload || hasWrongClocks { self.init() }
             changeMembers(&random)

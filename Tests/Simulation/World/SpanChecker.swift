@@ -6,7 +6,8 @@ final class SpanChecker: ClusterTracer {
     private let node: NodeID
     private let checker: InvariantChecker
     private var begun: UInt64 = 0
-    /// For each open span, a function that describes it. Describing all spans in advance took 45 % of a simulated run.
+    /// For each span that has not ended, a closure that returns the span's description for a failure message. The text
+    /// is built on demand, because building it for every span took 45 % of the simulation's running time.
     private var open: [UInt64: () -> String] = [:]
 
     init(_ node: NodeID, _ checker: InvariantChecker) {

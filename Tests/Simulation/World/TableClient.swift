@@ -87,7 +87,8 @@ final class TableClient {
                 guard member.record != nil else { return }
                 checker.note("table \(name): \(description) through \(node.id)")
                 send(member) { [self] next in
-                    // The client ignores an answer or timeout of an earlier attempt.
+                    // If the simulated client has retried the request meanwhile, it ignores the result of this earlier
+                    // attempt.
                     guard attempt == attempts else { return }
                     attempts += 1
                     if let next { next() } else { request(description, send) }

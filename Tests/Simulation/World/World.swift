@@ -32,14 +32,14 @@ final class World {
         now = max(now, end)
     }
 
-    /// Adds a line to the transcript. `line` is evaluated only when the transcript is kept.
+    /// Adds a line of text to the simulation's event log. `line` is evaluated only if text logging is on for this run.
     func note(_ line: @autoclosure () -> String) {
         transcript.note(now, line())
     }
 }
 
-/// The record of a run: a hash, which tells whether two runs were identical, and lines of text if they are kept. The
-/// lines do not enter the hash, so their wording may change.
+/// The event log of a simulated run: a hash of the events, which tells whether two runs were identical, and optionally
+/// lines of text for people. The lines are not hashed, so their wording may change.
 final class Transcript {
     private(set) var hash: UInt64 = 0xCBF2_9CE4_8422_2325
     private(set) var lines: [String] = []

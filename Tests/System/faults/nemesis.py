@@ -17,8 +17,8 @@ DURATION_SECONDS = {
     "wipe": (0.5, 6.0),
 }
 NEEDS_CUTS = {"isolate", "cut one way", "cut a link"}
-# The fault that wipes a disk may begin only while all other disks hold everything: three replicas do not survive two
-# losses at once.
+# The test wipes a node's disk only while no other node is missing data, because with three replicas two losses at once
+# can destroy an acknowledged write.
 ALONE = {"wipe"}
 
 

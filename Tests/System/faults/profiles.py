@@ -19,8 +19,8 @@ class Profile:
 
 PROFILES = {
     "usual": Profile(),
-    # The profile `grace` tests freezes of a node that outlast gc-grace: a write that the node sends after such a freeze
-    # may be older than a purged tombstone.
+    # These test settings freeze a node for up to 30 s, longer than tombstones are kept (`--gc-grace`). A write that the
+    # node sends after such a freeze may be older than a purged tombstone.
     "grace": Profile(flags=["--gc-grace", "20s", "--hint-window", "10s"], mix=MANY_DELETES, maximum_skew_seconds=2,
                      duration_seconds={"freeze": (1.0, 30.0)}, grace_seconds=20),
 }

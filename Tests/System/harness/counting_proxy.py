@@ -9,8 +9,8 @@ from harness.node import free_port
 PIECE = 1 << 16
 NAME = re.compile(rb"node-\d+")
 LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*(\d+)", re.I)
-# The number of bytes at the start of a message between nodes in which the test's proxy searches for the sender's name.
-# The sender is named before any other node.
+# The test's proxy identifies the node that sent a message by the first node name in it, such as `node-2`. The proxy
+# searches about this many bytes at the start of the message.
 ENVELOPE = 256
 
 

@@ -13,8 +13,8 @@ from harness.http_client import Connection, Malformed, Unanswered
 
 RESPONSE_SECONDS = 7
 PAUSE_SECONDS = 0.05
-# How many seconds the clients add names to a list in one item before they begin a new list in another item. Every
-# change sends the whole list, so it must stay short.
+# The test clients append unique strings to a list that is stored in one item. After this many seconds they start a new
+# list in another item. Every append sends the whole list, so the list must stay short.
 SECONDS_PER_LIST = 15
 
 

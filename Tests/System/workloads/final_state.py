@@ -2,7 +2,8 @@
 
 from collections import defaultdict
 
-# How long an acknowledged eventual write may be on one disk only, before it has reached the other replicas.
+# The time that the test allows an acknowledged, eventually consistent write to reach a second disk. If a disk is wiped
+# within this time, losing the write is not an error.
 ONE_DISK_MICROSECONDS = 2_000_000
 
 

@@ -93,8 +93,8 @@ class ParallelWriters:
         body = b'{"fill":"%s"}' % (b"h" * (size - len(b'{"fill":""}')))
         self.selector = selectors.DefaultSelector()
         self.writers = []
-        # All writers take their requests from one list, so that the memory of the test's process does not grow with the
-        # number of writers.
+        # All of the test's writing clients share one list of prebuilt PUT requests, so that the test does not need
+        # memory for a separate copy per client.
         requests = [request("PUT", item_target(table, f"{size}-{number}", consistency), body)
                     for number in range(KEYS_PER_WRITER * (16 if size > RECEIVE_BYTES else writers))]
         for number in range(writers):

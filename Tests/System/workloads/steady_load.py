@@ -12,8 +12,8 @@ CONNECTIONS_PER_NODE = 24
 RESPONSE_SECONDS = 10
 SWITCH_SECONDS = 0.001
 HEAD_END = b"\r\n\r\n"
-# The largest number of bytes that a client of the load test receives in one call. The response to a PUT is shorter, so
-# its body arrives together with its head.
+# The most bytes that the load test reads from a socket with one `recv`. A whole response to a PUT, with headers and
+# body, fits into one such read.
 PIECE = 16384
 
 

@@ -118,7 +118,8 @@ def annotation(name, text, title, color, is_on, by_value=False):
 
 STALLS = "increase(hedgehog_event_loop_stalls_total{@}[@]) > 0"
 ANNOTATIONS = [
-    # Grafana shows the restart of a node at the start time of its process, and not at the first scrape after it.
+    # `by_value` makes Grafana draw the restart marker at the value of `process_start_time_seconds`, instead of at the
+    # time of the first scrape after the restart.
     annotation("Restarts", "process_start_time_seconds{@} * 1000", "{{node_id}} started", BLUE, True, by_value=True),
     annotation("Event loop stalls", STALLS, "event loop of {{node_id}} stalled", ORANGE, False),
     annotation("Tables created or deleted", "changes(hedgehog_tables{@}[@]) > 0", "tables changed", PURPLE, False),

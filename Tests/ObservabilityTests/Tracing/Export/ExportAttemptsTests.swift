@@ -24,7 +24,8 @@ import Testing
         // Test cases in which the span exporter sends the spans again, after the pause that the collector requests in
         // Retry-After
         (answer(429, after: 7_000), .retry(afterMilliseconds: 7_000)),
-        // If the collector requests a pause of less than a second, the span exporter chooses the pause itself
+        // If the collector's Retry-After is less than a second, the span exporter uses its own retry delay, here one
+        // second.
         (answer(503, after: 0), .retry(afterMilliseconds: 1_000)),
         (answer(503, after: 999), .retry(afterMilliseconds: 1_000)),
         (answer(503, after: 29_999), .retry(afterMilliseconds: 29_999)),
