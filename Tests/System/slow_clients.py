@@ -4,12 +4,12 @@ An idle node must use no CPU time and little memory. A normal client must stay f
 The slow ones must receive 408 and be closed.
 """
 
-import resource
 import selectors
 import socket
 import time
 
 from harness.checks import CheckFailed, require
+from harness.descriptors import raise_descriptor_limit
 from harness.node import Node
 
 REQUEST_LIMIT_SECONDS = 30
@@ -158,18 +158,8 @@ def check_slow_clients(clients):
     require(first > REQUEST_LIMIT_SECONDS - 2, f"they were closed {first:.1f} to {last:.1f} s after their first byte")
 
 
-def raise_descriptor_limit(values):
-    needed = values.idle + values.slow + 200
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if soft < needed:
-        if hard != resource.RLIM_INFINITY and hard < needed:
-            raise CheckFailed(f"this test needs {needed} file descriptors per process, but the hard limit is {hard} "
-                              "(ulimit -Hn)")
-        resource.setrlimit(resource.RLIMIT_NOFILE, (needed, hard))
-
-
 def run(test):
-    raise_descriptor_limit(test.values)
+    raise_descriptor_limit(test.values.idle + test.values.slow + 200)
     node = Node(test.folder, flags=["--log-format", "text", "--access-log", "off"])
     test.at_end(node.end)
     steps(node, test.values)
