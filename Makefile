@@ -87,9 +87,6 @@ seed: ## put sample tables (users, products, orders) into the running cluster
 load: ## wrk against one node, GET and durable PUT, as ratios to a bare libuv server (ROUNDS=3 SECONDS_EACH=5)
 	$(call benchmark,ROUNDS SECONDS_EACH CONNECTIONS)
 
-load-cluster: ## wrk against three nodes, strong and eventual GET and PUT, with p50 and p99 (ROUNDS=3)
-	$(call benchmark,ROUNDS SECONDS_EACH CONNECTIONS)
-
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
 

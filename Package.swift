@@ -131,9 +131,6 @@ let package = Package(
             dependencies: ["Authentication", "Base", "Cluster", "HTTP", "HTTPClient", "Reactor", argumentParser],
             swiftSettings: compositionSettings),
 
-        // The baseline of `make load`: a libuv server without a database
-        .executableTarget(name: "bare-server", dependencies: ["CLibuv"], path: "Tests/Benchmarks/BareServer"),
-
         // The benchmark of `make bench-metrics`: the cost of counting a request
         .target(name: "AllocationCount", path: "Tests/Benchmarks/AllocationCount"),
         .executableTarget(

@@ -13,12 +13,13 @@ import shutil
 import statistics
 
 from bench_observability import compare
+from generators import wrk
 from harness.certificates import Certificates, write_secret
 from harness.http_client import Access
 from harness.node import Node
 from load_items import put_items
 from machine import pinned, print_machine
-from wrk import wrk
+from traffic import Traffic, requests_file
 
 ITEMS = 10000
 VARIANTS = {"neither": (False, False), "tokens": (True, False), "TLS": (False, True), "both": (True, True)}
@@ -46,10 +47,9 @@ class AccessBenchmark:
             node.start_and_wait()
             node.ask("POST", "/api/v1/tables", b'{"name":"load"}')
             put_items(node, ITEMS)
-            url = f"{'https' if has_tls else 'http'}://{node.host_port}"
-            environment = {"TOKEN": self.token} if has_token else {}
-            return [wrk(url, ["-t1", f"-c{self.values.connections}", f"-d{self.values.seconds_each}s"], "items.lua",
-                        prefix=pinned(1), ITEMS=str(ITEMS), METHOD=method, **environment) for method in ("GET", "PUT")]
+            return [wrk([node.address[1]], requests_file(self.folder, Traffic(method, ITEMS)), self.values.connections,
+                        self.values.seconds_each, pinned(1), "https" if has_tls else "http").checked()
+                    for method in ("GET", "PUT")]
         finally:
             node.end()
             shutil.rmtree(node.folder)

@@ -15,11 +15,12 @@ import shutil
 import statistics
 import threading
 
+from generators import wrk
 from harness.node import Node, free_port
 from harness.node_queries import metric
 from load_items import put_items
 from machine import PINS, pinned, print_machine
-from wrk import wrk
+from traffic import Traffic, requests_file
 
 ITEMS = 10000
 # Quantiles of Student's t-distribution by degrees of freedom, for the 95 % confidence interval of a mean. For degrees
@@ -98,8 +99,8 @@ class Measurement:
 
 
 def load(node, values, seconds):
-    return wrk(node.url, ["-t1", f"-c{values.connections}", f"-d{seconds}s"], "items.lua", prefix=pinned(1),
-               ITEMS=str(ITEMS), METHOD="GET")
+    requests = requests_file(os.path.dirname(node.folder), Traffic("GET", ITEMS))
+    return wrk([node.address[1]], requests, values.connections, seconds, pinned(1)).checked()
 
 
 def counts(node):

@@ -16,9 +16,7 @@ def wrk_parameters(rounds, seconds, connections):
 
 BENCHMARKS = [
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
-         wrk_parameters(3, 5, 64), setup=("load",), products=("bare-server",)),
-    Test("load-cluster", "load_cluster", "wrk against three nodes, strong and eventual GET and PUT",
-         wrk_parameters(3, 5, 48), setup=("load",)),
+         wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of one GET and one durable PUT",
          (count("REQUESTS", 3200, "requests of each kind"),
           count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),

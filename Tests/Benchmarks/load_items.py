@@ -1,4 +1,4 @@
-"""Puts the items that items.lua reads and overwrites."""
+"""Puts items of 191 bytes with single requests, under the keys that traffic.py uses."""
 
 from harness.checks import CheckFailed
 from harness.http_client import request

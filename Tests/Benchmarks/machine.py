@@ -1,18 +1,37 @@
-"""The machine on which a benchmark runs: its processor, its load, and pinning to cores."""
+"""The machine on which a benchmark runs: its processor, its disk, its load, its compiler, and pinning to cores."""
 
+import functools
 import os
 import platform
 import re
 import shutil
+import statistics
+import subprocess
+import time
 
+from harness.machine_load import busy_seconds
+from harness.node import ROOT
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+OUTPUT = os.path.join(ROOT, ".build/bench")
 BUSY_LOAD = 1.5
 CORES = sorted(os.sched_getaffinity(0))[:2]
 PINS = shutil.which("taskset") is not None and len(CORES) >= 2
 
 
-def pinned(core):
-    """Returns the words of a command line that pins a process to one of two cores, or nothing."""
-    return ["taskset", "-c", str(CORES[core])] if PINS else []
+def pinned(*cores):
+    """Returns the words of a command line that pins a process to core 0, core 1 or both, or nothing."""
+    return ["taskset", "-c", ",".join(str(CORES[core]) for core in cores)] if PINS else []
+
+
+@functools.cache
+def compiled(name, *libraries):
+    """Compiles the C program in the folder `name`, and returns the path of the executable."""
+    os.makedirs(OUTPUT, exist_ok=True)
+    path = os.path.join(OUTPUT, name)
+    subprocess.run(["cc", "-O2", "-Wall", "-Wextra", os.path.join(HERE, name, "main.c"), "-o", path,
+                    *(f"-l{library}" for library in libraries)], check=True)
+    return path
 
 
 def processor():
@@ -29,3 +48,44 @@ def print_machine(load_before):
     if load_before > BUSY_LOAD:
         print(f"THE MACHINE WAS BUSY: load average {load_before:.1f} before the first run; these figures mean little",
               flush=True)
+
+
+def fdatasync_milliseconds(folder):
+    """Returns the median time to append 4 KiB to a file and sync it."""
+    path = os.path.join(folder, "probe")
+    times = []
+    with open(path, "wb", buffering=0) as file:
+        for _ in range(200):
+            file.write(b"p" * 4096)
+            started = time.perf_counter()
+            os.fdatasync(file.fileno())
+            times.append((time.perf_counter() - started) * 1000)
+    os.remove(path)
+    return statistics.median(times)
+
+
+def describe_machine(folder, sync_milliseconds):
+    memory_bytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    file_system = subprocess.check_output(["df", "--output=fstype", folder], text=True).split()[-1]
+    return (f"{processor()}, {os.cpu_count()} cores, {memory_bytes / (1 << 30):.0f} GiB, {platform.system()} "
+            f"{platform.release().split('-')[0]}; {file_system}, where fdatasync of 4 KiB takes "
+            f"{sync_milliseconds:.2f} ms{'' if PINS else '; processes are not pinned to cores'}")
+
+
+class ForeignLoad:
+    """Measures the CPU time outside of this process and its children, including the time that a hypervisor takes.
+
+    The time of a child is known only after its end, so all children must have ended when `percent` is read.
+    """
+
+    def __init__(self):
+        self.started = time.monotonic()
+        self.before = self._seconds()
+
+    @staticmethod
+    def _seconds():
+        return busy_seconds() - sum(os.times()[:4])
+
+    @property
+    def percent(self):
+        return 100 * max(0.0, self._seconds() - self.before) / ((time.monotonic() - self.started) * os.cpu_count())

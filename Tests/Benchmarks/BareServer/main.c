@@ -1,5 +1,5 @@
-/* A minimal HTTP server, as the baseline of `make load`: libuv, one read and one write per loop iteration, and the same
- * 200 bytes for every request. It finds the end of a request by its empty line only, which is enough for wrk.
+/* A minimal HTTP server, as a yardstick of the benchmarks: libuv, one read and one write per loop iteration, and the
+ * same 200 bytes for every request. It finds the end of a request by its empty line only, which is enough for wrk.
  *
  * Usage: bare-server PORT
  */
