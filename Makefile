@@ -87,6 +87,9 @@ seed: ## put sample tables (users, products, orders) into the running cluster
 load: ## wrk against one node, GET and durable PUT, as ratios to a bare libuv server (ROUNDS=3 SECONDS_EACH=5)
 	$(call benchmark,ROUNDS SECONDS_EACH CONNECTIONS)
 
+bench: ## one node and three, as ratios to a bare server, nginx, Redis and etcd (ROUNDS=5 CASES=main,... WRITE=1)
+	$(call benchmark,ROUNDS SECONDS_EACH CASES IDLE WRITE)
+
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
 

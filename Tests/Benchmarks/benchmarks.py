@@ -1,6 +1,7 @@
 """The table of benchmarks: name, module, summary, parameters, and what each needs."""
 
-from harness.arguments import Parameter, flag, whole_number
+from cases import GROUPS
+from harness.arguments import Parameter, flag, list_of, one_of, whole_number
 from harness.runner import Test
 
 
@@ -14,7 +15,15 @@ def wrk_parameters(rounds, seconds, connections):
             count("CONNECTIONS", connections, "connections of wrk"))
 
 
+WRITE_DOCUMENT = Parameter("WRITE", flag, False, "1: write the figures and the chart into docs/")
+
 BENCHMARKS = [
+    Test("bench", "bench", "one node and three, as ratios to a bare libuv server, nginx, Redis and etcd",
+         (count("ROUNDS", 5, "rounds of alternating runs"),
+          count("SECONDS_EACH", 2, "seconds of each run that has a target; the others take half as long"),
+          Parameter("CASES", list_of(one_of(*GROUPS)), None, f"only these groups of cases: {','.join(GROUPS)}"),
+          count("IDLE", 10000, "idle connections whose memory is measured"), WRITE_DOCUMENT),
+         setup=("load", "yardsticks")),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of one GET and one durable PUT",
