@@ -90,6 +90,9 @@ load: ## wrk against one node, GET and durable PUT, as ratios to a bare libuv se
 bench: ## one node and three, as ratios to a bare server, nginx, Redis and etcd (ROUNDS=5 CASES=main,... WRITE=1)
 	$(call benchmark,ROUNDS SECONDS_EACH CASES IDLE WRITE)
 
+bench-growth: ## requests, starts, memory and anti-entropy with up to 10 million items (ITEMS=10000,100000,... WRITE=1)
+	$(call benchmark,ITEMS CLUSTER_ITEMS ROUNDS SECONDS_EACH WATCH_SECONDS WRITE)
+
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
 
