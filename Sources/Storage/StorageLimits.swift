@@ -30,6 +30,16 @@ enum StorageLimits {
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128
 
+    /// The cache of items counts this many bytes for each item beside its key and value: three heap objects.
+    static let cachedItemOverheadBytes = 208
+    /// The cache of items has one slot for this many bytes of its budget, and at most `cacheSets` sets of four slots.
+    static let cacheBytesPerSlot = 256
+    static let cacheSets = 1 << 20
+    /// An item is not cached if fewer than this many of its size would fill the cache of items.
+    static let largeItemsPerCache = 128
+    /// The cache of items divides all keys into this many groups, and caches no key of a group with a queued write.
+    static let cacheChangeGroups = 4_096
+
     // The limits of one page of a table scan.
     static let pageEntries = 10_000
     static let pageBytes = 16 << 20

@@ -52,6 +52,7 @@ package final class Store {
     /// `deliverCompletions` calls their completion handlers.
     private var refused: [(refusal: WriteRefusal, completion: (WriteResult) -> Void)] = []
     private var isOpen = true
+    private let cache: ItemCache
 
     /// Opens or creates the data directory, and blocks until the store is ready. Replays RocksDB's log, reads the table
     /// catalog and the Merkle trees, increments the boot counter on the disk, and starts the thread that commits
@@ -78,6 +79,7 @@ package final class Store {
         sharedGauges = opened.shared.gauges
         thread = opened.thread
         maximumQueueBytes = options.maximumQueueBytes
+        cache = ItemCache(budgetBytes: options.itemCacheBytes)
         state = opened.state
         lostWrites = engine.lostWrites?.evidence
         storeID = opened.identity.storeID
@@ -98,12 +100,24 @@ package final class Store {
 
     /// Looks an item up in memory alone, in a few microseconds. Returns `needsDisk` if the answer is only on the disk.
     package func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
-        let address = ItemAddress(table: table, key: key)
+        let place = RowPlace(table: table, key: key)
+        if let item = cache.item(at: place) { return .found(item) }
+        let answer = peekInDatabase(place)
+        // While the store refuses writes, a write that has failed may still appear when the database is reopened.
+        if case .found(let item) = answer, state == .writable, isOpen { cache.keep(item, at: place) }
+        return answer
+    }
+
+    /// The memory of the items that the store has cached for reads, in bytes.
+    package var itemCacheBytes: Int { cache.usedBytes }
+
+    private func peekInDatabase(_ place: RowPlace) -> MemoryLookup {
+        let address = ItemAddress(table: place.table, key: place.key)
         do throws(StoreError) {
-            let answer = try engine.damage.reading(RowPlace(table: table, key: key)) { () throws(StoreError) in
+            let answer = try engine.damage.reading(place) { () throws(StoreError) in
                 try engine.readWithoutWaiting { database throws(StoreError) in try database.peek(address) }
             }
-            if answer == .absent { try engine.requireNotDropped(table) }
+            if answer == .absent { try engine.requireNotDropped(place.table) }
             return answer ?? .needsDisk
         } catch {
             return .failed(error)
@@ -133,6 +147,7 @@ package final class Store {
             refused.append((isOpen ? .queueFull : .closing, { completion(Array(repeating: $0, count: writes.count)) }))
             return wake()
         }
+        for command in all { cache.queued(command) }
         // The commit thread answers writes in the order in which they were submitted, so each result is appended to the
         // list of results.
         var results: [WriteResult] = []
@@ -223,6 +238,7 @@ package final class Store {
     package func close() {
         precondition(isOpen, "a store was closed twice")
         isOpen = false
+        cache.removeAll()
         commands.close()
         thread.join()
         engine.close()
@@ -236,6 +252,7 @@ package final class Store {
 
     func post(_ command: CommitCommand, _ completion: @escaping (WriteResult) -> Void) {
         if commands.post(command, weight: command.weightBytes) {
+            cache.queued(command)
             completions.append(completion)
         } else {
             refused.append((isOpen ? .queueFull : .closing, completion))
@@ -257,6 +274,7 @@ extension Store {
         precondition(answered <= completions.count, "the commit thread returned more results than were asked for")
         let ready = Array(completions.prefix(answered))
         completions.removeFirst(answered)
+        cache.answered(count: answered)
         for outcome in outcomes { apply(outcome) }
         if let state = outcomes.last(where: { $0.state != nil })?.state {
             self.state = state
@@ -269,6 +287,7 @@ extension Store {
     }
 
     private func apply(_ outcome: CommitOutcome) {
+        if outcome.state != nil || outcome.reopened != nil { cache.removeAll() }
         if let sequence = outcome.durableSequence { durableSequence = sequence }
         if let reopened = outcome.reopened {
             tables = reopened.tables

@@ -9,6 +9,8 @@ package struct StoreOptions: Sendable {
     }
 
     package var blockCacheBytes = 64 << 20
+    /// The memory for recently read items, in bytes; 0 turns their cache off.
+    package var itemCacheBytes = 16 << 20
     package var sync = Sync.always
     /// The number of partitions of the key space, which is fixed when the data directory is created.
     package var partitions = 256

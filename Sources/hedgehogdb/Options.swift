@@ -120,6 +120,7 @@ struct LimitOptions: ParsableArguments {
     @Option(help: "How long a connection may be idle between two requests, from 1s to 1d (60s).")
     var idleTimeout: String?
     @Option(help: "Size of the RocksDB block cache (64MiB).") var blockCache: String?
+    @Option(help: "Memory for recently read items; 0 turns their cache off (16MiB).") var itemCache: String?
     @Option(help: "Bytes per second that are read in the background to find damaged data; 0 turns this off (4MiB).")
     var scrubRate: String?
     @Option(
@@ -137,6 +138,7 @@ struct LimitOptions: ParsableArguments {
         compact([
             .operationTimeout: operationTimeoutMs, .maximumItemBytes: maxItemBytes,
             .maximumConnections: maxConnections, .idleTimeout: idleTimeout, .blockCache: blockCache,
+            .itemCache: itemCache,
             .scrubRate: scrubRate, .copyRate: copyRate, .sync: sync,
         ])
     }

@@ -87,6 +87,7 @@ extension MetricSamples {
         counter(.storageScrubPasses, value: services.scrubber.passes)
         gauge(.storageScrubAge, value: Int64(clamping: services.scrubber.ageNanoseconds))
         gauge(.storageCommitQueueBytes, value: Int64(gauges.queuedBytes))
+        gauge(.storageItemCacheBytes, value: Int64(services.store.itemCacheBytes))
         gauge(.diskFreeBytes, value: Int64(gauges.freeDiskBytes))
         gauge(.diskTotalBytes, value: Int64(gauges.totalDiskBytes))
         gauge(.rocksDBMemtableBytes, value: Int64(gauges.memtableBytes))

@@ -17,6 +17,7 @@ extension StoreOptions {
     init(_ configuration: NodeConfiguration, partitions: Int) {
         self.init()
         blockCacheBytes = configuration.blockCacheBytes
+        itemCacheBytes = configuration.itemCacheBytes
         hintBudgetBytes = configuration.hintBudgetBytes
         openFiles = configuration.descriptors.storeFiles
         self.partitions = partitions

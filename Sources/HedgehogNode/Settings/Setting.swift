@@ -37,6 +37,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case maximumConnections = "max-connections"
     case idleTimeout = "idle-timeout"
     case blockCache = "block-cache"
+    case itemCache = "item-cache"
     case scrubRate = "scrub-rate"
     case copyRate = "copy-rate"
     case sync

@@ -48,7 +48,8 @@ extension MetricFamily {
         storageCommitDuration, storageFsyncDuration, storageCommitQueueBytes, storageReads, storageReadDuration,
         storageScanPages, storageScanRows, storageOpen, storageWritable, storageReopens, storageDamageFound,
         storageDamagedPlaces, storageDamagedRows, storageRestoredRows, storageScrubBytes, storageScrubPasses,
-        storageScrubAge, storageItems, storageTombstones, storageBytes, diskFreeBytes, diskTotalBytes,
+        storageScrubAge, storageItems, storageTombstones, storageBytes, storageItemCacheBytes, diskFreeBytes,
+        diskTotalBytes,
     ]
     private static let rocksDB = [
         rocksDBMemtableBytes, rocksDBBlockCacheBytes, rocksDBIndexAndFilterBytes, rocksDBLevelZeroFiles,
@@ -464,6 +465,8 @@ extension MetricFamily {
     package static let storageReads = counter(
         "hedgehog_storage_reads_total", "Item reads by source: from memory, or by a worker thread from disk.",
         labels: ["source"])
+    package static let storageItemCacheBytes = gauge(
+        "hedgehog_storage_item_cache_bytes", "Bytes in the cache of recently read items; at most --item-cache.")
     package static let storageReadDuration = histogram(
         "hedgehog_storage_read_duration_seconds",
         "Time of an item read from disk, from its start on a worker thread.",

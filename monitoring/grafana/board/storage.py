@@ -156,10 +156,11 @@ def rocksdb(board):
             ],
         ),
         series(
-            "RocksDB memory",
-            "Memtables, the block cache, and indexes and filters outside the cache.",
+            "Memory of the store",
+            "Recently read items, and RocksDB's memtables, block cache, and indexes and filters outside that cache.",
             "bytes",
             [
+                total("hedgehog_storage_item_cache_bytes{@}", "item cache"),
                 total("hedgehog_rocksdb_memtable_bytes{@}", "memtables"),
                 total("hedgehog_rocksdb_block_cache_bytes{@}", "block cache"),
                 total("hedgehog_rocksdb_index_and_filter_bytes{@}", "indexes and filters"),

@@ -1,0 +1,134 @@
+internal import Base
+internal import Cluster
+
+/// Keeps recently read items in memory, so that reading one again needs no lookup in RocksDB. Event loop only.
+///
+/// Invariant: a cached item equals its row in the database. Only reads of the database fill the cache. A write evicts
+/// its key when it is queued for the commit thread, and the key is not cached again until the write has its result.
+/// [Otherwise: a read caches the old item while the write waits for its sync, and later reads return the old item
+/// although the write was acknowledged.]
+///
+/// The cache is four-way set-associative. It evicts from its slots in turn, without regard to recent reads.
+final class ItemCache {
+    private final class Entry {
+        let place: RowPlace
+        let item: StoredItem
+        let bytes: Int
+
+        init(_ item: StoredItem, at place: RowPlace) {
+            self.place = place
+            self.item = item
+            bytes = place.key.bytes.capacity + item.value.capacity + StorageLimits.cachedItemOverheadBytes
+                + (item.lineage?.steps.count ?? 0) * MemoryLayout<Lineage.Step>.stride
+        }
+
+        func isAt(_ other: RowPlace) -> Bool {
+            place.table.rawValue == other.table.rawValue && place.key.bytes == other.key.bytes
+        }
+    }
+
+    private static let ways = 4
+    private let budgetBytes: Int
+    /// The cached items, and beside them the hashes of their keys, which are faster to compare than keys. Both arrays
+    /// are allocated when the first item is cached.
+    private var slots: [Entry?] = []
+    private var hashes: [UInt64] = []
+    /// The slot from which the next item is evicted when the cache exceeds its memory budget.
+    private var nextVictim = 0
+    /// The memory of the cached items, in bytes.
+    private(set) var usedBytes = 0
+
+    /// The store's queued operations are numbered from 1, and get their results in this order. For each group of keys,
+    /// this array has the number of the last operation that may change one of them.
+    private var lastChanges = [UInt64](repeating: 0, count: StorageLimits.cacheChangeGroups)
+    /// The number of the last queued operation that may change any key, such as the deletion of a table.
+    private var lastChangeOfAll: UInt64 = 0
+    private var queuedCount: UInt64 = 0
+    private var answeredCount: UInt64 = 0
+
+    /// Creates an empty cache of items. A budget of 0 turns caching off.
+    init(budgetBytes: Int) { self.budgetBytes = budgetBytes }
+
+    func item(at place: RowPlace) -> StoredItem? {
+        guard usedBytes > 0, let slot = slot(of: place, hash: Self.hash(place)) else { return nil }
+        return slots[slot]?.item
+    }
+
+    /// Caches an item that was read from the database in this callback of the event loop. Does nothing if the item is
+    /// large, or if a queued write may be changing it.
+    func keep(_ item: StoredItem, at place: RowPlace) {
+        let hash = Self.hash(place)
+        guard item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
+            max(lastChanges[group(of: hash)], lastChangeOfAll) <= answeredCount, slot(of: place, hash: hash) == nil
+        else { return }
+        if slots.isEmpty { allocate() }
+        let set = set(of: hash)
+        let slot = set.first { slots[$0] == nil } ?? set.lowerBound + takeVictim() % Self.ways
+        evict(slot)
+        let entry = Entry(item, at: place)
+        (slots[slot], hashes[slot]) = (entry, hash)
+        usedBytes += entry.bytes
+        while usedBytes > budgetBytes { evict(takeVictim()) }
+    }
+
+    /// Evicts the items that a storage operation may change. Must be called for every operation that the commit thread
+    /// will answer, when the operation is queued.
+    func queued(_ command: CommitCommand) {
+        queuedCount += 1
+        switch command {
+        case .shared(.item(let write)): willChange(write.place)
+        case .exclusive(.restoration(let restoration)): willChange(restoration.place)
+        case .exclusive(.purge(let purge)):
+            for row in purge.rows { willChange(RowPlace(table: row.table, key: row.key)) }
+        case .exclusive(.table):
+            lastChangeOfAll = queuedCount
+            removeAll()
+        case .shared(.hint), .shared(.settlements), .shared(.fence), .exclusive(.forget), .exclusive(.clusterRow),
+            .exclusive(.storeID), .exclusive(.promise):
+            break
+        }
+    }
+
+    /// Notes that the `count` oldest queued storage operations have their results, so their keys may be cached again.
+    func answered(count: Int) { answeredCount += UInt64(count) }
+
+    func removeAll() {
+        guard usedBytes > 0 else { return }
+        (slots, hashes, usedBytes) = ([], [], 0)
+    }
+
+    private func willChange(_ place: RowPlace) {
+        let hash = Self.hash(place)
+        lastChanges[group(of: hash)] = queuedCount
+        if let slot = slot(of: place, hash: hash) { evict(slot) }
+    }
+
+    private func allocate() {
+        let sets = min(budgetBytes / StorageLimits.cacheBytesPerSlot / Self.ways + 1, StorageLimits.cacheSets)
+        slots = Array(repeating: nil, count: sets * Self.ways)
+        hashes = Array(repeating: 0, count: sets * Self.ways)
+    }
+
+    private func evict(_ slot: Int) {
+        usedBytes -= slots[slot].take()?.bytes ?? 0
+    }
+
+    private func takeVictim() -> Int {
+        nextVictim = (nextVictim + 1) % slots.count
+        return nextVictim
+    }
+
+    private func slot(of place: RowPlace, hash: UInt64) -> Int? {
+        guard usedBytes > 0 else { return nil }
+        return set(of: hash).first { hashes[$0] == hash && slots[$0]?.isAt(place) == true }
+    }
+
+    private func set(of hash: UInt64) -> Range<Int> {
+        let first = Int(hash.multipliedFullWidth(by: UInt64(slots.count / Self.ways)).high) * Self.ways
+        return first..<(first + Self.ways)
+    }
+
+    private func group(of hash: UInt64) -> Int { Int(hash % UInt64(StorageLimits.cacheChangeGroups)) }
+
+    private static func hash(_ place: RowPlace) -> UInt64 { xxh3(place.key.bytes) ^ place.table.rawValue }
+}

@@ -1,0 +1,83 @@
+import Cluster
+import Testing
+
+@testable import Storage
+
+@Suite("The cache of recently read items")
+struct ItemCacheTests {
+    private func fixture(budgetBytes: Int = 1 << 20) throws -> (StoreFixture, TableState) {
+        var options = StoreFixture.smallOptions
+        options.itemCacheBytes = budgetBytes
+        let (fixture, state) = (try StoreFixture(options: options), try table("t"))
+        fixture.submit(state)
+        return (fixture, state)
+    }
+
+    @Test("[A read caches the old item while a write of it is queued] The read after the write finds the new one")
+    func readDuringWrite() {
+        let cache = ItemCache(budgetBytes: 1 << 20)
+        let (old, new) = (put(TableID(rawValue: 1), "k", 1), put(TableID(rawValue: 1), "k", 2))
+        cache.keep(old.item, at: old.place)
+        #expect(cache.item(at: old.place) == old.item)
+        cache.queued(.shared(.item(new)))
+        cache.keep(old.item, at: old.place)
+        cache.answered(count: 1)
+        #expect(cache.item(at: old.place) == nil)
+        cache.keep(new.item, at: new.place)
+        #expect(cache.item(at: new.place) == new.item)
+    }
+
+    @Test("The items of a deleted table are not read from the cache")
+    func deletedTable() throws {
+        let (fixture, state) = try fixture()
+        let write = put(state.id, "k", 1)
+        _ = fixture.submit(write)
+        #expect(fixture.store.peek(state.id, write.key) == .found(write.item) && fixture.store.itemCacheBytes > 0)
+        let result = fixture.answer { store, completion in
+            store.submit((try? table("t", isDeleted: true)) ?? state, completion: completion)
+            _ = store.peek(state.id, write.key)
+        }
+        #expect(result == .committed && fixture.store.peek(state.id, write.key) == .failed(.tableDeleted))
+    }
+
+    @Test("Under random writes, deletes and purges, a read equals the database, and the cache keeps its budget",
+        arguments: [0, 8_192, 1 << 20])
+    func equalsDatabase(budgetBytes: Int) throws {
+        let (fixture, state) = try fixture(budgetBytes: budgetBytes)
+        let (store, keys) = (fixture.store, (0..<60).map { "k\($0)" })
+        var (clock, unanswered, mostBytes) = (UInt64(1_000), 0, 0)
+        for _ in 0..<150 {
+            for key in keys.shuffled().prefix(4) {
+                clock += 1
+                unanswered += 1
+                change(key, of: state.id, at: clock, in: fixture) { unanswered -= 1 }
+                _ = store.peek(state.id, itemKey(key))
+            }
+            while unanswered > 0 { fixture.iterate() }
+            for key in keys {
+                let stored = try fixture.read(state.id, key).map(MemoryLookup.found) ?? .absent
+                try #require(store.peek(state.id, itemKey(key)) == stored)
+                mostBytes = max(mostBytes, store.itemCacheBytes)
+            }
+        }
+        #expect(mostBytes <= budgetBytes && (mostBytes > 0) == (budgetBytes > 0))
+    }
+
+    /// Queues a put, a batch of one put, a delete or a purge of the key, chosen at random.
+    private func change(
+        _ key: String, of table: TableID, at clock: UInt64, in fixture: StoreFixture, then done: @escaping () -> Void
+    ) {
+        let write = put(table, key, clock, #"{"n":\#(clock)}"#)
+        switch Int.random(in: 0..<4) {
+        case 0: fixture.store.submit(write) { _ in done() }
+        case 1: fixture.store.submit([write]) { _ in done() }
+        case 2: fixture.store.submit(delete(table, key, clock)) { _ in done() }
+        default:
+            let held = (try? fixture.read(table, key))?.version ?? .zero
+            let purge = Purge(
+                partition: KeyPlace(key: write.key, partitions: fixture.options.partitions).partition,
+                mark: HybridTimestamp(rawValue: 1), rows: [Purge.Row(table: table, key: write.key, version: held)])
+            fixture.store.submit(purge) { _ in done() }
+        }
+    }
+}
