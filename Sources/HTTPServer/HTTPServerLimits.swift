@@ -54,10 +54,12 @@ package struct HTTPServerLimits: Sendable {
     /// The largest response body, in bytes, that is copied into the output buffer, so that it is sent together with the
     /// response's head at the end of the loop iteration. A larger body is written at once from its own memory.
     static let joinedBodyBytes = 16_384
-    /// The number of buffers for response bytes that a server keeps for reuse, and the size in bytes of the largest
-    /// that it keeps.
-    static let keptBuffers = 4
+    /// The memory, in bytes, of all buffers for responses that a server keeps for reuse, and of the largest that it
+    /// keeps. Each connection that is answered in an event loop iteration needs one buffer until the iteration ends.
+    static let keptBuffersBytes = 1 << 20
     static let keptBufferBytes = 65_536
+    /// The size in bytes of a new buffer for responses. It holds the usual header fields and a small body.
+    static let newBufferBytes = 960
 
     package init() {}
 }
