@@ -24,3 +24,10 @@ extension Span where Element == UInt8 {
         }
     }
 }
+
+extension OutputSpan where Element == UInt8 {
+    @inlinable
+    package mutating func appendBigEndian<Integer: FixedWidthInteger & UnsignedInteger>(_ value: Integer) {
+        append(UInt64(value.byteSwapped), count: Integer.bitWidth / 8)
+    }
+}

@@ -72,7 +72,7 @@ final class WriteAdmission {
 // Granting room.
 extension WriteAdmission {
     private func grant(_ room: WriteRoom, nowNanoseconds now: UInt64) {
-        room.occupied = room.replicas.members.filter { roster.liveness(of: $0).takesWrites }
+        room.occupied = roster.takingWrites(of: room.replicas.members)
         for member in room.occupied { windows[member].enter(room.bytes, nowNanoseconds: now) }
     }
 
@@ -119,7 +119,7 @@ extension WriteAdmission {
                 && (reserved.contains($0) || !windows[$0].hasRoom(for: room.bytes, nowNanoseconds: now))
         }
         guard !full.isEmpty else { return [] }
-        let live = room.replicas.members.filter { roster.liveness(of: $0).takesWrites }
+        let live = roster.takingWrites(of: room.replicas.members)
         let usualRate = usualRate(of: live, room.replicas.size(of: .write), nowNanoseconds: now)
         let keepingUp = full.filter { !windows[$0].isBehind(usualRate: usualRate, nowNanoseconds: now) }
         guard keepingUp.isEmpty else { return keepingUp }

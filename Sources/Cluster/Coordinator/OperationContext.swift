@@ -112,6 +112,11 @@ extension OperationContext {
         let prompt = slow.isEmpty ? others : others.filter { !slow.contains($0) }
         return (own.map { [$0] } ?? []) + prompt + slow
     }
+
+    /// The replica that a read with eventual consistency tries first; nil if no replica may answer.
+    func firstEventualReader(of replicas: ReplicaSet) -> MemberIndex? {
+        ownReplicaServes(in: replicas) ? roster.selfIndex : eventualReaders(of: replicas).first
+    }
 }
 
 // Counting.

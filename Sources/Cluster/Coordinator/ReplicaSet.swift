@@ -24,7 +24,7 @@ struct ReplicaSet {
     func serves(_ member: MemberIndex) -> Bool { replicas.serves(member) }
 
     func members(except excluded: [MemberIndex]) -> [MemberIndex] {
-        members.filter { !excluded.contains($0) }
+        excluded.isEmpty ? members : members.filter { !excluded.contains($0) }
     }
 
     /// Whether the replicas for which `isCounted` is true are enough for a quorum of the given kind, such as a read

@@ -122,7 +122,7 @@ final class WriteOperation: Operation {
         guard let sent else { return requestRoom() }
         mayTakeEffect = mayTakeEffect || round?.mayTakeEffect ?? false
         round?.cancel()
-        if consistency == .eventual { awaited = context.eventualReaders(of: replicas).first }
+        if consistency == .eventual { awaited = context.firstEventualReader(of: replicas) }
         send(sent)
     }
 
@@ -160,13 +160,12 @@ extension WriteOperation {
     /// Starts a write with the consistency level `eventual`. The write gets a version above the key's current version,
     /// which is taken from just one replica: this node if possible, otherwise the first replica to answer.
     private func startEventual() {
-        let readers = context.eventualReaders(of: replicas)
-        if let first = readers.first, !context.services.slowReaders.contains(first) {
+        if let first = context.firstEventualReader(of: replicas), !context.services.slowReaders.contains(first) {
             awaited = first
             context.scheduler.limitReaderWait(of: self)
         }
         if floorCoversOwnReplica() { return write(above: nil) }
-        ask(readers, for: .anyReader)
+        ask(context.eventualReaders(of: replicas), for: .anyReader)
     }
 
     private func ask(_ members: [MemberIndex], for quorum: Quorum, exempt: MemberIndex? = nil) {
@@ -236,7 +235,7 @@ extension WriteOperation {
 // version to all replicas.
 extension WriteOperation {
     private func write(above found: Version?) {
-        let floor = [found?.clock, ownFloor, versions?.floor].compactMap(\.self).max()
+        let floor = higher(found?.clock, higher(ownFloor, versions?.floor))
         let version = context.services.stamper.stamp(above: floor)
         send(takeItem(version))
     }
@@ -343,6 +342,11 @@ extension WriteOperation {
         context.end(ClusterWorkEnd(answer))
         context.scheduler.complete { completion(answer) }
     }
+}
+
+private func higher(_ one: HybridTimestamp?, _ other: HybridTimestamp?) -> HybridTimestamp? {
+    guard let one, let other else { return one ?? other }
+    return max(one, other)
 }
 
 extension StoredItem {

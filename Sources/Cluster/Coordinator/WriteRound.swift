@@ -85,10 +85,11 @@ final class WriteRound {
         let (table, key) = (replicas.table, replicas.key)
         let operation: PeerCall.Operation = isRepair ? .repair(table, key, item) : .put(table, key, item)
         sentAt = context.services.nowNanoseconds
-        room?.leaveAll(except: members.filter { context.roster.liveness(of: $0).takesWrites })
+        pending = context.roster.takingWrites(of: members)
+        room?.leaveAll(except: pending)
+        holders.reserveCapacity(replicas.members.count)
         for member in members {
-            if context.roster.liveness(of: member).takesWrites {
-                pending.append(member)
+            if pending.contains(member) {
                 context.call(member, operation, over: .writes) { self.answered($0, by: member) }
             } else {
                 if member == awaited { awaited = nil }

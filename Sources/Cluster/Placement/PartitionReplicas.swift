@@ -91,6 +91,12 @@ extension Roster {
         return selfIndex.map { replicas(of: partition).members.contains($0) } ?? false
     }
 
+    /// Returns those of `members` to which writes are sent. Allocates no memory if that is all of them.
+    func takingWrites(of members: [MemberIndex]) -> [MemberIndex] {
+        func takesWrites(_ member: MemberIndex) -> Bool { liveness(of: member).takesWrites }
+        return members.allSatisfy(takesWrites) ? members : members.filter(takesWrites)
+    }
+
     func replicas(of partition: PartitionID) -> PartitionReplicas {
         let current = preferenceList(partition: partition)
         guard let next = record.next, let list = nextPreferenceList(partition: partition) else {

@@ -43,14 +43,16 @@ struct EntryHeader: Equatable {
     /// (8).
     func sums(_ address: ItemAddress) -> EntrySums {
         let key = address.key.bytes
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(key.count + 35)
-        bytes.appendBigEndian(address.table.rawValue)
-        bytes.appendBigEndian(UInt16(key.count))
-        bytes.append(contentsOf: key)
-        ItemRecord.appendHeader(self, to: &bytes)
+        let digest = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: key.count + 35) { room in
+            var bytes = OutputSpan(buffer: room, initializedCount: 0)
+            bytes.appendBigEndian(address.table.rawValue)
+            bytes.appendBigEndian(UInt16(key.count))
+            bytes.append(key.span)
+            ItemRecord.appendHeader(self, to: &bytes)
+            return xxh3(bytes.span)
+        }
         return EntrySums(
-            digest: xxh3(bytes), live: isTombstone ? 0 : 1, tombstones: isTombstone ? 1 : 0,
+            digest: digest, live: isTombstone ? 0 : 1, tombstones: isTombstone ? 1 : 0,
             bytes: UInt64(key.count + valueBytes))
     }
 }

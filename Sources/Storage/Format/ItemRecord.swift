@@ -40,8 +40,9 @@ enum ItemRecord {
     /// Encodes the fields of an item that enter its anti-entropy digest: version, tombstone flag and checksum. The list
     /// of predecessor versions that a conditional write stores is left out, because the version alone identifies a
     /// write.
-    static func appendHeader(_ header: EntryHeader, to bytes: inout [UInt8]) {
-        header.version.append(to: &bytes)
+    static func appendHeader(_ header: EntryHeader, to bytes: inout OutputSpan<UInt8>) {
+        bytes.appendBigEndian(header.version.clock.rawValue)
+        bytes.appendBigEndian(header.version.writeID)
         bytes.append(header.isTombstone ? tombstoneFlag : 0)
         bytes.appendBigEndian(header.checksum)
     }

@@ -17,7 +17,7 @@ func checkRecords(_ bytes: Span<UInt8>) {
 private func checkItem(_ record: Span<UInt8>) {
     if let header = try? ItemRecord.header(record), !header.isConditional {
         var again: [UInt8] = []
-        ItemRecord.appendHeader(header, to: &again)
+        again.append(addingCapacity: ItemRecord.headerBytes) { ItemRecord.appendHeader(header, to: &$0) }
         require(again == Array(copying: record.extracting(0..<ItemRecord.headerBytes)), "a header has two encodings")
     }
     if let item = try? ItemRecord.item(record) {
