@@ -1,3 +1,5 @@
+internal import Base
+
 /// The reason why percent-encoded text cannot be decoded.
 package enum PercentError: Error, Equatable, Sendable {
     /// The percent sign at `offset` is not followed by two hexadecimal digits.
@@ -7,7 +9,8 @@ package enum PercentError: Error, Equatable, Sendable {
 /// Decodes percent-encoded `text`. `+` stays a plus sign, as in a path. The result may be any bytes, valid UTF-8 or
 /// not.
 package func percentDecode(_ text: Span<UInt8>) throws(PercentError) -> [UInt8] {
-    try percentDecode(text, plusAsSpace: false)
+    guard text.firstIndex(of: UInt8(ascii: "%"), in: text.indices) != nil else { return Array(copying: text) }
+    return try percentDecode(text, plusAsSpace: false)
 }
 
 func percentDecode(_ text: Span<UInt8>, plusAsSpace: Bool) throws(PercentError) -> [UInt8] {

@@ -37,7 +37,11 @@ extension Array where Element == UInt8 {
     /// GET would return.
     package mutating func appendContentLength(_ byteCount: Int) {
         precondition(byteCount >= 0, "a body has a negative length")
-        appendField("Content-Length", decimal: byteCount)
+        write(atMost: 40) { line in
+            line.append("Content-Length: ")
+            line.appendDecimal(byteCount)
+            line.append("\r\n")
+        }
     }
 
     /// Appends the field that announces a chunked body, in place of Content-Length. Only HTTP/1.1 clients understand

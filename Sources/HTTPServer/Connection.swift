@@ -316,8 +316,10 @@ extension Connection {
         }
     }
 
-    func appendDate(to output: inout [UInt8]) {
+    /// Appends the header lines that the server adds to each response: the date, and whether the connection is kept.
+    func appendConnectionFields(keepsAlive: Bool, to output: inout [UInt8]) {
         server.dateLine.append(to: &output, loop: server.loop)
+        if keepsAlive { output += server.keepAliveFields } else { output.append("Connection: close\r\n") }
     }
 
     func flush(followedBy body: Span<UInt8> = Span()) {

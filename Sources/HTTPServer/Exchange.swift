@@ -142,10 +142,18 @@ extension Exchange {
     /// adds Date, Content-Length and Connection. In a response to HEAD, `body` only determines the length; 204 and 304
     /// have neither length nor body.
     package func respond(status: Status, fields: [UInt8], body: [UInt8]) {
+        respond(status: status, body: body) { $0.append(fields.span) }
+    }
+
+    /// Sends the complete response to this request, like `respond(status:fields:body:)`. The closure appends the header
+    /// lines directly to the buffer from which the response is sent.
+    package func respond(status: Status, body: [UInt8], appendFields: (inout [UInt8]) -> Void) {
         guard let connection = begin(.finished, status) else { return }
         keepsAlive = head.keepsAlive && hasWholeBody && !isLast && !connection.isEnding
         connection.write { output in
-            appendHead(status, fields, connection, to: &output)
+            output.appendStatusLine(status)
+            appendFields(&output)
+            connection.appendConnectionFields(keepsAlive: keepsAlive, to: &output)
             if status.allowsBody { output.appendContentLength(body.count) }
             output.appendEndOfHead()
         }
@@ -165,19 +173,6 @@ extension Exchange {
         stage = next
         outcome.status = status
         return connection
-    }
-
-    private func appendHead(
-        _ status: Status, _ fields: [UInt8], _ connection: Connection, to output: inout [UInt8]
-    ) {
-        output.appendStatusLine(status)
-        output.append(fields.span)
-        connection.appendDate(to: &output)
-        if keepsAlive {
-            output.append(contentsOf: connection.server.keepAliveFields)
-        } else {
-            output.append("Connection: close\r\n")
-        }
     }
 
     private func finish(_ connection: Connection) {
@@ -206,7 +201,9 @@ extension Exchange {
         guard let connection = begin(next, status) else { return }
         keepsAlive = head.keepsAlive && hasWholeBody && isChunked && !isLast && !connection.isEnding
         connection.write { output in
-            appendHead(status, fields, connection, to: &output)
+            output.appendStatusLine(status)
+            output.append(fields.span)
+            connection.appendConnectionFields(keepsAlive: keepsAlive, to: &output)
             if isChunked { output.appendChunkedEncoding() }
             output.appendEndOfHead()
         }
@@ -265,5 +262,5 @@ extension Exchange {
 extension Status {
     /// Whether a response with this status may have a body. 204 (No Content) and 304 (Not Modified) may not (RFC 9110,
     /// 6.4.1).
-    package var allowsBody: Bool { self != .noContent && self != .notModified }
+    package var allowsBody: Bool { code != 204 && code != 304 }
 }

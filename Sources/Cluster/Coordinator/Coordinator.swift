@@ -100,6 +100,10 @@ extension Coordinator {
         return nil
     }
 
+    func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> ReadAnswer? {
+        answerFromMemory(replicas(of: key, in: table), consistency, context(.none))
+    }
+
     private func answerFromMemory(
         _ replicas: ReplicaSet, _ consistency: Consistency, _ context: OperationContext
     ) -> ReadAnswer? {

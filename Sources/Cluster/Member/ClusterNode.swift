@@ -213,6 +213,11 @@ extension ClusterNode {
         coordinator.get(key, in: table, consistency, trace: trace, completion: completion)
     }
 
+    /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.
+    package func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> Coordinator.ReadAnswer? {
+        coordinator.peek(key, in: table, consistency)
+    }
+
     package func createTable(
         _ name: TableName, trace: RequestTrace, completion: @escaping (Coordinator.TableAnswer) -> Void
     ) {

@@ -41,6 +41,10 @@ package struct Version: Hashable, Comparable, Sendable {
 
     /// Appends this version to `bytes` as 32 hexadecimal digits, the form that it has in an item's `ETag` header.
     package func appendHex(to bytes: inout [UInt8]) {
+        bytes.append(addingCapacity: 2 * Self.byteCount) { appendHex(to: &$0) }
+    }
+
+    package func appendHex(to bytes: inout OutputSpan<UInt8>) {
         bytes.appendHex(clock.rawValue)
         bytes.appendHex(writeID)
     }

@@ -38,19 +38,17 @@ extension API {
     /// Returns the consistency that the client has chosen in the query or in a header field; nil if it has not.
     func consistency(_ exchange: Exchange) throws(Failure) -> Consistency? {
         if let given = try exchange.context.query.single("consistency") { return try consistency("consistency", given) }
-        let head = exchange.head
-        switch head.values(of: .xConsistency) {
+        switch exchange.head.values(of: .xConsistency) {
         case .absent: return nil
-        case .single(let range): return try consistency("X-Consistency", Array(head.bytes[range]))
+        case .single(let range): return try consistency("X-Consistency", Array(exchange.head.bytes[range]))
         case .repeated: throw .badParameter("X-Consistency", given: nil, allowed: "one value")
         }
     }
 
     private func consistency(_ name: String, _ given: [UInt8]) throws(Failure) -> Consistency {
-        guard let consistency = Consistency(rawValue: String(repairing: given.span)) else {
-            throw .badParameter(name, given: given, allowed: "strong or eventual")
-        }
-        return consistency
+        if given.span.equals("strong") { return .strong }
+        if given.span.equals("eventual") { return .eventual }
+        throw .badParameter(name, given: given, allowed: "strong or eventual")
     }
 }
 
@@ -92,7 +90,12 @@ struct ItemRequest {
 // Reads.
 extension API {
     private func get(_ request: ItemRequest) {
-        request.exchange.context.allowsRevalidation = request.consistency == .eventual
+        let context = request.exchange.context
+        context.allowsRevalidation = request.consistency == .eventual
+        // Most reads are answered from memory and not traced. They need neither a trace context nor a callback.
+        if context.span == nil, let answer = node.member.peek(request.key, in: request.table, request.consistency) {
+            return finishGet(request, answer)
+        }
         let answer = node.member.get(
             table: request.table, key: request.key, consistency: request.consistency, trace: request.trace
         ) { [self] in finishGet(request, $0) }
@@ -111,21 +114,30 @@ extension API {
             if exchange.head.ifNoneMatchLists(item.version) {
                 exchange.answer(.notModified, []) { $0.appendETag(item.version) }
             } else {
-                exchange.answer(.ok, body(request.key, item)) { $0.appendETag(item.version) }
+                withItemBody(request.key, #","item":"#, item.value.span) { body in
+                    exchange.answer(.ok, body) { $0.appendETag(item.version) }
+                }
             }
         }
     }
 
-    /// The JSON body of the answer to a GET of an item: the key, then the bytes of the item as they were stored.
-    private func body(_ key: ItemKey, _ item: StoredItem) -> [UInt8] {
+    /// Passes the JSON body of an answer about one item to `send`: an object with the item's key, followed by `text`
+    /// and `value`. The body is written into a buffer that is reused for the next answer.
+    private func withItemBody(
+        _ key: ItemKey, _ text: StaticString, _ value: Span<UInt8> = Span(), send: ([UInt8]) -> Void
+    ) {
         var body: [UInt8] = []
-        body.reserveCapacity(key.bytes.count + item.value.count + 24)
+        swap(&body, &spareBody)
+        body.removeAll(keepingCapacity: true)
         body.append(#"{"key":"#)
         body.appendJSONString(key.bytes)
-        body.append(#","item":"#)
-        body.append(contentsOf: item.value)
-        body.append("}\n")
-        return body
+        body.write(atMost: text.utf8CodeUnitCount + value.count + 2) { rest in
+            rest.append(text)
+            rest.append(value)
+            rest.append("}\n")
+        }
+        send(body)
+        if body.capacity <= Self.largeBodyBytes { spareBody = body }
     }
 
     private func count(
@@ -198,7 +210,7 @@ extension API {
             value, table: request.table, key: request.key, consistency: request.consistency, trace: request.trace
         ) { [self] answer in
             count(.put, request, CoordinatorMetrics.Outcome(answer))
-            finishWrite(request, answer, message: "item saved")
+            finishWrite(request, answer, message: #","message":"item saved""#)
         }
     }
 
@@ -208,7 +220,7 @@ extension API {
             table: request.table, key: request.key, consistency: request.consistency, trace: request.trace
         ) { [self] answer in
             count(.delete, request, CoordinatorMetrics.Outcome(answer))
-            finishWrite(request, answer, message: "item deleted")
+            finishWrite(request, answer, message: #","message":"item deleted""#)
         }
     }
 
@@ -220,20 +232,11 @@ extension API {
         case .noTable: exchange.fail(.noSuchTable(exchange.context.tableName))
         case .unavailable(let unavailable): exchange.fail(failure(unavailable, .write))
         case .done(let version):
-            var body: [UInt8] = []
-            body.append(#"{"key":"#)
-            body.appendJSONString(request.key.bytes)
-            body.append(#","message":""#)
-            body.append(message)
-            body.append("\"}\n")
-            exchange.answer(request.isNew ? .created : .ok, body) {
-                $0.appendETag(version)
-                guard request.isNew else { return }
-                // The table's name and the new key are written into the Location field as they are: neither has a
-                // character that a URL must escape.
-                $0.append(contentsOf: "Location: /api/v1/tables/\(request.table.name)/items/".utf8)
-                $0.append(contentsOf: request.key.bytes)
-                $0.append("\r\n")
+            withItemBody(request.key, message) { body in
+                exchange.answer(request.isNew ? .created : .ok, body) {
+                    $0.appendETag(version)
+                    if request.isNew { $0.appendLocation(of: request) }
+                }
             }
         }
     }
@@ -244,6 +247,16 @@ extension API {
         let table = request.table.name.description.utf8
         if table.isDotSegment { throw .dotSegment(tableName: Array(table)) }
         if request.key.bytes.isDotSegment { throw .dotSegment(key: request.key.bytes) }
+    }
+}
+
+extension [UInt8] {
+    /// Appends the Location field for a new item. The table's name and the key are written as they are: neither has a
+    /// character that a URL must escape.
+    fileprivate mutating func appendLocation(of request: ItemRequest) {
+        append(contentsOf: "Location: /api/v1/tables/\(request.table.name)/items/".utf8)
+        append(contentsOf: request.key.bytes)
+        append("\r\n")
     }
 }
 

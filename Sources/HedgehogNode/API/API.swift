@@ -17,6 +17,8 @@ final class API: RequestHandler {
     /// traces. When this number is at its limit, further requests of this kind are refused.
     var runningViews = 0
     var random: IdentifierGenerator
+    /// The buffer in which the body of the last answer about an item was written, kept to save an allocation.
+    var spareBody: [UInt8] = []
     private let observer: RequestObserver
     private let spans: RequestSpans
 
@@ -37,7 +39,14 @@ final class API: RequestHandler {
 
     func maximumBodyBytes(for head: RequestHead) -> Int {
         if head.framing == .none { return 0 }
-        switch Route(head) {
+        // Every route accepts a small body, so the route need not be looked up for it.
+        let smallestLimit = min(node.configuration.maximumItemBytes, Self.maximumCommandBytes)
+        if case .length(let length) = head.framing, length <= smallestLimit { return smallestLimit }
+        return maximumBodyBytes(of: Route(head))
+    }
+
+    private func maximumBodyBytes(of route: Route) -> Int {
+        switch route {
         case .item, .items: return node.configuration.maximumItemBytes
         case .batch: return Self.maximumBatchBytes
         case .replicate, .gossip, .restore: return TransportLimits.messageBytes
@@ -164,6 +173,10 @@ final class API: RequestHandler {
     /// Returns the table whose percent-encoded name is at `segment` in the request's path. Also stores the table in
     /// `context`, for the request's metrics and log line. Throws if there is no such table.
     func table(_ segment: Range<Int>, _ exchange: Exchange, _ context: RequestContext) throws(Failure) -> LiveTable {
+        if let table = node.tables.lastFound(at: segment, in: exchange.head.bytes) {
+            context.table = table
+            return table
+        }
         let name = try decode(segment, exchange.head, "table name", .invalidTableName)
         guard let table = node.tables[name] else {
             if name.isDotSegment { throw .dotSegment(tableName: name) }
@@ -237,7 +250,7 @@ final class API: RequestHandler {
     /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
     /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
     private func unpack(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
-        let (body, maximumBytes) = (takeBody(exchange), maximumBodyBytes(for: exchange.head))
+        let (body, maximumBytes) = (takeBody(exchange), maximumBodyBytes(of: context.route))
         do {
             try node.workers.offload({
                 Result { () throws(Failure) in try Gzip.unpack(body, maximumBytes: maximumBytes) }

@@ -6,9 +6,11 @@ internal import HTTP
 
 extension Array where Element == UInt8 {
     mutating func appendETag(_ version: Version) {
-        append("ETag: \"")
-        version.appendHex(to: &self)
-        append("\"\r\n")
+        write(atMost: 48) { line in
+            line.append("ETag: \"")
+            version.appendHex(to: &line)
+            line.append("\"\r\n")
+        }
     }
 }
 

@@ -45,8 +45,6 @@ final class RequestContext {
     /// The request id and the trace context of this request, which go with each of its operations to other nodes.
     var requestTrace: RequestTrace {
         var id: [UInt8] = []
-        // Most request ids are UUIDs, so memory for the 36 characters of a UUID is reserved.
-        id.reserveCapacity(36)
         identity.requestID.append(to: &id)
         let trace = identity.trace
         let flags = span?.flags ?? trace.flags.subtracting(.sampled)
@@ -60,17 +58,23 @@ final class RequestContext {
 
     /// Appends the header fields that every answer of the API has. `contentType` is nil for an answer without a body.
     func appendFields(to fields: inout [UInt8], contentType: StaticString? = "application/json") {
-        if let contentType { fields.appendField("Content-Type", contentType) }
-        // The answer to a strongly consistent read must not be cached. [Otherwise: a cache answers such a read with a
-        // version that is older than the last acknowledged write.]
-        if method == .get || method == .head {
-            fields.appendField("Cache-Control", allowsRevalidation ? "no-cache" : "no-store")
+        fields.write(atMost: 128 + (contentType?.utf8CodeUnitCount ?? 0) + identity.requestID.textByteCount) { lines in
+            if let contentType {
+                lines.append("Content-Type: ")
+                lines.append(contentType)
+                lines.append("\r\n")
+            }
+            // The answer to a strongly consistent read must not be cached. [Otherwise: a cache answers such a read with
+            // a version that is older than the last acknowledged write.]
+            if method == .get || method == .head {
+                lines.append(allowsRevalidation ? "Cache-Control: no-cache\r\n" : "Cache-Control: no-store\r\n")
+            }
+            lines.append("X-Request-ID: ")
+            identity.requestID.append(to: &lines)
+            lines.append("\r\nX-Trace-ID: ")
+            identity.trace.traceID.append(to: &lines)
+            lines.append("\r\n")
         }
-        fields.append("X-Request-ID: ")
-        identity.requestID.append(to: &fields)
-        fields.append("\r\nX-Trace-ID: ")
-        identity.trace.traceID.append(to: &fields)
-        fields.append("\r\n")
         if !originFields.isEmpty { fields.append(contentsOf: originFields) }
     }
 }
@@ -90,13 +94,16 @@ extension Exchange {
         _ status: Status, _ body: [UInt8], contentType: StaticString = "application/json",
         isCompressible: Bool = true, with moreFields: (inout [UInt8]) -> Void = { _ in }
     ) {
+        func appendFields(to fields: inout [UInt8]) {
+            context.appendFields(to: &fields, contentType: status.allowsBody ? contentType : nil)
+            moreFields(&fields)
+        }
+        guard isCompressible, body.count >= Gzip.minimumBytes else {
+            return respond(status: status, body: body, appendFields: appendFields)
+        }
         var fields: [UInt8] = []
         fields.reserveCapacity(352)
-        context.appendFields(to: &fields, contentType: status.allowsBody ? contentType : nil)
-        moreFields(&fields)
-        guard isCompressible, body.count >= Gzip.minimumBytes else {
-            return respond(status: status, fields: fields, body: body)
-        }
+        appendFields(to: &fields)
         fields.append("Vary: Accept-Encoding\r\n")
         guard head.acceptsGzip else { return respond(status: status, fields: fields, body: body) }
         let compressedFields = fields + Array("Content-Encoding: gzip\r\n".utf8)

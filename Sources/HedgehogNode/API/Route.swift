@@ -45,7 +45,7 @@ enum Route {
             self = .unknown
             return
         }
-        let path = Path(head: head, segments: segments)
+        let path = Path(bytes: head.bytes, segments: segments)
         if path.count == 0 {
             self = head.prefersHTML ? .console : .root
         } else {
@@ -218,13 +218,14 @@ enum Route {
 
 /// The path of a request, split at its slashes, to find the route that it names.
 private struct Path {
-    let head: RequestHead
+    let bytes: [UInt8]
     let segments: PathSegments
 
     var count: Int { segments.count }
 
+    @inline(__always)
     func matches(_ index: Int, _ text: StaticString) -> Bool {
-        index < count && head.matches(segments[index], text)
+        index < count && bytes.span.extracting(segments[index]).equals(text)
     }
 
     var topLevel: Route? {

@@ -22,6 +22,8 @@ final class LiveTables {
     /// All existing tables, in the order of their names. The list is kept because the metrics page needs it at each
     /// scrape. Nil after a table was created or deleted, until the list is needed again.
     private var sorted: [LiveTable]?
+    /// The table that was looked up last, with its name. Nil after any table was created or deleted.
+    private var last: (name: [UInt8], table: LiveTable)?
     private let metrics: HTTPMetrics
 
     init(states: [TableState], metrics: HTTPMetrics) {
@@ -30,7 +32,19 @@ final class LiveTables {
         for state in catalog.liveTables { add(state) }
     }
 
-    subscript(name: [UInt8]) -> LiveTable? { tables[name] }
+    subscript(name: [UInt8]) -> LiveTable? {
+        guard let table = tables[name] else { return nil }
+        last = (name, table)
+        return table
+    }
+
+    /// Returns the table that was looked up last if a range of `bytes` is its name. This saves copying and hashing the
+    /// name.
+    func lastFound(at range: Range<Int>, in bytes: [UInt8]) -> LiveTable? {
+        guard let last, last.name.count == range.count else { return nil }
+        for index in last.name.indices where last.name[index] != bytes[range.lowerBound + index] { return nil }
+        return last.table
+    }
 
     /// All tables that exist, in the order of their names.
     var all: [LiveTable] {
@@ -44,7 +58,7 @@ final class LiveTables {
     /// be on this node's disk already. Does nothing if a later creation or deletion of that table is known.
     func merge(_ state: TableState, nowNanoseconds: UInt64) {
         guard catalog.merge(state) else { return }
-        sorted = nil
+        (sorted, last) = (nil, nil)
         if let old = tables.removeValue(forKey: Array(state.name.description.utf8)) {
             metrics.retire(old.series, nowNanoseconds: nowNanoseconds)
         }
@@ -63,7 +77,7 @@ final class LiveTables {
 
     private func add(_ state: TableState) {
         let name = state.name.description
-        sorted = nil
+        (sorted, last) = (nil, nil)
         tables[Array(name.utf8)] = LiveTable(state: state, series: metrics.table(name))
     }
 }

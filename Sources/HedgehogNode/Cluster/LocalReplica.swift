@@ -26,7 +26,8 @@ final class LocalReplica: ReplicaStore {
 
     func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
         let answer = store.peek(table, key)
-        if answer != .needsDisk { metrics.countRead(from: .memory) }
+        if case .needsDisk = answer { return answer }
+        metrics.countRead(from: .memory)
         return answer
     }
 

@@ -20,7 +20,8 @@ package struct IdentifierGenerator: RandomNumberGenerator, Sendable {
         return result
     }
 
+    @inline(__always)
     private static func rotate(_ value: UInt64, _ count: UInt64) -> UInt64 {
-        value << count | value >> (64 - count)
+        value &<< count | value &>> (64 &- count)
     }
 }

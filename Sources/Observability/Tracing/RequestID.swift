@@ -31,10 +31,10 @@ package struct RequestID: Equatable, Sendable {
     }
 
     package func append(to text: inout [UInt8]) {
-        text.append(addingCapacity: ObservabilityLimits.requestIDBytes) { append(to: &$0) }
+        text.append(addingCapacity: textByteCount) { append(to: &$0) }
     }
 
-    func append(to text: inout OutputSpan<UInt8>) {
+    package func append(to text: inout OutputSpan<UInt8>) {
         switch storage {
         case .given(let bytes):
             text.append(bytes.span)

@@ -54,7 +54,7 @@ package struct TraceID: Hashable, Sendable {
         text.appendHex(low)
     }
 
-    func append(to text: inout OutputSpan<UInt8>) {
+    package func append(to text: inout OutputSpan<UInt8>) {
         text.appendHex(high)
         text.appendHex(low)
     }
