@@ -1,9 +1,12 @@
 """Counts what one request costs a node, in numbers that do not depend on how busy the machine is.
 
 The node runs under callgrind, which counts the instructions outside the kernel, and then under strace, which counts the
-system calls. 16 connections send their requests together, so that the event loop handles several in one iteration. The
-numbers are compared with those in request_cost.json. WRITE=1 stores the new ones there: an improvement updates the file
-in the same commit. Traces are off, because at most 100 requests a second are recorded, however many there are.
+system calls. A strong PUT is counted on its coordinator, one of three nodes. 16 connections send their requests while
+the node is paused, so that it handles all of them in one iteration of its event loop. Periodic work is left out, and
+traces are off, because their amount follows the time and not the number of requests.
+
+The numbers are compared with those in request_cost.json. WRITE=1 stores the new ones there: an improvement updates the
+file in the same commit.
 """
 
 import glob
@@ -12,46 +15,66 @@ import os
 import re
 import signal
 import subprocess
-import time
 from collections import Counter
 
 from harness.checks import CheckFailed
+from harness.cluster import Cluster
 from harness.http_client import request
-from harness.node import Node
+from harness.node import BINARY, PATIENT
 from load_items import document, put_items
 
 KNOWN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "request_cost.json")
 CONNECTIONS = 16
-ITEMS = 1000
+ITEMS = 1008
+# The threads of a node share their work a little differently each time, so the least of several counts is taken.
+COUNTS = 3
 ALLOCATIONS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
+# For each size of a cluster, the kinds of requests: the name, the method and the query.
+KINDS = {1: [("GET", "GET", ""), ("PUT", "PUT", "")], 3: [("strong PUT", "PUT", "?consistency=strong")]}
+# Patterns for the symbols of the functions that do periodic work: timers, and the tick of the commit thread.
+PERIODIC = ["*Reactor5TimerC5start*To", "*Storage9CommitterC4tick*F"]
+# Periodic work makes these system calls. The number of the last three also depends on how threads are scheduled.
+UNCOUNTED_CALLS = "%%stat,%statfs,%fstatfs,%file,getdents64,close,futex,restart_syscall,epoll_wait,epoll_pwait"
+# With these settings, a node sends hardly any message that no request has caused.
+QUIET = ["--heartbeat-interval-ms", "5000", "--failure-timeout-ms", "60000", "--anti-entropy-interval-ms", "3600000",
+         "--scrub-rate", "0", *PATIENT]
 
 
 class Clients:
     """Sends requests over all connections at once, and waits for all answers before the next ones."""
 
     def __init__(self, node):
+        self.node = node
         self.connections = [node.connect() for _ in range(CONNECTIONS)]
         self.number = 0
 
-    def perform(self, method, count):
+    def perform(self, method, query, count):
         for _ in range(count // CONNECTIONS):
+            self.node.pause()
             for connection in self.connections:
-                self.number = (self.number + 7) % ITEMS
+                self.number = (self.number + 11) % ITEMS
                 body = document(self.number) if method == "PUT" else None
-                connection.send(request(method, f"/api/v1/tables/load/items/item-{self.number:08d}", body))
+                connection.send(request(method, f"/api/v1/tables/load/items/item-{self.number:08d}{query}", body))
+            self.node.resume()
             for connection in self.connections:
                 if connection.receive().status != 200:
                     raise CheckFailed(f"a {method} was not answered with 200")
 
 
-def start(test, name, prefix):
-    node = Node(os.path.join(test.folder, name),
-                command_prefix=["env", "OTEL_TRACES_SAMPLER=always_off", *prefix])
-    test.at_end(node.end)
-    node.start_and_wait()
-    node.ask("POST", "/api/v1/tables", b'{"name":"load"}')
-    put_items(node, ITEMS)
-    return node
+def start(test, name, count, prefix):
+    """Starts a cluster of `count` nodes, the first of them under the command `prefix`, and stores the items."""
+    cluster = Cluster(os.path.join(test.folder, f"{name}-{count}"), count=count, flags=QUIET,
+                      prefix=["env", "OTEL_TRACES_SAMPLER=always_off"])
+    test.at_end(cluster.end)
+    first = cluster.nodes[0]
+    first.command_prefix += prefix
+    # Valgrind 3.19 gives up on the debug information that Swift writes.
+    first.binary = os.path.join(first.folder, "hedgehogdb")
+    subprocess.run(["objcopy", "--strip-debug", BINARY, first.binary], check=True)
+    cluster.start_all()
+    cluster.make_table("load")
+    put_items(cluster.nodes[-1], ITEMS)
+    return cluster
 
 
 def read_profile(path):
@@ -75,73 +98,76 @@ def read_profile(path):
     return instructions, by_name
 
 
-def count_instructions(test):
-    profile = os.path.join(test.folder, "profile")
-    node = start(test, "callgrind", [
-        "valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={profile}"])
+def count_instructions(test, count):
+    """Returns the instructions, allocations and retains of each kind of request to a cluster of `count` nodes."""
+    profile = os.path.join(test.folder, f"profile-{count}")
+    cluster = start(test, "callgrind", count, [
+        "valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={profile}",
+        *(f"--toggle-collect={pattern}" for pattern in PERIODIC), "--collect-atstart=yes"])
+    node = cluster.nodes[0]
     clients = Clients(node)
 
     def control(*arguments):
         subprocess.run(["callgrind_control", *arguments, str(node.process.pid)], check=True, capture_output=True)
 
-    def profiled(work):
-        """Returns the instructions, allocations and retains while `work` runs."""
+    def profiled(method, query):
         before = set(glob.glob(f"{profile}.*"))
-        control("-i", "on")
-        work()
-        control("-i", "off")
+        control("-z")
+        clients.perform(method, query, test.values.requests)
         control("-d")
         new, = set(glob.glob(f"{profile}.*")) - before
         instructions, calls = read_profile(new)
         return instructions, sum(calls[name] for name in ALLOCATIONS), calls["swift_retain"]
 
     results = {}
-    for method in ("GET", "PUT"):
-        clients.perform(method, CONNECTIONS * 20)
-        began = time.monotonic()
-        busy = profiled(lambda method=method: clients.perform(method, test.values.requests))
-        seconds = time.monotonic() - began
-        # An idle node also does work, such as measuring its own load. So it is profiled while idle for as long as the
-        # requests took, and that cost is subtracted from the cost of the requests.
-        idle = profiled(lambda seconds=seconds: time.sleep(seconds))
-        results[method] = [max(0, one - other) / test.values.requests for one, other in zip(busy, idle)]
-    node.terminate(timeout_seconds=60)
+    control("-i", "on")
+    for name, method, query in KINDS[count]:
+        clients.perform(method, query, ITEMS)
+        counts = [profiled(method, query) for _ in range(COUNTS)]
+        results[name] = [min(totals) / test.values.requests for totals in zip(*counts)]
+    cluster.end()
     return results
 
 
-def count_system_calls(test):
-    node = start(test, "strace", [])
+def count_system_calls(test, count):
+    cluster = start(test, "strace", count, [])
+    node = cluster.nodes[0]
     clients = Clients(node)
-    results = {}
-    for method in ("GET", "PUT"):
-        clients.perform(method, CONNECTIONS * 20)
-        output = os.path.join(test.folder, f"system-calls-{method}")
-        with subprocess.Popen(["strace", "-f", "-c", "-o", output, "-p", str(node.process.pid)],
-                              stderr=subprocess.PIPE, text=True) as tracer:
+
+    def traced(method, query):
+        output = os.path.join(test.folder, "system-calls")
+        command = ["strace", "-f", "-c", "-e", f"trace=!{UNCOUNTED_CALLS}", "-o", output, "-p", str(node.process.pid)]
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
             tracer.stderr.readline()  # "Process ... attached"
-            clients.perform(method, test.values.requests)
+            clients.perform(method, query, test.values.requests)
             tracer.send_signal(signal.SIGINT)
             tracer.communicate()
         with open(output, encoding="utf-8") as file:
-            total = next(line for line in file if line.rstrip().endswith("total"))
-        results[method] = int(total.split()[3]) / test.values.requests
+            return int(next(line for line in file if line.rstrip().endswith("total")).split()[3])
+
+    results = {}
+    for name, method, query in KINDS[count]:
+        clients.perform(method, query, ITEMS)
+        results[name] = min(traced(method, query) for _ in range(COUNTS)) / test.values.requests
+    cluster.end()
     return results
 
 
 def run(test):
     values = test.values
-    instructions, system_calls = count_instructions(test), count_system_calls(test)
     found = {}
-    for method, (executed, allocations, retains) in instructions.items():
-        found[method] = {"instructions": round(executed), "allocations": round(allocations, 1),
-                         "retains": round(retains), "system calls": round(system_calls[method], 2)}
+    for count in KINDS:
+        instructions, system_calls = count_instructions(test, count), count_system_calls(test, count)
+        for kind, (executed, allocations, retains) in instructions.items():
+            found[kind] = {"instructions": round(executed), "allocations": round(allocations, 1),
+                           "retains": round(retains), "system calls": round(system_calls[kind], 2)}
     if values.write:
         with open(KNOWN, "w", encoding="utf-8") as file:
             file.write(json.dumps(found, indent=2) + "\n")
     with open(KNOWN, encoding="utf-8") as file:
         known = json.load(file)
-    for method, costs in found.items():
+    for kind, costs in found.items():
         for name, cost in costs.items():
-            before = known[method][name]
+            before = known[kind][name]
             test.checks.expect(cost <= before * (1 + values.tolerance / 100) + 0.1,
-                               f"a {method} takes {cost:,} {name} (so far {before:,})")
+                               f"a {kind} takes {cost:,} {name} (so far {before:,})")
