@@ -32,7 +32,7 @@ final class RestoreRun {
         var bytes = 0
         var table = 0
         while let row = try rows.next() {
-            if row.table != table || waiting.count >= BackupPage.maximumRows || bytes >= BackupPage.maximumBytes {
+            if row.table != table || waiting.count >= BackupLimits.rowsPerPage || bytes >= BackupLimits.bytesPerPage {
                 try send(&waiting, to: table)
                 bytes = 0
             }

@@ -68,8 +68,8 @@ private func run(_ rows: Rows, limit: Int, reverse: Bool, after: [UInt8]? = nil)
                 // A scan reads rows in several rounds. The test limits the number of rounds and of rows, to show that
                 // the scan reads little more than it must. The limits allow for ten small rounds, and for a last round
                 // that reads more rows than needed.
-                #expect(outcome.rounds <= 10 + walked / (ClientScan.rowsPerRound / 2), "every \(every)")
-                #expect(outcome.requestedRows <= 5 * walked + 2 * ClientScan.rowsPerRound, "every \(every)")
+                #expect(outcome.rounds <= 10 + walked / (ScanLimits.rowsPerRound / 2), "every \(every)")
+                #expect(outcome.requestedRows <= 5 * walked + 2 * ScanLimits.rowsPerRound, "every \(every)")
             }
         }
     }

@@ -1,9 +1,7 @@
 /// How fast a replica answers client writes, in bytes per second. The coordinator uses this rate to limit the bytes of
-/// writes in flight to that replica. The rate is an average over about the last `averagedSeconds` in which the replica
-/// had writes to answer.
+/// writes in flight to that replica. The rate is an average over about the last `WriteLimits.averagedSeconds` in
+/// which the replica had writes to answer.
 struct DrainRate: Equatable {
-    static let averagedSeconds = 0.5
-
     private var bytes = 0.0
     private var seconds = 0.0
     /// The monotonic time at which the replica's average write throughput was last updated. Nil while the replica has
@@ -23,17 +21,17 @@ struct DrainRate: Equatable {
         let elapsed = unmeasuredSeconds(nowNanoseconds: now)
         // The factor by which older measurements lose weight in the moving average of the replica's write throughput.
         // It approximates `exp(-elapsed / averagedSeconds)` for small `elapsed`, without needing a math library.
-        let remaining = Self.averagedSeconds / (Self.averagedSeconds + elapsed)
+        let remaining = WriteLimits.averagedSeconds / (WriteLimits.averagedSeconds + elapsed)
         bytes = (bytes + Double(drained)) * remaining
         seconds = (seconds + elapsed) * remaining
         measuredNanoseconds = now
     }
 
     /// The bytes of writes that the replica answers per second; nil until the measurement covers half of the averaging
-    /// period, `averagedSeconds`. The rate falls while the replica answers nothing.
+    /// period. The rate falls while the replica answers nothing.
     func bytesPerSecond(nowNanoseconds now: UInt64) -> Double? {
         let measured = seconds + unmeasuredSeconds(nowNanoseconds: now)
-        return measured < Self.averagedSeconds / 2 ? nil : bytes / measured
+        return measured < WriteLimits.averagedSeconds / 2 ? nil : bytes / measured
     }
 
     private func unmeasuredSeconds(nowNanoseconds now: UInt64) -> Double {

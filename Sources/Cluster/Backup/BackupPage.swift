@@ -3,11 +3,6 @@ internal import Base
 /// Rows of one table as one node holds them, tombstones included: a piece of a backup. It is encoded like a message
 /// between nodes, so that a restore recognises the format and detects damage.
 package struct BackupPage: Equatable, Sendable {
-    /// A backup is transferred in pages. These are the maximum number of rows in a page and their maximum total size in
-    /// bytes. A single large row may exceed the size limit.
-    package static let maximumRows = 4_096
-    package static let maximumBytes = 1 << 20
-
     package let table: TableState
     package let rows: Page
 

@@ -19,7 +19,6 @@ final class FenceSupport {
         }
     }
 
-    private static let intervalMilliseconds: UInt64 = 1_000
     /// Each member publishes a number that tells its peers whether it supports conditional writes. This value means
     /// that it does not, because it is configured not to sync every write to its disk.
     private static let withoutSync: UInt64 = 0
@@ -43,7 +42,7 @@ final class FenceSupport {
         guard roster.record.memberIndexes.count > 1, let own = roster.selfIndex else { return }
         let now = clock.monotonicMilliseconds
         guard now >= nextAt else { return }
-        nextAt = now + Self.intervalMilliseconds
+        nextAt = now + MembershipLimits.publishMilliseconds
         published.publish(
             settings.syncsEveryWrite ? Self.mark(of: roster.storeID(of: own)) : Self.withoutSync, of: settings.nodeID)
     }

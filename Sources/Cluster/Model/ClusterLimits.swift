@@ -1,4 +1,5 @@
-// Every limit and fixed delay of the cluster code that is not a setting of the node.
+// The limits and fixed delays of the cluster code that are not settings of the node. Sizes that are part of a format,
+// such as the length of a key, are defined with that format.
 
 /// Limits of what a node remembers about the other nodes.
 enum MembershipLimits {
@@ -7,6 +8,9 @@ enum MembershipLimits {
     /// The maximum number of former data directory ids that a node keeps for each member. A member that restarts with
     /// one of these outdated directories is rejected.
     static let retiredStores = 8
+    /// The interval at which a node checks that the table catalog has its current operation timeout and its support for
+    /// conditional writes, and publishes them there if it does not.
+    static let publishMilliseconds: UInt64 = 1_000
 }
 
 /// Limits of the table catalog. They are variable only so that tests can lower them.
@@ -86,6 +90,83 @@ enum CoordinatorLimits {
     /// The maximum number of read repairs that a node has in flight. Further ones are skipped, and anti-entropy repairs
     /// their rows later.
     static let readRepairsInFlight = 64
+}
+
+/// Limits for the client writes that one node coordinates: how many bytes of them may wait or be under way.
+package struct WriteLimits: Equatable, Sendable {
+    /// A coordinator limits the bytes of unanswered writes to each replica, and lowers that limit for a slow replica.
+    /// The limit never falls below this value. A single write may be larger than the limit.
+    package var minimumWindowBytes = 4 << 20
+    /// A coordinator limits the bytes of unanswered writes to each replica, and raises that limit for a fast replica.
+    /// The limit never exceeds this value, so that the writes of several coordinators together fit into the replica's
+    /// write queue.
+    package var maximumWindowBytes = 16 << 20
+    /// The limit for the bytes of client writes that wait because their replicas have too many unanswered writes.
+    /// Further writes are refused.
+    package var waitingBytes = 256 << 20
+    /// The maximum total size in bytes of the requests in one send queue to a peer. Backpressure on client writes
+    /// normally keeps the queue smaller. The limit is reached only if the peer is so slow that client writes proceed
+    /// without waiting for it.
+    package var laneBytes = 32 << 20
+
+    package init() {}
+
+    /// The bytes of writes in flight to a replica are limited to the amount that the replica can process in this time,
+    /// at its measured speed. The time is longer than one large write takes, so that the limit does not reduce
+    /// throughput. It is well below the timeout of a request to a replica.
+    static let drainSeconds = 0.25
+    /// A coordinator limits the bytes of unanswered writes at each replica. Each item of an import or a batch request
+    /// counts towards that limit with its size plus this many bytes, because even a small item takes time to write.
+    /// Otherwise a limit of 4 MiB would admit 20,000 items of 200 bytes, and requests to a busy replica would time out.
+    static let bulkItemBytes = 1_024
+    /// A replica with unanswered writes counts as lagging when it has answered nothing for this long. New writes
+    /// normally wait until a busy replica has capacity, but they do not wait for a lagging one if enough other replicas
+    /// can take them.
+    static let stallNanoseconds: UInt64 = 500_000_000
+    /// A replica counts as lagging when it answers writes this many times more slowly than the other replicas. New
+    /// writes are not held back for a lagging replica if enough other replicas can take them.
+    static let slownessFactor = 4.0
+    /// Writes wait in a queue while their replicas are too busy. To save time, the search for writes that can now start
+    /// stops after skipping this many blocked ones. Writes further back keep waiting, even if their replicas are free.
+    static let lookahead = 64
+    /// The period, in seconds, over which a coordinator averages the speed at which a replica answers writes.
+    static let averagedSeconds = 0.5
+}
+
+/// Limits of the pages in which a coordinator reads a table for a client's scan.
+enum ScanLimits {
+    /// The most rows that a scan fetches from the members at a time. It exceeds the number of items that a scan returns
+    /// by default, so one fetch can fill the response and find an extra row, which shows that more items follow.
+    static let rowsPerRound = 1024
+    /// The approximate limit on the total size of the rows that a scan fetches at a time, in bytes.
+    static let bytesPerRound = 256 * 1024
+    /// The factor by which a scan increases the number of rows that it fetches, after a fetch in which most rows were
+    /// deleted.
+    static let growth = 4
+}
+
+/// Limits of the pages in which a backup is transferred.
+package enum BackupLimits {
+    package static let rowsPerPage = 4_096
+    /// The maximum total size of the rows in one page of a backup, in bytes. A single large row may exceed it.
+    package static let bytesPerPage = 1 << 20
+}
+
+/// Tolerances and intervals of the clocks by which a node timestamps writes.
+enum TimeLimits {
+    /// The interval at which a node saves cluster time, the median of the members' wall clocks, to its disk.
+    static let saveIntervalMilliseconds: UInt64 = 60_000
+    /// A node saves the offset between its wall clock and cluster time at once when the offset has changed by more than
+    /// this.
+    static let savedOffsetToleranceMilliseconds: UInt64 = 10
+    /// The highest rate at which two working clocks drift apart, in parts per million: NTP corrects a clock by no more
+    /// than this. The possible error of an old measurement of a clock grows at this rate.
+    static let driftPerMillion: Int64 = 500
+    /// The clock skew, in milliseconds, that is tolerated between coordinators that overwrite an item dated in the
+    /// future. To order such writes, a coordinator advances the 16-bit logical counter of the item's timestamp until it
+    /// equals the current time in milliseconds, modulo 2^16. If the counter is already ahead by at most this tolerance,
+    /// the coordinator adds 1 instead of almost 2^16.
+    static let counterToleranceMilliseconds: UInt16 = 16
 }
 
 /// Delays and limits of conditional writes.

@@ -52,12 +52,6 @@ package struct HybridClock: Sendable {
 }
 
 extension HybridTimestamp {
-    /// The clock skew, in milliseconds, that is tolerated between coordinators that overwrite an item dated in the
-    /// future. To order such writes, a coordinator advances the 16-bit logical counter of the item's timestamp until it
-    /// equals the current time in milliseconds, modulo 2^16. If the counter is already ahead by at most this tolerance,
-    /// the coordinator adds 1 instead of almost 2^16.
-    private static let toleranceMilliseconds: UInt16 = 16
-
     /// The lowest timestamp above this one. The highest timestamp, in the year 10889, is followed by itself.
     fileprivate var successor: HybridTimestamp { advanced(by: 1) }
 
@@ -69,7 +63,7 @@ extension HybridTimestamp {
     /// millisecond of the timestamp, so real time catches up even if the item is written constantly.
     fileprivate func successor(atMilliseconds now: UInt64) -> HybridTimestamp {
         let distance = UInt16(truncatingIfNeeded: now) &- UInt16(truncatingIfNeeded: rawValue)
-        let isPassed = distance == 0 || distance > .max - Self.toleranceMilliseconds
+        let isPassed = distance == 0 || distance > .max - TimeLimits.counterToleranceMilliseconds
         return advanced(by: isPassed ? 1 : UInt64(distance))
     }
 

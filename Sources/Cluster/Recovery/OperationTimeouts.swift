@@ -6,8 +6,6 @@
 ///
 /// Heartbeats have no field for the timeout. A member publishes it in the table catalog if it is not the default.
 final class OperationTimeouts {
-    private static let retryMilliseconds: UInt64 = 1_000
-
     private let roster: any Roster
     private let published: PublishedNumber
     private let clock: any TimeSource
@@ -26,7 +24,7 @@ final class OperationTimeouts {
     func tick() {
         let now = clock.monotonicMilliseconds
         guard now >= nextAt else { return }
-        nextAt = now + Self.retryMilliseconds
+        nextAt = now + MembershipLimits.publishMilliseconds
         let timeout = settings.operationTimeoutMilliseconds
         let known = published[settings.nodeID] ?? settings.usualOperationTimeoutMilliseconds
         if timeout != known { published.publish(timeout, of: settings.nodeID) }

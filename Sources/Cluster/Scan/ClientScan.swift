@@ -2,16 +2,10 @@
 ///
 /// The cost of a scan follows the rows that it reads, deleted ones included, and not the client's limit. A round
 /// requests about as many rows as the client still needs items, so that a short answer is cheap. If fewer than half of
-/// these rows were live items, the next round requests four times as many, up to `rowsPerRound`. [Otherwise: with two
-/// rows in each round, `limit=1` in front of 100,000 deleted rows takes 50,000 messages to every member.]
+/// these rows were live items, the next round requests four times as many, up to `ScanLimits.rowsPerRound`.
+/// [Otherwise: with two rows in each round, `limit=1` in front of 100,000 deleted rows takes 50,000 messages to every
+/// member.]
 package struct ClientScan {
-    /// The most rows that a scan fetches from the members at a time. It exceeds the number of items that a scan returns
-    /// by default, so one fetch can fill the response and find an extra row, which shows that more items follow.
-    package static let rowsPerRound = 1024
-    /// The approximate limit on the total size of the rows that a scan fetches at a time, in bytes.
-    static let bytesPerRound = 256 * 1024
-    private static let growth = 4
-
     package enum Progress: Equatable, Sendable {
         /// The scan goes on: the client has not received all items that it requested, and the range may contain more.
         case unfinished
@@ -32,7 +26,7 @@ package struct ClientScan {
     package init(_ request: PageRequest) {
         round = request
         missing = max(request.limit, 1)
-        round.maximumBytes = Self.bytesPerRound
+        round.maximumBytes = ScanLimits.bytesPerRound
         round.limit = Self.rows(missing + 1)
     }
 
@@ -46,9 +40,9 @@ package struct ClientScan {
         guard let next = page.next else { return (items, .complete) }
         round.after = next.bytes
         let isSparse = page.entries.count * 2 < round.limit
-        round.limit = Self.rows(max(missing + 1, isSparse ? round.limit * Self.growth : 0))
+        round.limit = Self.rows(max(missing + 1, isSparse ? round.limit * ScanLimits.growth : 0))
         return (items, .unfinished)
     }
 
-    private static func rows(_ count: Int) -> Int { min(count, rowsPerRound) }
+    private static func rows(_ count: Int) -> Int { min(count, ScanLimits.rowsPerRound) }
 }

@@ -1,10 +1,6 @@
 /// A measurement of one member's wall clock. It is stored as an offset from this node's monotonic clock, so it stays
 /// valid when this node's own wall clock jumps. All times are in microseconds.
 struct ClockReading: Equatable, Sendable {
-    /// The highest rate at which two working clocks drift apart, in parts per million: NTP corrects a clock by no more
-    /// than this. The possible error of an old measurement of a clock grows at this rate.
-    private static let driftPerMillion: Int64 = 500
-
     /// The microseconds to add to this node's monotonic clock to get a member's wall clock.
     let offset: Int64
     /// The largest possible error of the measured difference between a member's clock and this node's, in microseconds.
@@ -32,7 +28,7 @@ struct ClockReading: Equatable, Sendable {
     /// The largest possible error, at a later time, of the measured difference between a member's clock and this
     /// node's. Clocks drift apart, so the last reading of a member that died a day ago says little.
     func error(at now: Int64) -> Int64 {
-        error + max(now - takenAt, 0) / 1_000_000 * Self.driftPerMillion
+        error + max(now - takenAt, 0) / 1_000_000 * TimeLimits.driftPerMillion
     }
 
     /// Whether `newer`, a later measurement of a member's wall clock, replaces this one. It does if its error bound is

@@ -11,9 +11,6 @@ struct StoredTime: Equatable, Sendable {
     /// from at least this time, even if its wall clock was set back.
     let clusterMilliseconds: UInt64
 
-    private static let intervalMilliseconds: UInt64 = 60_000
-    private static let toleranceMilliseconds: UInt64 = 10
-
     init(wallMilliseconds: UInt64, clusterMilliseconds: UInt64) {
         correctionMilliseconds = Int64(clusterMilliseconds) - Int64(wallMilliseconds)
         self.clusterMilliseconds = clusterMilliseconds
@@ -30,8 +27,8 @@ struct StoredTime: Equatable, Sendable {
     /// passed, or the offset between that clock and this node's wall clock has changed by more than 10 ms.
     func isOutdated(by newer: StoredTime) -> Bool {
         let change = (newer.correctionMilliseconds - correctionMilliseconds).magnitude
-        return change > Self.toleranceMilliseconds
-            || newer.clusterMilliseconds > clusterMilliseconds + Self.intervalMilliseconds
+        return change > TimeLimits.savedOffsetToleranceMilliseconds
+            || newer.clusterMilliseconds > clusterMilliseconds + TimeLimits.saveIntervalMilliseconds
     }
 }
 

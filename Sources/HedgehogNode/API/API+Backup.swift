@@ -19,8 +19,8 @@ extension API {
         let table = try tableToBackUp(Array(command.table.utf8)).state
         var request = PageRequest(table: table)
         request.after = command.after.map { Array($0.utf8) }
-        request.limit = BackupPage.maximumRows
-        request.maximumBytes = BackupPage.maximumBytes
+        request.limit = BackupLimits.rowsPerPage
+        request.maximumBytes = BackupLimits.bytesPerPage
         node.member.readOwnRows(request) { answer in
             guard exchange.isOpen else { return }
             switch answer {
