@@ -18,7 +18,7 @@ extension API {
         let bytes = try decode(segment, exchange.head, "node id", .invalidParameter)
         let name = String(repairing: bytes.span)
         guard let nodeID = NodeID(name), node.member.replayHints(of: nodeID) else {
-            if NodeID(name) == node.configuration.nodeID { throw .hintsOfSelf(name) }
+            if NodeID(name) == node.configuration.nodeID { throw .hintsOfSelf(node.configuration.nodeID) }
             throw .noSuchMember(name, others: node.member.hints.map(\.nodeID))
         }
         exchange.answer(.ok, Array("{\"message\":\"hint replay triggered\"}\n".utf8))

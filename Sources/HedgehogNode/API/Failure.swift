@@ -472,7 +472,7 @@ extension Failure {
         "the sender shows the cluster secret in clear, as earlier versions did: stop all nodes of a cluster with a "
             + "secret, then start all of them with this version")
 
-    static func hintsOfSelf(_ nodeID: String) -> Failure {
+    static func hintsOfSelf(_ nodeID: NodeID) -> Failure {
         Failure(.memberNotFound, "\(nodeID) is this node, which holds no hints for itself; ask another node")
     }
 

@@ -92,8 +92,7 @@ final class ClusterEventRecorder: ClusterObserver {
         let others = Set(record.nodeIDs).subtracting([nodeID])
         // The metric series of a node are registered only once, even if the node leaves the cluster and joins again.
         for name in others where knownSeries[name] == nil {
-            let text = name.description
-            knownSeries[name] = (replication.member(text), repair.member(text), coordinator.member(text))
+            knownSeries[name] = (replication.member(name), repair.member(name), coordinator.member(name))
         }
         series = names.map { knownSeries[$0]?.0 }
         repairSeries = names.map { knownSeries[$0]?.1 }

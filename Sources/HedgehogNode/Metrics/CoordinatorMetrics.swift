@@ -78,7 +78,7 @@ final class CoordinatorMetrics {
 
     /// Registers the metric series of reads from another member, so that the metrics page shows them as 0 before the
     /// first read. Called once for each member.
-    func member(_ nodeID: String) -> RemoteReadSeries {
+    func member(_ nodeID: NodeID) -> RemoteReadSeries {
         RemoteReadSeries(nodeID, registry: registry)
     }
 
@@ -107,10 +107,11 @@ final class RemoteReadSeries {
     private let reads: LabelTable<SuccessLabel, Counter>
     private let duration: Histogram
 
-    fileprivate init(_ nodeID: String, registry: MetricRegistry) {
+    fileprivate init(_ nodeID: NodeID, registry: MetricRegistry) {
+        let target = nodeID.description
         self.registry = registry
-        reads = LabelTable { registry.counter(.coordinatorRemoteReads, nodeID, $0.rawValue) }
-        duration = registry.histogram(.coordinatorRemoteReadDuration, nodeID)
+        reads = LabelTable { registry.counter(.coordinatorRemoteReads, target, $0.rawValue) }
+        duration = registry.histogram(.coordinatorRemoteReadDuration, target)
     }
 
     func count(success: Bool, nanoseconds: UInt64) {

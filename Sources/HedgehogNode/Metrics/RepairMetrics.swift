@@ -36,7 +36,7 @@ final class RepairMetrics {
 
     /// Registers the metric series of hinted handoff to, and anti-entropy with, another member, so that the metrics
     /// page shows them as 0 before the first event. Called once for each member.
-    func member(_ nodeID: String) -> RepairSeries {
+    func member(_ nodeID: NodeID) -> RepairSeries {
         RepairSeries(nodeID, replayDuration, registry: registry)
     }
 
@@ -61,15 +61,16 @@ final class RepairSeries {
     private let syncs: LabelTable<RepairMetrics.SyncResult, Counter>
     private let keys: LabelTable<RepairMetrics.SyncDirection, Counter>
 
-    fileprivate init(_ nodeID: String, _ replayDuration: Histogram, registry: MetricRegistry) {
+    fileprivate init(_ nodeID: NodeID, _ replayDuration: Histogram, registry: MetricRegistry) {
+        let target = nodeID.description
         self.registry = registry
         self.replayDuration = replayDuration
-        hintLosses = LabelTable { registry.counter(.hintsDropped, nodeID, $0.rawValue) }
-        replays = LabelTable { registry.counter(.hintReplays, nodeID, $0.rawValue) }
-        replayedPuts = registry.counter(.hintReplayOps, nodeID, ReceivedOperation.Kind.put.rawValue)
-        replayedDeletes = registry.counter(.hintReplayOps, nodeID, ReceivedOperation.Kind.delete.rawValue)
-        syncs = LabelTable { registry.counter(.antiEntropyComparisons, nodeID, $0.rawValue) }
-        keys = LabelTable { registry.counter(.antiEntropyKeys, nodeID, $0.rawValue) }
+        hintLosses = LabelTable { registry.counter(.hintsDropped, target, $0.rawValue) }
+        replays = LabelTable { registry.counter(.hintReplays, target, $0.rawValue) }
+        replayedPuts = registry.counter(.hintReplayOps, target, ReceivedOperation.Kind.put.rawValue)
+        replayedDeletes = registry.counter(.hintReplayOps, target, ReceivedOperation.Kind.delete.rawValue)
+        syncs = LabelTable { registry.counter(.antiEntropyComparisons, target, $0.rawValue) }
+        keys = LabelTable { registry.counter(.antiEntropyKeys, target, $0.rawValue) }
     }
 
     func countHintLoss(_ reason: ClusterEvent.HintLoss) { registry.increment(hintLosses[reason]) }

@@ -50,7 +50,7 @@ final class ReplicationMetrics {
 
     /// Registers the metric series of writes to another member, so that the metrics page shows them as 0 before the
     /// first write. Called once for each member.
-    func member(_ nodeID: String) -> MemberSeries {
+    func member(_ nodeID: NodeID) -> MemberSeries {
         MemberSeries(nodeID, registry: registry)
     }
 
@@ -76,9 +76,10 @@ final class MemberSeries {
         let results: LabelTable<SendResult, Counter>
         let duration: Histogram
 
-        init(_ operation: ReceivedOperation.Kind, _ nodeID: String, _ registry: MetricRegistry) {
-            results = LabelTable { registry.counter(.replicationSend, operation.rawValue, nodeID, $0.rawValue) }
-            duration = registry.histogram(.replicationSendDuration, operation.rawValue, nodeID)
+        init(_ operation: ReceivedOperation.Kind, _ nodeID: NodeID, _ registry: MetricRegistry) {
+            let target = nodeID.description
+            results = LabelTable { registry.counter(.replicationSend, operation.rawValue, target, $0.rawValue) }
+            duration = registry.histogram(.replicationSendDuration, operation.rawValue, target)
         }
     }
 
@@ -86,7 +87,7 @@ final class MemberSeries {
     private let puts: Sent
     private let deletes: Sent
 
-    fileprivate init(_ nodeID: String, registry: MetricRegistry) {
+    fileprivate init(_ nodeID: NodeID, registry: MetricRegistry) {
         self.registry = registry
         puts = Sent(.put, nodeID, registry)
         deletes = Sent(.delete, nodeID, registry)
