@@ -41,7 +41,7 @@ extension API {
         do throws(WireError) {
             page = try BackupPage(decoding: takeBody(exchange))
         } catch {
-            throw Failure(.invalidBody, "the body is not a page of a backup: \(error)")
+            throw .notABackupPage(error)
         }
         let table = try tableToBackUp(Array(page.table.name.description.utf8)).state
         node.member.restore(page.rows.entries, table: table) { [self] problem in
@@ -57,11 +57,5 @@ extension API {
             throw .noSuchTable(name)
         }
         return table
-    }
-}
-
-extension Failure {
-    fileprivate static func notBackedUp(_ reason: String) -> Failure {
-        Failure(.notReady, "this node cannot back up its rows now: \(reason); try again, or look into its /readyz")
     }
 }

@@ -487,6 +487,18 @@ extension Failure {
         Failure(.memberUnavailable, "\(nodeID) does not show this: \(reason)")
     }
 
+    /// The error when this node passes a request for metrics, status, hints or traces on to another member, and that
+    /// member rejects a parameter. `sentence` is the member's error message.
+    static func parameterRejected(_ sentence: String) -> Failure { Failure(.invalidParameter, sentence) }
+
+    static func notBackedUp(_ reason: String) -> Failure {
+        Failure(.notReady, "this node cannot back up its rows now: \(reason); try again, or look into its /readyz")
+    }
+
+    static func notABackupPage(_ error: WireError) -> Failure {
+        Failure(.invalidBody, "the body is not a page of a backup: \(error)")
+    }
+
     /// The error for an operator's command that was sent to this node but is meant for the node `name`. `address` is
     /// the address of that node; nil if it is not a known member.
     static func otherNode(_ name: String, own: NodeID, address: String?) -> Failure {

@@ -68,7 +68,7 @@ extension API {
         case .success(let response):
             let sentence = PeerFailure.sentence(in: response.body) ?? "it answered with status \(response.status)"
             let isInvalid = response.status == 400
-            exchange.fail(isInvalid ? Failure(.invalidParameter, sentence) : .memberUnavailable(nodeID, sentence))
+            exchange.fail(isInvalid ? .parameterRejected(sentence) : .memberUnavailable(nodeID, sentence))
         case .failure(let error): exchange.fail(.memberUnavailable(nodeID, error.description))
         }
     }
