@@ -35,9 +35,13 @@ final class SimulatedDisk {
     /// For each key, the version below which this replica refuses writes. A conditional write sets it, like a Paxos
     /// promise, so that no older write is accepted after the condition was checked.
     private(set) var fences: [Address: Version] = [:]
-    /// The highest timestamp of any conditional write, on any key, that was announced to this replica. A put that finds
-    /// a newer version of its key is normally acknowledged as already overwritten. A put at or below this timestamp is
-    /// not, because the newer version may come from a conditional write whose condition was checked without that put.
+    /// The highest timestamp of any fence that this replica has ever stored, for any key. A fence is the replica's
+    /// promise to a conditional write to refuse older writes of its key.
+    ///
+    /// A put that finds a newer unconditional write of its key is not stored. If the put's timestamp is above this one,
+    /// the replica's answer still counts as an acknowledgement. Otherwise it does not count for a strong put, because a
+    /// conditional write that was computed without the put may replace it on other replicas. If the put then lacks a
+    /// quorum, its coordinator checks whether it took effect, and if not, writes it again under a higher version.
     private(set) var fencedClock = HybridTimestamp(rawValue: 0)
     private(set) var hints: [HintAddress: Hint] = [:]
     private(set) var hintTotals: [MemberIndex: HintTotals] = [:]
