@@ -1,3 +1,4 @@
+internal import Cluster
 internal import HTTP
 
 /// The JSON member `code` of an error answer: what went wrong, in a form that programs can compare. Each code has one
@@ -84,5 +85,22 @@ enum ErrorCode: String, CaseIterable {
             preconditionFailure("the HTTP server refused a request with status \(status.code), which has no code")
         }
         self = code
+    }
+}
+
+extension ErrorCode {
+    init(_ reason: Unavailable.Reason) {
+        self =
+            switch reason {
+            case .overloaded: .overloaded
+            case .diskFull: .diskFull
+            case .storage: .storageUnavailable
+            case .timedOut: .operationTimeout
+            case .tooFewReplicas, .partitionUnavailable: .quorumNotReached
+            case .shuttingDown: .shuttingDown
+            case .clock: .timeUnknown
+            case .contended: .contended
+            case .notReady: .notReady
+            }
     }
 }

@@ -574,23 +574,6 @@ extension JSONWriter {
     }
 }
 
-extension ErrorCode {
-    fileprivate init(_ reason: Unavailable.Reason) {
-        self =
-            switch reason {
-            case .overloaded: .overloaded
-            case .diskFull: .diskFull
-            case .storage: .storageUnavailable
-            case .timedOut: .operationTimeout
-            case .tooFewReplicas, .partitionUnavailable: .quorumNotReached
-            case .shuttingDown: .shuttingDown
-            case .clock: .timeUnknown
-            case .contended: .contended
-            case .notReady: .notReady
-            }
-    }
-}
-
 extension ShedReason {
     /// Converts the cause of a failed operation to a label value for the load shedding metric. Returns nil if the cause
     /// is neither overload nor a shutdown.
