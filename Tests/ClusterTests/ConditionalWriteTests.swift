@@ -103,7 +103,7 @@ import Testing
     func equivalentVersions() throws {
         let written = try #require(group.append("a").value?.version)
         group.advance(10)
-        group.nodes[1].coordinator.settle(RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key))
+        group.nodes[1].coordinator.settle(RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)) {}
         group.settle()
         guard case .found(let same) = group.get().value else { return _ = Issue.record("the item is gone") }
         #expect(same.equivalentVersions == [same.version, written])
@@ -135,7 +135,7 @@ import Testing
         group.advance(10_000)
         let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
         #expect(group.nodes[1].replica.fences.takeDue() == [place])
-        group.nodes[1].coordinator.settle(place)
+        group.nodes[1].coordinator.settle(place) {}
         group.settle()
         #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
         #expect(group.values == ["a", "a", "a"])
@@ -161,7 +161,7 @@ import Testing
         group.recovering = [0]
         group.nodes[0].store.state.fences = [:]
         #expect(group.settleFences(of: 1, for: 0) == false)
-        for place in group.nodes[1].replica.fences.takeDue() { group.nodes[1].coordinator.settle(place) }
+        group.nodes[1].coordinator.settleDue(group.nodes[1].replica.fences)
         group.settle()
         #expect(group.settleFences(of: 1, for: 0) == true)
     }

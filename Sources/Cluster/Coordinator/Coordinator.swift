@@ -154,16 +154,23 @@ extension Coordinator {
             })
     }
 
+    /// Begins to decide the conditional writes for which this node's replica has been waiting too long.
+    func settleDue(_ fences: StandingFences) {
+        for place in fences.takeDue() { settle(place) { fences.settleEnded(place) } }
+    }
+
     /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
     /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
-    func settle(_ place: RowPlace) {
+    /// `completion` is called when the attempt has succeeded or failed.
+    func settle(_ place: RowPlace, completion: @escaping () -> Void) {
         guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
             let table = services.tables.catalog.live(place.table)
-        else { return }
+        else { return services.scheduler.enqueue(completion) }
         let replicas = replicas(of: place.key, in: table)
         services.scheduler.start(
             ConditionalWrite(.settle, replicas, context(.none)) { [services] answer in
                 if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
+                services.scheduler.complete(completion)
             })
     }
 }

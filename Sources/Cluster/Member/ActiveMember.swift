@@ -100,7 +100,7 @@ extension ActiveMember {
         timeouts.tick()
         coordinator.services.fenceSupport.tick()
         replica.fences.holdOff.tick()
-        for place in replica.fences.takeDue() { coordinator.settle(place) }
+        coordinator.settleDue(replica.fences)
         rowRepair.tick()
         agreement.tick()
         progressPoll?.tick()

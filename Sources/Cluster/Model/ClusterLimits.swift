@@ -177,6 +177,7 @@ enum FenceLimits {
     static let settleMilliseconds: UInt64 = 10_000
     /// The retry delay after a replica has failed to resolve a conditional write that its coordinator left unfinished.
     static let againMilliseconds: UInt64 = 1_000
+    /// The maximum number of such unfinished conditional writes that a node is resolving at any time.
     static let settledAtOnce = 16
     /// The longest time for which a replica delays a conditional write, so that the previous one of the key can finish.
     static let holdOffMilliseconds: UInt64 = 20

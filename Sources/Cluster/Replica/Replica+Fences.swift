@@ -18,7 +18,7 @@ extension Replica {
                 guard result == .committed else { return completion(PeerAnswer(result)) }
                 if case .found(let item)? = tooEarly { return completion(grant(request, holding: item)) }
                 readRow(table.id, key, trace, otherwise: completion) { [self] item in
-                    fences.granted(request.version, at: place, holding: item?.version)
+                    fences.granted(request, at: place, holding: item?.version)
                     completion(grant(request, holding: item))
                 }
             }
