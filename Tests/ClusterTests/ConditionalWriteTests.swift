@@ -42,6 +42,36 @@ import Testing
         #expect(group.values == ["ayx", "ayx", "ayx"])
     }
 
+    /// Makes two replicas refuse all writes of the key up to `seconds` in the future, as a competing coordinator would.
+    private func compete(seconds: UInt64) {
+        let clock = HybridTimestamp(milliseconds: group.nodes[0].clock.wallMilliseconds + seconds * 1_000)
+        let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
+        for node in group.nodes.suffix(2) { node.store.state.fences[place] = Version(clock: clock, writeID: 1) }
+    }
+
+    @Test("A change that is displaced once and then gets no answers ends with a timeout")
+    func silenceAfterStartOver() {
+        compete(seconds: 1)
+        let answer = group.append("x")
+        group.held = { $0.to != 0 }
+        for _ in 0..<100 { group.advance(50) }
+        guard case .unavailable(let failure) = answer.value else { return _ = Issue.record("it did not fail") }
+        #expect(failure.reason == .timedOut(afterMilliseconds: 5_000))
+    }
+
+    @Test("A change that is displaced until its deadline ends as contended, also in a round", arguments: [0, 4])
+    func displacedUntilDeadline(silentSteps: UInt64) {
+        compete(seconds: 1)
+        let answer = group.append("x")
+        for step in 0..<100 as Range<UInt64> {
+            compete(seconds: step + 2)
+            group.held = { $0.to != 0 && step + silentSteps >= 100 }
+            group.advance(50)
+        }
+        guard case .unavailable(let failure) = answer.value else { return _ = Issue.record("it did not fail") }
+        #expect(failure.reason == .contended)
+    }
+
     @Test("[Replicas acknowledge a put because they hold a newer item, computed without it] The put is repeated")
     func overtakenPut() {
         _ = group.put("a")

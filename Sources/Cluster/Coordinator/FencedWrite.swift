@@ -76,6 +76,9 @@ final class FencedWrite: QueuedChange {
     /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version
     private var startsOver = 0
+    /// Whether other writes of the key have made this one begin anew so shortly before its deadline that they, and not
+    /// slow replicas, are to blame if it does not finish.
+    private var isDisplacedLate = false
     private var rounds = 0
     private var read: StrongRead?
     private var fenceRound: FenceRound?
@@ -172,10 +175,10 @@ final class FencedWrite: QueuedChange {
         return true
     }
 
-    /// Ends a conditional write whose time is over. If other writes of the key have made it begin anew, the error names
-    /// that as the reason.
+    /// Ends a conditional write whose time is over. If other writes of the key have used up that time, the error names
+    /// them as the reason.
     func expire(afterMilliseconds timeout: UInt64) {
-        fail(startsOver > 0 ? .contended : .timedOut(afterMilliseconds: timeout))
+        fail(isDisplacedLate ? .contended : .timedOut(afterMilliseconds: timeout))
     }
 
     private func finish(_ answer: Coordinator.ChangeAnswer) {
@@ -329,8 +332,11 @@ extension FencedWrite {
         let doublings = sent.isEmpty ? min(startsOver, FenceLimits.doublings) : 0
         let longest = FenceLimits.pauseMilliseconds << UInt64(doublings)
         let jitter = (version.writeID &* 0x9E37_79B9_7F4A_7C15) >> 32
+        let pause = 1 + jitter % longest
+        let needed = pause + context.scheduler.timeoutMilliseconds * FenceLimits.lastAttemptPercent / 100
+        isDisplacedLate = context.scheduler.isPast(deadline.subtractingToZero(needed))
         isPausing = true
-        context.scheduler.resume(afterMilliseconds: 1 + jitter % longest) { [self] in
+        context.scheduler.resume(afterMilliseconds: pause) { [self] in
             if isPausing { look() }
         }
     }

@@ -191,6 +191,9 @@ enum FenceLimits {
     /// at most this length. The maximum doubles with each further attempt, up to `doublings` times.
     static let pauseMilliseconds: UInt64 = 5
     static let doublings = 5
+    /// A conditional write that reaches its deadline is reported as contended only if other writes of its key have left
+    /// its last attempt less than this percentage of the operation timeout. Otherwise the replicas were too slow.
+    static let lastAttemptPercent: UInt64 = 10
 }
 
 /// Limits on the size and the number of request batches in flight to one peer. They apply separately to each kind of
