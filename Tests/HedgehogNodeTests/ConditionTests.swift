@@ -1,3 +1,4 @@
+@testable import Cluster
 import Testing
 
 @Suite(.sharedNode) struct ConditionTests {
@@ -28,5 +29,29 @@ import Testing
             #expect(client.ask("HEAD", path, fields)?.status == status, "\(values)")
         }
         #expect(client.get(path + "-none", ["If-None-Match: *"])?.status == 404)
+    }
+
+    @Test("The ETag that an item had before the cluster rewrote it still matches, in reads and in writes")
+    func rewrittenItem() throws {
+        let client = try TestNode().client()
+        client.makeTable("t")
+        let path = "/api/v1/tables/t/items/k"
+        let replaced = try #require(client.put(path, #"{"n":1}"#)?["ETag"])
+        let earlier = try #require(client.put(path, #"{"n":2}"#)?["ETag"])
+        // A single node never rewrites an item, so the test builds the rewritten item and restores it like a backup.
+        let backup = client.ask("POST", "/internal/v1/admin/backup", [], Array(#"{"table":"t"}"#.utf8))
+        let page = try BackupPage(decoding: try #require(backup).body)
+        let row = try #require(page.rows.entries.first)
+        let version = Version(clock: HybridTimestamp(rawValue: row.item.version.clock.rawValue + 1), writeID: 1)
+        let lineage = Lineage(adding: Lineage.Step(version: version, identity: .rewrite), to: row.item)
+        let item = StoredItem(version: version, isTombstone: false, value: row.item.value, lineage: lineage)
+        let rewritten = BackupPage(table: page.table, rows: Page(entries: [.init(key: row.key, item: item)], next: nil))
+        #expect(client.ask("POST", "/internal/v1/admin/restore", [], rewritten.encoded)?.status == 200)
+        let current = try #require(client.get(path)?["ETag"])
+        #expect(current != earlier)
+        let statuses = [replaced, earlier, current].map { client.get(path, ["If-None-Match: \($0)"])?.status }
+        #expect(statuses == [200, 304, 304])
+        #expect(client.ask("PUT", path, ["If-Match: \(earlier)"], Array("{}".utf8))?.status == 200)
+        #expect(client.get(path, ["If-None-Match: \(earlier)"])?.status == 200)
     }
 }

@@ -111,7 +111,7 @@ extension API {
         case .noTable: exchange.fail(.noSuchTable(exchange.context.tableName))
         case .unavailable(let unavailable): exchange.fail(failure(unavailable, .read))
         case .found(let item):
-            if exchange.head.ifNoneMatchLists(item.version) {
+            if exchange.head.ifNoneMatchLists(item) {
                 exchange.answer(.notModified, []) { $0.appendETag(item.version) }
             } else {
                 withItemBody(request.key, #","item":"#, item.value.span) { body in

@@ -33,10 +33,11 @@ extension EntityTag {
 }
 
 extension RequestHead {
-    /// Whether the If-None-Match field of a request lists the ETag of this version of an item, so that the client has
-    /// the item already. A malformed field is ignored: the client then receives the item once more.
-    func ifNoneMatchLists(_ version: Version) -> Bool {
+    /// Whether the If-None-Match field of a request lists the ETag of an item, or an earlier ETag since which no client
+    /// has changed the item, so that the client has the item already. A malformed field is ignored: the client then
+    /// receives the item once more.
+    func ifNoneMatchLists(_ item: StoredItem) -> Bool {
         guard let condition = try? entityTags(of: .ifNoneMatch) else { return false }
-        return condition.lists(EntityTag(version))
+        return item.equivalentVersions.contains { condition.lists(EntityTag($0)) }
     }
 }
