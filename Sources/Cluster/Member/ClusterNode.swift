@@ -274,6 +274,9 @@ extension ClusterNode {
         // If the sender has a different cluster configuration, none of the requests in its message is executed, and the
         // answer is empty. The sender repeats the requests when both nodes have the newer configuration.
         if active.roster.isOfOtherRecord(batch.envelope) {
+            if PlantedFault.outdatedCallExecuted.isPlanted, active.roster.index(of: batch.envelope.sender) != nil {
+                active.answer(batch) { _ in }
+            }
             return completion(
                 .success(AnswerBatch(active.roster.envelope(to: batch.envelope.sender), answers: []).encoded))
         }

@@ -57,6 +57,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case fencesNotSettled = "fences-not-settled"
     case fenceAgeReset = "fence-age-reset"
     case fencesNotMoved = "fences-not-moved"
+    case outdatedCallExecuted = "outdated-call-executed"
     case acksKeptAcrossRecords = "acks-kept-across-records"
     case fenceUnsynced = "fence-unsynced"
     case readBeforeFence = "read-before-fence"
@@ -75,12 +76,17 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,
     /// before any node exists.
     nonisolated(unsafe) package static var planted: PlantedFault?
+
+    /// The second fault that is planted together with this one. Where two rules prevent the same failure and each of
+    /// them suffices, the simulation can show the failure only if both rules are broken.
+    private var companion: PlantedFault? { self == .outdatedCallExecuted ? .fencesNotMoved : nil }
 #endif
 
     @inline(__always)
     package var isPlanted: Bool {
 #if PLANTED_FAULTS
-        unsafe Self.planted == self
+        guard let planted = unsafe Self.planted else { return false }
+        return planted == self || planted.companion == self
 #else
         false
 #endif

@@ -27,6 +27,7 @@ struct Mutants {
         .repeatedRequestExecuted: .repeatedRequest, .lateRequestExecuted: .lateRequest,
         .fenceAgeReset: .settlingFailsDuringRecovery,
         .fencesNotMoved: .editCopiedAfterComparison,
+        .outdatedCallExecuted: .editArrivesAfterChange,
         .acksKeptAcrossRecords: .acknowledgedDuringChange,
         .fenceUnsynced: .crashBeforeFenceIsSynced,
         .readBeforeFence: .hotKey,
@@ -42,6 +43,9 @@ struct Mutants {
         .fenceNotHeldOff: .editsInQuickSuccession,
         .fenceOfOldMembers: .editOfLeavingMember,
     ]
+    /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
+    /// that the scenario itself can fail.
+    private static let furtherSituations: [(PlantedFault, Situation?)] = [(.overtakenCounts, .editOnLeavingMember)]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.
     private static let firstSeeds: [PlantedFault: UInt64] = [
@@ -58,8 +62,7 @@ struct Mutants {
     func run() throws -> Bool {
         var allCaught = true
         print(Self.row("fault", "within", "caught at", "violation"))
-        for fault in PlantedFault.allCases {
-            let situation = Self.situations[fault]
+        for (fault, situation) in PlantedFault.allCases.map({ ($0, Self.situations[$0]) }) + Self.furtherSituations {
             let isRandom = Scenario(seed: 1, situation: situation).script == nil
             let allowed = isRandom ? Self.seedsAllowed : Self.seedsPerSituation
             let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1

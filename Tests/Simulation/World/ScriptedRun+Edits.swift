@@ -110,6 +110,10 @@ extension ScriptedRun {
     /// Tests that the unfinished conditional writes of an item are decided before the item moves to other replicas.
     /// [Otherwise: the new replicas acknowledge an older put. A reader then finds the conditional write on an old
     /// replica; it was computed without the put, and overwrites it.]
+    ///
+    /// A second rule covers two of the arrivals. A conditional write that arrives after the change is not executed,
+    /// because it was sent under the former list of members. One that is on the leaving member is copied to all new
+    /// replicas, whose answers to the older put then do not count as acknowledgements.
     func removeMemberDuringEdit(_ arrival: Arrival) {
         let cast = beginPutAndEdit()
         if arrival != .afterChange { releasePuts(of: cast.editor, to: cast.a) }
