@@ -42,6 +42,43 @@ import Testing
         #expect(group.values == ["ayx", "ayx", "ayx"])
     }
 
+    /// Returns a second coordinator for a test node, which records its spans with `tracer`.
+    private func coordinator(of node: ReplicaGroup.Node, _ tracer: RecordingTracer) -> Coordinator {
+        let dependencies = MemberDependencies(
+            node.settings, store: node.store, tables: node.catalog.catalog.allStates,
+            transport: node.dependencies.transport, clock: node.clock, random: SplitMix(state: 9),
+            observer: node.observer, tracer: tracer)
+        return Coordinator(
+            OperationServices(
+                roster: node.calls, calls: node.calls, scheduler: node.scheduler, handoff: node.handoff,
+                dependencies: dependencies))
+    }
+
+    @Test("A change that has to start over reports each step to its span, and its six rounds to the metrics")
+    func stepsOfDisturbedChange() throws {
+        let first = try #require(group.put("a").value?.version)
+        group.held = { $0.isWrite && $0.from == 0 }
+        let trace = RequestTrace(requestID: [], traceHigh: 1, traceLow: 2, spanID: 3, traceFlags: 1)
+        let change = ItemChange(identity: OperationIdentity(hash: 1, fingerprint: 1)) { _ in .put([0x78]) }
+        let tracer = RecordingTracer(node: 0)
+        let coordinator = coordinator(of: group.nodes[0], tracer)
+        coordinator.change(ReplicaGroup.key, in: ReplicaGroup.table, change, trace: trace) { _ in }
+        group.settle()
+        group.advance(FenceLimits.holdOffMilliseconds)
+        let second = try #require(group.append("y", at: 1).value?.version)
+        group.release()
+        withExtendedLifetime(coordinator) { group.advance(100) }
+        let steps = tracer.events.map(\.0).filter {
+            switch $0 {
+            case .base, .fenced, .concluded: true
+            default: false
+            }
+        }
+        #expect(steps == [.base(first), .fenced(by: second), .concluded(.anew), .base(second)])
+        let events = group.nodes[0].observer.events
+        #expect(events.contains(.fencing(.concluded(.anew))) && events.contains(.fencing(.ended(rounds: 6))))
+    }
+
     /// Makes two replicas refuse all writes of the key up to `seconds` in the future, as a competing coordinator would.
     private func compete(seconds: UInt64) {
         let clock = HybridTimestamp(milliseconds: group.nodes[0].clock.wallMilliseconds + seconds * 1_000)

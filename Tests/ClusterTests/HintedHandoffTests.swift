@@ -207,6 +207,22 @@ extension ReplicaGroup {
         #expect(group.totals(2).delivered == 1)
     }
 
+    @Test("A hint that its target refuses because of a pending conditional write stays, and is delivered later")
+    func fenced() {
+        group.dead = [2]
+        _ = group.put("a")
+        group.dead = []
+        let later = group.nodes[0].clock.wallMilliseconds + 60_000
+        let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
+        group.nodes[2].store.state.fences[place] = Version(clock: HybridTimestamp(milliseconds: later), writeID: 1)
+        group.tickHandoff(1_000)
+        #expect(group.putsDelivered > 0 && group.values == ["a", "a", "-"])
+        #expect(group.hints() == ["2 k a"] && group.totals(2).delivered == 0)
+        group.plant("newer", clock: later, on: [2])
+        group.tickHandoff(1_000)
+        #expect(group.hints().isEmpty && group.totals(2).delivered == 1)
+    }
+
     @Test("[v12 replaces v11 in flight; the ack of v11 deletes v12] The newer hint stays and is sent next")
     func inFlight() {
         group.dead = [2]

@@ -30,6 +30,16 @@ private func preconditions(_ fields: String) throws -> Preconditions {
         #expect(preconditions.allowWrite(to: nil) == mayCreate)
     }
 
+    @Test("An earlier tag of an unchanged resource counts like its current one", arguments: [
+        (#"If-Match: "1""#, true), (#"If-Match: "2""#, true), (#"If-Match: W/"1""#, false), (#"If-Match: "3""#, false),
+        (#"If-None-Match: "1""#, false), (#"If-None-Match: W/"1""#, false), (#"If-None-Match: "3""#, true),
+    ])
+    func aliases(fields: String, mayChange: Bool) throws {
+        let (preconditions, aliases) = (try preconditions(fields), [EntityTag("1".utf8)])
+        #expect(preconditions.allowWrite(to: EntityTag("2".utf8), aliases: aliases) == mayChange)
+        #expect(preconditions.allowWrite(to: nil, aliases: aliases) == preconditions.allowWrite(to: nil))
+    }
+
     @Test("A malformed list of tags is refused, and the field is named", arguments: [
         "", ",", "1", #""1"#, #"1""#, #""1" "2""#, #""1";"2""#, #"w/"1""#, #"W/ "1""#, "W/1", #"*, "1""#, "**", "'1'",
         #""a b""#, #""a␉b""#, "*↵FIELD: *", #""1"↵FIELD: *"#, #""1"↵FIELD: 2"#,

@@ -52,6 +52,25 @@ import Testing
                 target: 2, puts: puts, deletes: 0, expired: expired, isComplete: isComplete, milliseconds: 40))
     }
 
+    @Test("The steps of conditional writes are counted by their kind, and are not logged")
+    func fenceEvents() throws {
+        let events: [FenceEvent] = [
+            .ended(rounds: 3), .ended(rounds: 6), .refused(.put), .refused(.fence), .refused(.fence), .settled(.age),
+            .concluded(.tookEffect), .concluded(.unknown), .concluded(.unknown), .plainWrite,
+        ]
+        #expect(try lines(events.map { .fencing($0) }).isEmpty)
+        for (kind, value) in [("put", 1), ("copy", 0), ("fence", 2)] {
+            expect("hedgehog_fence_refusals_total", #"of="\#(kind)""#, value)
+        }
+        for (why, value) in [("age", 1), ("read", 0)] { expect("hedgehog_settled_total", #"why="\#(why)""#, value) }
+        for (result, value) in [("took_effect", 1), ("anew", 0), ("unknown", 2)] {
+            expect("hedgehog_concluded_total", #"result="\#(result)""#, value)
+        }
+        for line in ["conditional_rounds_count 2", "conditional_rounds_sum 9", "writes_through_fence_total 1"] {
+            #expect(page.contains("\nhedgehog_\(line)\n"), "\(line)")
+        }
+    }
+
     @Test("A sync session is counted by its result; it is logged if it repaired something or failed")
     func comparisons() throws {
         let lines = try lines([

@@ -132,6 +132,16 @@ private let items = "/api/v1/tables/edits/items/"
         #expect(cluster.client(1).ask("PUT", path, ["If-None-Match: *"], Array("{}".utf8))?.status == 412)
     }
 
+    @Test("A cluster of several nodes that do not sync every write answers a conditional write with 501")
+    func withoutSync() throws {
+        let cluster = try TestCluster(of: 2, [.sync: "interval"])
+        let (client, path) = (cluster.client(0), "/api/v1/tables/t/items/k")
+        client.makeTable("t")
+        let answer = try #require(client.ask("PUT", path, ["If-None-Match: *"], Array("{}".utf8)))
+        #expect(answer.status == 501 && answer.text.contains("node-1 runs with --sync interval"), "\(answer.text)")
+        #expect(client.get(path)?.status == 404)
+    }
+
     @Test("An operation of a batch may have a condition")
     func batch() throws {
         func results(_ operations: String) throws -> [[String: Any]] {
