@@ -83,6 +83,22 @@ import Testing
         #expect(group.values == ["a", "a", "a"])
     }
 
+    /// A replica lacks rows below the purge mark of its peers if it is new, or if an operator has accepted a data loss.
+    @Test("A row below the peer's purge mark is copied before the mark is adopted, even if it seems recently written")
+    func oldRowThatSeemsRecent() throws {
+        let key = itemKey("old")
+        group.plant("a", key, clock: 5, on: [1, 2])
+        let clock = try #require(group.nodes[1].store.item(ReplicaGroup.table.id, key)).version.clock
+        for node in group.nodes.suffix(2) {
+            node.store.state.marks[node.store.partition(of: key)] = PurgeMark(promised: clock, purged: clock)
+        }
+        group.nodes[0].replica.recentWrites?.note(RowPlace(table: ReplicaGroup.table.id, key: key))
+        _ = group.compare(0, with: 1)
+        #expect(group.mark(0, of: key).purged == clock)
+        _ = group.compare(1, with: 0)
+        #expect(group.values(of: key) == ["a", "a", "a"])
+    }
+
     @Test("A recovering node pulls recently written rows, too")
     func takesAll() throws {
         _ = group.put("a", at: 0)

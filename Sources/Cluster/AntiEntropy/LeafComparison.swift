@@ -114,8 +114,11 @@ final class LeafComparison {
 
     private func note(_ repair: Repair) {
         let row = repair.row
-        let isRecent = session.replica.recentWrites?.contains(row.place) ?? false
-        guard session.takesAll || !isRecent else { return }
+        // A row below the peer's purge mark is never skipped as recently written, because this replica adopts that mark
+        // after the comparison. [Otherwise: the filter of recent writes reports an old row by mistake. This replica
+        // adopts the mark without the row, so the item counts as deleted, and the other replicas remove it.]
+        let maySkip = !session.takesAll && row.held.version.clock > theirs.purged
+        if maySkip, session.replica.recentWrites?.contains(row.place) == true { return }
         result.differing += 1
         let age = session.time.milliseconds.subtractingToZero(row.held.version.clock.milliseconds)
         result.oldestMilliseconds = max(result.oldestMilliseconds, age)
