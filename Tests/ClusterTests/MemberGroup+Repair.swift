@@ -65,6 +65,15 @@ extension MemberGroup {
         }
     }
 
+    /// Asks a member for a change of the members. Returns the reason for a refusal, or nil if the change has begun.
+    func request(_ change: MemberChange, at index: Int) -> String? {
+        let answer = Answer<String?>()
+        member(index).request(change) { answer.set($0) }
+        member(index).endIteration()
+        settle()
+        return answer.value ?? "no answer"
+    }
+
     /// The value of a key on the disk of each test node: "-" if absent, "x" for a tombstone.
     func holds(_ name: String = "k") -> [String] {
         nodes.map { node in

@@ -65,6 +65,9 @@ final class AntiEntropySession {
     /// anti-entropy session pauses until then. In microseconds of the monotonic clock.
     private var copiedUntil: UInt64 = 0
     private let shared: [PartitionID]
+    /// The members that must be current replicas of a partition for this session to compare it during a membership
+    /// change. A future replica gets its rows only by its own copying, which keeps to the allowed rate.
+    private let currentReplicas: [MemberIndex]
     private(set) var outcome = Outcome()
     private var completion: ((Outcome) -> Void)?
     /// Called for each Merkle leaf in which rows have been repaired, to report progress: the whole anti-entropy session
@@ -102,6 +105,11 @@ final class AntiEntropySession {
         case .restore: (takesAll, isBusy, copiedBytesPerSecond) = (true, { false }, 0)
         case .copy(let bytesPerSecond): (takesAll, isBusy, copiedBytesPerSecond) = (true, { false }, bytesPerSecond)
         }
+        currentReplicas = switch mode {
+        case .compare: [peer, calls.roster.selfIndex].compactMap(\.self)
+        case .copy: [peer]
+        case .restore: []
+        }
         self.completion = completion
     }
 
@@ -134,7 +142,7 @@ final class AntiEntropySession {
         guard theirs.count == shared.count else {
             return finish("the peer returned \(theirs.count) roots, and the replicas share \(shared.count) partitions")
         }
-        for (index, partition) in shared.enumerated().reversed() {
+        for (index, partition) in shared.enumerated().reversed() where isCompared(partition) {
             // A node that recovers from a disk loss requests a partition's Merkle leaves even if its Merkle root equals
             // the peer's. The answer tells whether the peer is recovering too. In that case, the roots may be equal
             // only because both nodes lack the same rows.
@@ -145,6 +153,12 @@ final class AntiEntropySession {
             }
         }
         advance()
+    }
+
+    private func isCompared(_ partition: PartitionID) -> Bool {
+        let roster = calls.roster
+        return roster.record.next == nil
+            || currentReplicas.allSatisfy(roster.preferenceList(partition: partition).contains)
     }
 
     /// Whether this anti-entropy session is pausing to leave time for clients.
