@@ -36,4 +36,22 @@ import Testing
         }
         #expect(group.nodes.map(\.store.state.items.count) != before)
     }
+
+    @Test("A failed member that returns with an empty disk still recovers after its removal is cancelled")
+    func emptyDiskOfFailedMember() throws {
+        let group = try MemberGroup.bootstrapped()
+        try addCandidate(to: group)
+        group.stop(2)
+        group.run(milliseconds: 12_000)
+        #expect(group.request(.replace("node-3", with: "node-4"), at: 0) == nil)
+        group.stop(3)
+        try group.replaceDisk(2)
+        group.run(milliseconds: 2_000)
+        #expect(group.request(.cancel, at: 0) == nil)
+        group.run(milliseconds: 2_000)
+        try #require(group.member(2).record?.epoch == 3 && group.member(2).isRecovering)
+        try group.restart(2)
+        #expect(group.member(2).isRecovering)
+        #expect(group.run(until: { !group.member(2).isRecovering }, atMost: 30_000) != nil)
+    }
 }

@@ -111,12 +111,21 @@ extension ClusterRecord {
 
     /// Returns the next cluster configuration, with the given members and an epoch that is one higher. `stores` returns
     /// the current id of a member's data directory; the id changes when the member's disk is replaced.
+    ///
+    /// A failed member keeps its recorded id, because it is not asked whether it has recovered. [Otherwise: it returns
+    /// with an empty disk, and its removal is cancelled. After a restart it finds its disk listed, skips the rest of
+    /// its recovery, and answers quorum reads.]
     private func following(
         members: [Member], current: MemberSet, next: MemberSet?, replicas: Int, stores: (Member) -> StoreID
     ) -> ClusterRecord {
-        ClusterRecord(
-            clusterID: clusterID, epoch: epoch + 1,
-            members: members.map { Member(nodeID: $0.nodeID, storeID: stores($0), hasFailed: $0.hasFailed) },
+        let listed = members.enumerated().map { index, member in
+            let keepsStore = member.hasFailed || MemberIndex(index) == failedMember
+            return Member(
+                nodeID: member.nodeID, storeID: keepsStore ? member.storeID : stores(member),
+                hasFailed: member.hasFailed)
+        }
+        return ClusterRecord(
+            clusterID: clusterID, epoch: epoch + 1, members: listed,
             current: current, next: next, wantedReplicas: replicas, partitions: partitions,
             gcGraceMilliseconds: gcGraceMilliseconds, hintWindowMilliseconds: hintWindowMilliseconds,
             previousHash: hash)
