@@ -54,4 +54,26 @@ import Testing
         #expect(group.member(2).isRecovering)
         #expect(group.run(until: { !group.member(2).isRecovering }, atMost: 30_000) != nil)
     }
+
+    /// With R = 3, a conditional write needs the fences of all three replicas, so nobody can settle it while one of
+    /// them is dead. The attempts to settle it leave fences on the other replicas, the joining one included.
+    @Test("A dead member is removed although its fence refuses a row that has to be copied", arguments: [true, false])
+    func fenceOfDeadMember(isReplaced: Bool) throws {
+        let group = try MemberGroup.bootstrapped { ($0.readQuorum, $0.writeQuorum) = (3, 2) }
+        try addCandidate(to: group)
+        group.loses = { $0 == "node-3" || $1 == "node-3" }
+        let written = try #require(group.write("w", at: 2, .eventual)?.version)
+        let fence = Version(clock: HybridTimestamp(rawValue: written.clock.rawValue + 1), writeID: 1)
+        let place = RowPlace(table: group.table().id, key: itemKey("k"))
+        group.nodes[1].store.submit(fence: fence, at: place) { #expect($0 == .committed) }
+        group.stop(0)
+        group.loses = { _, _ in false }
+        group.run(milliseconds: 12_000)
+        try #require(group.holds() == ["-", "-", "w", "-"])
+        #expect(group.request(isReplaced ? .replace("node-1", with: "node-4") : .remove("node-1"), at: 1) == nil)
+        #expect(group.run(until: { group.member(1).record?.epoch == 3 }, atMost: 20_000) != nil)
+        let isSettled = { group.nodes[1].store.fences.isEmpty }
+        #expect(group.run(until: isSettled, atMost: 2 * FenceLimits.settleMilliseconds) != nil)
+        #expect(group.read(at: 1) == "w")
+    }
 }

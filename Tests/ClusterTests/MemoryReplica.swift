@@ -177,7 +177,7 @@ final class MemoryReplica: ReplicaStore {
         if let verdict = mark(of: partition(of: write.key)).verdict(on: write, held: held) { return verdict }
         if let fence = state.fences[write.place] {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
-            state.fences[write.place] = nil
+            if write.ends(fence) { state.fences[write.place] = nil }
         }
         state.items[write.place] = write.item
         committed.append(write)

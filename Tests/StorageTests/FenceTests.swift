@@ -33,6 +33,19 @@ import Testing
         #expect(try fixture.read(users.id, "a")?.version == version(20))
     }
 
+    @Test("A copy that may pass a fence is stored, and removes the fence only if it is not older")
+    func passing() throws {
+        func copy(_ clock: UInt64) -> ReplicaWrite {
+            let write = put(users.id, "a", clock)
+            return ReplicaWrite(table: write.table, key: write.key, item: write.item, isRepair: true, passesFence: true)
+        }
+        #expect(fence(20) == .committed && fixture.submit(copy(15)) == .committed)
+        try fixture.reopen()
+        #expect(try fixture.read(users.id, "a")?.version == version(15))
+        #expect(fixture.submit(put(users.id, "a", 19)) == .fenced(by: version(20)))
+        #expect(fixture.submit(copy(20)) == .committed && fixture.store.fences.isEmpty)
+    }
+
     @Test("A fence is refused at or below the item, a standing fence and the purge promise, and granted twice")
     func grants() throws {
         #expect(fixture.submit(put(users.id, "a", 10)) == .committed)

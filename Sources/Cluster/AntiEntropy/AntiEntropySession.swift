@@ -73,6 +73,8 @@ final class AntiEntropySession {
     /// Called for each Merkle leaf in which rows have been repaired, to report progress: the whole anti-entropy session
     /// may take minutes.
     var onRepaired: (LeafComparison.Outcome) -> Void = { _ in }
+    /// Whether the rows that this session copies are stored in spite of newer pending conditional writes.
+    var passesFences = false
     /// The partitions whose Merkle trees have different roots on the two nodes, and whose leaves are still to be
     /// compared.
     private var differing: [PartitionID] = []

@@ -199,7 +199,8 @@ extension LeafComparison {
     }
 
     private func keep(_ item: StoredItem, _ row: LeafList.Row, _ table: TableState, attempt: Int) {
-        let write = ReplicaWrite(table: row.place.table, key: row.place.key, item: item, isRepair: true)
+        let write = ReplicaWrite(
+            table: row.place.table, key: row.place.key, item: item, isRepair: true, passesFence: session.passesFences)
         session.store.submit(write) { [self] outcome in
             switch outcome {
             case .committed:

@@ -117,13 +117,17 @@ final class CatchUp {
     /// Whether a replica must decide its unfinished conditional writes before this node copies from it. Such a write
     /// relies on the promises of the old replicas to refuse older writes, and new replicas have promised nothing.
     /// [Otherwise: the new replicas acknowledge an older write, and the conditional write overwrites it unseen.]
+    private var needsSettledFences: Bool { !fencesNeedFailedMember && !PlantedFault.fencesNotMoved.isPlanted }
+
+    /// Whether unfinished conditional writes cannot be decided before the change ends, because they need the promises
+    /// of all replicas and one has failed. They need not be decided then: every old replica refuses older writes.
     ///
-    /// If the quorums need the promises of all replicas, every old replica refuses the older write anyway. Deciding is
-    /// then skipped when a member has failed, because it would need that member.
-    private var needsSettledFences: Bool {
+    /// Copied rows must then pass this node's own promises. [Otherwise: a promise that nobody can end refuses a row
+    /// for ever, and the change never ends.] This is safe because a conditional write is computed from the rows of all
+    /// current replicas, so it cannot have missed an older row that one of them holds.
+    private var fencesNeedFailedMember: Bool {
         let record = calls.roster.record
-        if PlantedFault.fencesNotMoved.isPlanted { return false }
-        return record.failedMember == nil || record.quorums.size(of: .fence) < record.quorums.replicas
+        return record.failedMember != nil && record.quorums.size(of: .fence) == record.quorums.replicas
     }
 
     private func compare(with peer: MemberIndex) {
@@ -131,6 +135,7 @@ final class CatchUp {
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .copy(bytesPerSecond: dependencies.settings.copiedBytesPerSecond)
         ) { [self] in ended($0, with: peer) }
+        session.passesFences = fencesNeedFailedMember
         self.session = session
         session.start()
     }

@@ -36,6 +36,10 @@ extension ReplicaWrite {
     /// only one replica held. The conditional write, computed without X, would then overwrite X.
     package func isRefused(by fence: Version) -> Bool {
         if isRepair, PlantedFault.copyPassesFence.isPlanted { return false }
-        return item.version < fence
+        return item.version < fence && !passesFence
     }
+
+    /// Whether storing this write ends the promise to refuse writes older than `fence`. Requires: the fence does not
+    /// refuse the write.
+    package func ends(_ fence: Version) -> Bool { !passesFence || item.version >= fence }
 }

@@ -31,15 +31,20 @@ package struct ReplicaWrite: Sendable {
     /// The version of the item from which a conditional write was computed; zero if there was none. The write is stored
     /// only in place of that item. Nil for writes that do not depend on an earlier item.
     package let replaces: Version?
+    /// Whether the write is stored even if a newer conditional write of the key is pending, whose fence then stays.
+    /// Only `CatchUp` asks for this, and only where the conditional write cannot have missed the item.
+    package let passesFence: Bool
 
     package init(
-        table: TableID, key: ItemKey, item: StoredItem, isRepair: Bool = false, replaces: Version? = nil
+        table: TableID, key: ItemKey, item: StoredItem, isRepair: Bool = false, replaces: Version? = nil,
+        passesFence: Bool = false
     ) {
         self.table = table
         self.key = key
         self.item = item
         self.isRepair = isRepair
         self.replaces = replaces
+        self.passesFence = passesFence
     }
 
     package var place: RowPlace { RowPlace(table: table, key: key) }

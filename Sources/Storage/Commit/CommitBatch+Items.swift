@@ -31,7 +31,7 @@ extension CommitBatch {
         { return verdict }
         if let fence = fence(at: write.place, against: state) {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
-            removeFence(at: write.place, in: database)
+            if write.ends(fence) { removeFence(at: write.place, in: database) }
         }
         let leaf = LeafAddress(table: write.table, place: place)
         staged.replace(held, by: header, at: address, leaf: leaf, stored: state.leaves.sums)

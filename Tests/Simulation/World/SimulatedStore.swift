@@ -373,7 +373,7 @@ extension SimulatedStore {
         if let verdict = mark.verdict(on: write, held: held.map(HeldVersion.init)) { return verdict }
         if let fence = fence(of: address, batch) {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
-            batch.fences[address] = .some(nil)
+            if write.ends(fence) { batch.fences[address] = .some(nil) }
         }
         onWrite(write)
         batch.stage(write.item, at: address)
