@@ -16,12 +16,7 @@ import Testing
     }
 
     private func request(_ change: MemberChange, at index: Int, in other: MemberGroup? = nil) -> String? {
-        let group = other ?? group
-        let answer = Answer<String?>()
-        group.member(index).request(change) { answer.set($0) }
-        group.member(index).endIteration()
-        group.settle()
-        return answer.value ?? "no answer"
+        (other ?? group).request(change, at: index)
     }
 
     private func names(_ index: Int) -> [String] {
@@ -77,6 +72,13 @@ import Testing
         try group.start(group.nodes[2])
         group.run(milliseconds: 5_000)
         #expect(request(.add("node-4"), at: 0) == nil)
+    }
+
+    @Test("A refusal names all members that are missing")
+    func membersMissing() {
+        for index in [1, 2] { group.stop(index) }
+        let reason = "node-2: connection refused; node-3: connection refused"
+        #expect(group.refusal(of: .add("node-4"), at: 0) == ChangeRefusal(reason: reason, isUnavailable: true))
     }
 
     /// The test makes all items look old: it marks tombstones as purged up to the newest item's timestamp. An item of
@@ -157,11 +159,7 @@ import Testing
         let group = try MemberGroup.bootstrapped(2)
         group.stop(1)
         group.run(milliseconds: 12_000)
-        let answer = Answer<String?>()
-        group.member(0).request(.remove("node-2")) { answer.set($0) }
-        group.member(0).endIteration()
-        group.settle()
-        let refusal = try #require(answer.value ?? nil)
+        let refusal = try #require(group.request(.remove("node-2"), at: 0))
         #expect(refusal.contains("only cut off") && refusal.contains("same --node-id"))
     }
 
@@ -172,7 +170,9 @@ import Testing
         group.run(milliseconds: 3_000)
         #expect(group.member(1).record?.next != nil)
         guard case .done? = group.write("a", at: 1) else { return _ = Issue.record("the write failed") }
-        #expect(request(.add("node-5"), at: 1) == "another change of the members is under way")
+        let running = "another change of the members is under way (epoch 2: node-4 is joining); wait for its end, or "
+            + "undo it with `hedgehogctl cancel-change`"
+        #expect(group.refusal(of: .add("node-5"), at: 1) == ChangeRefusal(reason: running, isUnavailable: false))
         #expect(request(.cancel, at: 1) == nil)
         group.run(milliseconds: 3_000)
         #expect(group.member(2).record?.next == nil)
@@ -187,7 +187,7 @@ import Testing
         group.run(milliseconds: 3_000)
         group.nodes[0].clock.monotonicMilliseconds += 1_000
         group.member(0).tick()
-        let answer = Answer<String?>()
+        let answer = Answer<ChangeRefusal?>()
         group.member(0).request(.cancel) { answer.set($0) }
         group.member(0).endIteration()
         group.run(milliseconds: 3_000)

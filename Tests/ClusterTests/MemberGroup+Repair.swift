@@ -66,12 +66,14 @@ extension MemberGroup {
     }
 
     /// Asks a member for a change of the members. Returns the reason for a refusal, or nil if the change has begun.
-    func request(_ change: MemberChange, at index: Int) -> String? {
-        let answer = Answer<String?>()
+    func request(_ change: MemberChange, at index: Int) -> String? { refusal(of: change, at: index)?.reason }
+
+    func refusal(of change: MemberChange, at index: Int) -> ChangeRefusal? {
+        let answer = Answer<ChangeRefusal?>()
         member(index).request(change) { answer.set($0) }
         member(index).endIteration()
         settle()
-        return answer.value ?? "no answer"
+        return answer.value ?? ChangeRefusal(reason: "no answer", isUnavailable: true)
     }
 
     /// The value of a key on the disk of each test node: "-" if absent, "x" for a tombstone.

@@ -231,8 +231,10 @@ extension ChangeAgreement {
         }
         // Only one membership change runs at a time, but a failed member may be removed during another change: that
         // change would otherwise wait for the failed member for ever.
-        guard record.next == nil || failed != nil && failed != record.failedMember else {
-            throw Refusal("another change of the members is under way")
+        if let running = record.change, failed == nil || failed == record.failedMember {
+            throw Refusal(
+                "another change of the members is under way (epoch \(record.epoch): \(running.summary)); wait for its "
+                    + "end, or undo it with `hedgehogctl cancel-change`")
         }
         // If the cluster was bootstrapped with fewer members than the configured N, its first configuration holds an N
         // that was lowered to the number of members. The intended N is then taken from this node's own setting.
@@ -309,9 +311,7 @@ extension ChangeAgreement {
             let hasAccepted = answers.contains { answer in
                 if case .accepted = answer.answer { true } else { false }
             }
-            if let refusal = answers.first(where: { $0.answer != .stored }), !hasAccepted {
-                return completion(.refused(explain(refusal.answer, of: refusal.member, to: next)))
-            }
+            if !hasAccepted, let refusal = refusal(of: next, among: answers) { return completion(refusal) }
             // The lowest Paxos ballot skips the prepare phase, so it must never be used for two different proposals. A
             // member that has lost its disk cannot know whether it has used that ballot, and takes a higher one.
             guard isProposer, !hasAccepted, acceptor.promised == .first, !membership.ownIsReplacement else {
@@ -348,7 +348,7 @@ extension ChangeAgreement {
                 for (member, answer) in answers {
                     guard case .promised(let accepted) = answer else {
                         if case .outbid(let other) = answer { outbidBy = max(outbidBy, other) }
-                        return completion(.refused(explain(answer, of: member, to: next)))
+                        return completion(refusal(of: next, among: [(member, answer)]) ?? .refused(answer.explanation))
                     }
                     if let accepted, accepted.ballot >= newest?.ballot ?? .first { newest = accepted }
                 }
@@ -372,12 +372,24 @@ extension ChangeAgreement {
                 if answer == .stored { acceptedBy[member] = roster.storeID(of: member) }
                 if case .outbid(let ballot) = answer { outbidBy = max(outbidBy, ballot) }
             }
-            if let refusal = answers.first(where: { $0.answer != .stored }) {
-                problem = explain(refusal.answer, of: refusal.member, to: accepted.record)
+            if let refusal = refusal(of: accepted.record, among: answers) {
+                problem = refusal.explanation
             } else {
                 nextAt = 0
             }
         }
+    }
+
+    /// Returns why the members have not all agreed to the cluster configuration `next`; nil if they have. The result is
+    /// `.failed` and names every member that did not answer, if there is one. Otherwise it has the first refusal.
+    private func refusal(
+        of next: ClusterRecord, among answers: [(member: MemberIndex, answer: PeerAnswer)]
+    ) -> PeerAnswer? {
+        let missing = answers.compactMap { member, answer in
+            if case .failed = answer { explain(answer, of: member, to: next) } else { nil }
+        }
+        guard missing.isEmpty else { return .failed(missing.joined(separator: "; ")) }
+        return answers.first { $0.answer != .stored }.map { .refused(explain($0.answer, of: $0.member, to: next)) }
     }
 
     /// Returns a message for operators that explains why `member` has not accepted the proposed cluster configuration
@@ -397,7 +409,7 @@ extension ChangeAgreement {
     }
 
     /// Sends the same request about a membership change to each of `members`. When all have answered or failed,
-    /// `completion` receives the answers.
+    /// `completion` receives the answers, with `.failed` for each member that did not answer.
     private func ask(
         _ members: [MemberIndex], _ call: ChangeCall,
         completion: @escaping ([(member: MemberIndex, answer: PeerAnswer)]) -> Void
@@ -414,7 +426,7 @@ extension ChangeAgreement {
             ) { answer in
                 switch answer {
                 case .success(let answer): gathering.set(answer, at: position)
-                case .failure(let failure): gathering.set(.refused(failure.description), at: position)
+                case .failure(let failure): gathering.set(.failed(failure.description), at: position)
                 }
             }
         }

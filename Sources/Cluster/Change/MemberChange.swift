@@ -27,6 +27,21 @@ package enum MemberChange: Equatable, Sendable {
     }
 }
 
+/// The reason why a change of the members has not begun.
+package struct ChangeRefusal: Equatable, Sendable {
+    package let reason: String
+    /// Whether nodes that the change needs did not answer or could not store it, so that the same request may succeed
+    /// later. If false, the change does not fit the state of the cluster.
+    package let isUnavailable: Bool
+}
+
+extension ClusterRecord.Change {
+    /// Names the change for operators, for example "node-4 is joining, node-3 is leaving".
+    var summary: String {
+        (joining.map { "\($0) is joining" } + leaving.map { "\($0) is leaving" }).joined(separator: ", ")
+    }
+}
+
 extension MemberRoster {
     /// Returns the dead member that a membership change removes. The other members must agree on the change without
     /// that member. Returns nil if the change removes no dead member.

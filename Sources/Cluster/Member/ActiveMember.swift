@@ -191,8 +191,8 @@ extension ActiveMember {
     var changeProblem: String? { agreement.problem ?? catchUp?.problem }
 
     /// Sends a request for a membership change to the one member that coordinates such changes. `completion` receives
-    /// nil if the change has begun, and otherwise an error message.
-    func request(_ change: MemberChange, completion: @escaping (_ refusal: String?) -> Void) {
+    /// nil if the change has begun, and otherwise the reason.
+    func request(_ change: MemberChange, completion: @escaping (ChangeRefusal?) -> Void) {
         let proposer = record.proposer(without: roster.failedMember(removedBy: change))
         let name = record.members[proposer].nodeID
         router.call(
@@ -201,11 +201,12 @@ extension ActiveMember {
         ) { answer in
             switch answer {
             case .success(.stored): completion(nil)
-            case .success(let answer): completion(answer.explanation)
+            case .success(.failed(let reason)): completion(ChangeRefusal(reason: reason, isUnavailable: true))
+            case .success(let answer): completion(ChangeRefusal(reason: answer.explanation, isUnavailable: false))
             case .failure(let failure):
-                completion(
-                    "\(name), which proposes changes of the members, does not answer (\(failure)): start it again, or "
-                        + "remove it if it has failed for good: `hedgehogctl remove-node \(name)`")
+                let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): start it "
+                    + "again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
+                completion(ChangeRefusal(reason: reason, isUnavailable: true))
             }
         }
     }

@@ -377,7 +377,7 @@ extension ClusterNode {
     /// `completion` is called after this method has returned, with the reason for a refusal, or with nil if the request
     /// is accepted. An accepted change continues in the background. The cluster configuration in the property `record`
     /// shows whether it has finished.
-    package func request(_ change: MemberChange, completion: @escaping (_ refusal: String?) -> Void) {
+    package func request(_ change: MemberChange, completion: @escaping (ChangeRefusal?) -> Void) {
         guard let active else { preconditionFailure("the members were changed before the cluster was bootstrapped") }
         active.request(change, completion: completion)
     }

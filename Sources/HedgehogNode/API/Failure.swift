@@ -506,8 +506,9 @@ extension Failure {
         return Failure(.invalidBody, "this node is \(own), not \(name); send this command to \(place)")
     }
 
-    static func changeRefused(_ reason: String) -> Failure {
-        Failure(.wrongState, "the members are not changed: \(reason)")
+    static func changeRefused(_ refusal: ChangeRefusal) -> Failure {
+        Failure(
+            refusal.isUnavailable ? .memberUnavailable : .wrongState, "the members are not changed: \(refusal.reason)")
     }
 
     static func notRecovering(_ nodeID: NodeID) -> Failure {

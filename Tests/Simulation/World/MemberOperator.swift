@@ -46,7 +46,7 @@ final class MemberOperator {
                 if case .remove(let leaving) = change { letFail(leaving) }
                 world.note("the operator asks \(node.id) to \(change)")
                 member.request(change) { [self] refusal in
-                    world.note("\(node.id) answers the operator: \(refusal ?? "begun")")
+                    world.note("\(node.id) answers the operator: \(refusal?.reason ?? "begun")")
                 }
             }
         }

@@ -19,7 +19,7 @@ extension ScriptedRun {
     }
 
     private func request(
-        _ change: MemberChange, at node: SimulatedNode, completion: @escaping (_ refusal: String?) -> Void
+        _ change: MemberChange, at node: SimulatedNode, completion: @escaping (ChangeRefusal?) -> Void
     ) {
         guard let process = node.process, let member = node.member else {
             return checker.fail("\(node.id) is to change the members and is not running")
@@ -27,7 +27,7 @@ extension ScriptedRun {
         process.enqueue { [self] in
             guard member.record != nil else { return }
             member.request(change) { refusal in
-                self.world.note("\(node.id) answers the operator: \(refusal ?? "begun")")
+                self.world.note("\(node.id) answers the operator: \(refusal?.reason ?? "begun")")
                 completion(refusal)
             }
         }
