@@ -55,6 +55,17 @@ import Testing
         #expect(group.run(until: { !group.member(2).isRecovering }, atMost: 30_000) != nil)
     }
 
+    @Test("The advice for a joining node that is dead is to cancel the change")
+    func deadNewcomer() throws {
+        let group = try MemberGroup.bootstrapped()
+        try addCandidate(to: group)
+        #expect(group.request(.add("node-4"), at: 0) == nil)
+        group.stop(3)
+        group.run(milliseconds: 15_000)
+        let problem = try #require(group.member(0).changeStatus?.problem)
+        #expect(problem.contains("hedgehogctl cancel-change") && !problem.contains("remove-node"), "\(problem)")
+    }
+
     /// With R = 3, a conditional write needs the fences of all three replicas, so nobody can settle it while one of
     /// them is dead. The attempts to settle it leave fences on the other replicas, the joining one included.
     @Test("A dead member is removed although its fence refuses a row that has to be copied", arguments: [true, false])

@@ -393,12 +393,14 @@ extension ChangeAgreement {
     }
 
     /// Returns a message for operators that explains why `member` has not accepted the proposed cluster configuration
-    /// `next`. If the member is down, the message advises restarting or removing it.
+    /// `next`. If the member is down, the message advises restarting it, removing it, or cancelling its join.
     private func explain(_ answer: PeerAnswer, of member: MemberIndex, to next: ClusterRecord) -> String {
         let name = record.members[member].nodeID
         let text = "\(name): \(answer.explanation)"
         let isLeaving = !(next.next ?? next.current).members.contains(member)
         switch roster.liveness(of: member) {
+        case .dead where !record.current.members.contains(member):
+            return "\(text); start it again, or undo the change if it has failed for good: `hedgehogctl cancel-change`"
         case .dead where acceptors(of: next).count < record.current.members.count:
             return "\(text); start it again, because only one failed member at a time can be removed"
         case .dead:
