@@ -36,8 +36,8 @@ import Testing
     func goOn() {
         let names = (0..<16).map { "k\($0)" }
         for name in names { _ = append("a", name, at: 0) }
-        group.loses = { $0 == "node-4" || $1 == "node-4" }
         beginAdding()
+        group.loses = { $0 == "node-4" || $1 == "node-4" }
         group.run(milliseconds: 1_000)
         #expect(group.member(1).record?.next != nil)
         for name in names { _ = append("b", name, at: 1) }

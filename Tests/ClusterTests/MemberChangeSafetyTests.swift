@@ -55,6 +55,24 @@ import Testing
         #expect(group.run(until: { !group.member(2).isRecovering }, atMost: 30_000) != nil)
     }
 
+    @Test("A node whose flags contradict the cluster is not added, and the only member goes on serving")
+    func contradictingCandidate() throws {
+        let group = try MemberGroup.bootstrapped(1)
+        try addCandidate(to: group, contradiction: { _ in "--partitions is 8" })
+        #expect(group.request(.add("node-2"), at: 0)?.contains("--partitions is 8") == true)
+        group.run(milliseconds: 3_000)
+        #expect(group.member(0).record?.epoch == 1)
+        #expect(group.write("a", at: 0)?.version != nil)
+    }
+
+    @Test("A node that the members cannot reach is not added")
+    func unreachableCandidate() throws {
+        let group = try MemberGroup.bootstrapped(1)
+        try addCandidate(to: group)
+        group.stop(1)
+        #expect(group.request(.add("node-2"), at: 0) == "node-2: connection refused")
+    }
+
     @Test("The advice for a joining node that is dead is to cancel the change")
     func deadNewcomer() throws {
         let group = try MemberGroup.bootstrapped()

@@ -165,8 +165,8 @@ import Testing
 
     @Test("A change can be cancelled while the new member is down, and clients are served meanwhile")
     func cancelling() {
-        group.loses = { $0 == "node-4" || $1 == "node-4" }
         #expect(request(.add("node-4"), at: 0) == nil)
+        group.loses = { $0 == "node-4" || $1 == "node-4" }
         group.run(milliseconds: 3_000)
         #expect(group.member(1).record?.next != nil)
         guard case .done? = group.write("a", at: 1) else { return _ = Issue.record("the write failed") }
@@ -182,8 +182,8 @@ import Testing
 
     @Test("An operator's request waits for the calls of the member that proposes, instead of being refused")
     func requestWhileAsking() {
-        group.loses = { $0 == "node-4" || $1 == "node-4" }
         #expect(request(.add("node-4"), at: 0) == nil)
+        group.loses = { $0 == "node-4" || $1 == "node-4" }
         group.run(milliseconds: 3_000)
         group.nodes[0].clock.monotonicMilliseconds += 1_000
         group.member(0).tick()
@@ -199,8 +199,8 @@ import Testing
         let group = try MemberGroup.bootstrapped(1)
         try group.start(group.add(MemberGroup.settings("node-2", expect: 0, seeds: ["node-1"]), store: 9))
         group.run(milliseconds: 3_000)
-        group.losesMessage = { (try? CallBatch(decoding: $1)) != nil }
         #expect(request(.add("node-2"), at: 0, in: group) == nil)
+        group.losesMessage = { (try? CallBatch(decoding: $1)) != nil }
         group.run(milliseconds: 3_000)
         try #require(group.member(1).record?.next != nil)
         group.losesMessage = { _, _ in false }
@@ -228,8 +228,8 @@ import Testing
 
     @Test("The table catalogs of the current members suffice for a recovery while a joining node is dead")
     func recoveryDuringChange() throws {
-        group.stop(3)
         #expect(request(.replace("node-3", with: "node-4"), at: 0) == nil)
+        group.stop(3)
         group.run(milliseconds: 3_000)
         let record = try #require(group.member(0).record)
         #expect(record.next != nil && record.isQuorum(.complete) { $0 == 1 || $0 == 2 })
@@ -237,8 +237,8 @@ import Testing
 
     @Test("A member that restarts in the middle of a change continues it")
     func restart() throws {
-        group.loses = { $0 == "node-4" || $1 == "node-4" }
         #expect(request(.add("node-4"), at: 1) == nil)
+        group.loses = { $0 == "node-4" || $1 == "node-4" }
         group.run(milliseconds: 1_000)
         group.stop(0)
         group.loses = { _, _ in false }

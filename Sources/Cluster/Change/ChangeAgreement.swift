@@ -205,13 +205,27 @@ extension ChangeAgreement {
         }
         do throws(Refusal) {
             let next = try next(after: change, failed: failed)
-            absent = failed
-            propose(next) { [self] answer in
-                if answer != .stored, !isCollecting { absent = nil }
-                completion(answer)
+            guard let node = change.added.flatMap(candidate) else {
+                return propose(next, without: failed, completion: completion)
+            }
+            isAsking = true
+            CandidateCheck.ask(node, about: next, roster, dependencies) { [self] answer in
+                isAsking = false
+                guard answer == .stored else { return completion(answer) }
+                propose(next, without: failed, completion: completion)
             }
         } catch {
             completion(.refused(error.reason))
+        }
+    }
+
+    private func propose(
+        _ next: ClusterRecord, without failed: MemberIndex?, completion: @escaping (PeerAnswer) -> Void
+    ) {
+        absent = failed
+        propose(next) { [self] answer in
+            if answer != .stored, !isCollecting { absent = nil }
+            completion(answer)
         }
     }
 

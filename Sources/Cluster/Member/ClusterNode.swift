@@ -14,6 +14,8 @@ package final class ClusterNode {
     private let membership: Membership
     private let bootstrap: Bootstrap
     private let gossip: Gossip
+    /// Returns how a cluster configuration contradicts this node's flags, as text for operators; nil if it does not.
+    private let contradiction: (ClusterRecord) -> String?
     private var isReplacingStore = false
     /// The components that run only while this node is a cluster member, such as its coordinator and its replica; nil
     /// until the cluster is bootstrapped.
@@ -31,6 +33,7 @@ package final class ClusterNode {
         let settings = dependencies.settings
         precondition(settings.nodeID == description.nodeID, "a node describes itself under another id")
         self.dependencies = dependencies
+        self.contradiction = contradiction
         guard let stored = StoredRecord(decoding: rows[.record]) else { throw .unreadableRecord }
         if case .bootstrapped(let record) = stored, let why = contradiction(record) { throw .contradiction(why) }
         membership = Membership(
@@ -269,6 +272,9 @@ extension ClusterNode {
 
     private func receive(_ batch: CallBatch, completion: @escaping (Result<[UInt8], PeerRejection>) -> Void) {
         guard let active else {
+            if !hasLeft, let answer = CandidateCheck.answer(batch, as: membership.own, contradiction: contradiction) {
+                return completion(.success(answer.encoded))
+            }
             return reject("the cluster is not bootstrapped on \(dependencies.settings.nodeID) yet", completion)
         }
         // If the sender has a different cluster configuration, none of the requests in its message is executed, and the
