@@ -73,6 +73,19 @@ import Testing
         #expect(group.request(.add("node-2"), at: 0) == "node-2: connection refused")
     }
 
+    /// The first member has the default N of 3, as after a restart without its flag.
+    @Test("A change is refused if it would give the cluster another N than the flag of a member")
+    func contradictingMember() throws {
+        let group = try MemberGroup.bootstrapped(2)
+        group.nodes[1].contradiction = { $0.quorums.replicas == 2 ? nil : "--replication-n is 2" }
+        try group.restart(1)
+        try addCandidate(to: group)
+        let refusal = group.request(.add("node-3"), at: 0) ?? ""
+        #expect(refusal.hasPrefix("node-2: ") && refusal.contains("--replication-n is 2"))
+        group.run(milliseconds: 5_000)
+        try group.restart(1)
+    }
+
     @Test("The advice for a joining node that is dead is to cancel the change")
     func deadNewcomer() throws {
         let group = try MemberGroup.bootstrapped()

@@ -46,6 +46,8 @@ final class ChangeAgreement {
     /// Returns the address and identity of a node that waits to join this cluster; nil if that node has not contacted
     /// this one recently.
     var candidate: (NodeID) -> NodeDescription? = { _ in nil }
+    /// Returns how a cluster configuration contradicts this node's flags, as text for operators; nil if it does not.
+    var contradiction: (ClusterRecord) -> String? = { _ in nil }
     /// Called when all members have accepted a new cluster configuration. The callback switches this member to it.
     var onAgreed: (ClusterRecord) -> Void = { _ in }
 
@@ -137,6 +139,13 @@ extension ChangeAgreement {
         if let failed = next.failedMember, roster.liveness(of: failed) != .dead {
             let name = record.members[failed].nodeID
             return .refused("\(name) has answered it recently: stop \(name), or try again in some seconds")
+        }
+        // A member that stays refuses to begin a change whose N, R or W contradicts its flags. [Otherwise: the proposer
+        // was restarted without --replication-n, and raises N to its default. The other members cannot start again.]
+        if let own = roster.selfIndex, next.next?.members.contains(own) == true,
+            let why = contradiction(next.ending(cancelled: false, stores: \.storeID))
+        {
+            return .refused("it could not start again after this change: \(why)")
         }
         // A member that is recovering a lost disk refuses a new cluster configuration, which would list its new disk as
         // the valid one. [Otherwise: the member counts as recovered, and answers quorum reads from an empty disk.]

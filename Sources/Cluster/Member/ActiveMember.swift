@@ -166,11 +166,14 @@ extension ActiveMember {
         progressPoll = CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 
-    /// Sets the two callbacks that the consensus on membership changes needs. `candidate` looks up a node that asks to
-    /// join. `onAgreed` switches this node to the cluster configuration on which the members have agreed.
+    /// Sets the callbacks that the consensus on membership changes needs. `candidate` looks up a node that asks to
+    /// join. `contradiction` compares a cluster configuration with this node's flags. `onAgreed` switches this node to
+    /// the configuration on which the members have agreed.
     func connectAgreement(
-        candidate: @escaping (NodeID) -> NodeDescription?, onAgreed: @escaping (ClusterRecord) -> Void
+        candidate: @escaping (NodeID) -> NodeDescription?, contradiction: @escaping (ClusterRecord) -> String?,
+        onAgreed: @escaping (ClusterRecord) -> Void
     ) {
+        agreement.contradiction = contradiction
         agreement.candidate = candidate
         agreement.onAgreed = onAgreed
     }

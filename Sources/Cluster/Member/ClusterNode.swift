@@ -88,7 +88,7 @@ package final class ClusterNode {
             allHaveRecord: { [gossip] in gossip.allHaveRecord })
         self.active = active
         active.connectAgreement(
-            candidate: { [gossip] in gossip.candidate($0) },
+            candidate: { [gossip] in gossip.candidate($0) }, contradiction: contradiction,
             onAgreed: { [bootstrap] in bootstrap.replaceRecord(by: $0) })
         if recovery == RecoveryRow.complete(store) { active.recoveredStore = store }
         active.recoverIfReplaced(afterRollback: recovery == RecoveryRow.rolledBack(store))

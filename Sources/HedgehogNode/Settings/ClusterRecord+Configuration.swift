@@ -17,6 +17,10 @@ extension ClusterRecord {
             (.hintWindow, hintWindowMilliseconds, cluster.hintWindowMilliseconds, "ms"),
         ]
         if let first = given.first(where: { cluster.fixedSettingsGiven.contains($0.0) && $0.stored != $0.given }) {
+            if previousHash != 0, [.replicas, .readQuorum, .writeQuorum].contains(first.0) {
+                return "--\(first.0.rawValue) is \(first.given), but with these members the cluster has "
+                    + "\(first.stored); remove the setting, or start all members with the same value"
+            }
             return Self.contradiction(first.0, "\(first.given)\(first.unit)", "\(first.stored)\(first.unit)")
         }
         return partitions == ours ? nil : Self.contradiction(.partitions, "\(ours)", "\(partitions)")
