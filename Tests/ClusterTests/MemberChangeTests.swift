@@ -53,11 +53,12 @@ import Testing
         // of every partition correctly.
         #expect(group.member(1).partitionStates == [.ok: 16])
         #expect(group.member(0).record == nil)
-        #expect(group.member(0).bootstrapProblems[0].contains("has left the cluster"))
+        let advice = "has left the cluster: send requests to node-2 at node-2, node-3 at node-3;"
+        #expect(group.member(0).bootstrapProblems[0].contains(advice))
         #expect(group.read(at: 1) == "a")
         group.stop(0)
         try group.start(group.nodes[0])
-        #expect(group.member(0).hasLeft)
+        #expect(group.member(0).hasLeft && group.member(0).bootstrapProblems[0].contains(advice))
         #expect(group.write("b", at: 2) != nil)
     }
 

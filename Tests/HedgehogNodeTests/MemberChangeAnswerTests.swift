@@ -10,4 +10,16 @@ import Testing
         #expect(answer.status == 503 && answer.json["code"] as? String == "member_unavailable", "\(answer.text)")
         #expect(answer.text.contains("node-2: "))
     }
+
+    @Test("A node that has left answers clients with the addresses of the members")
+    func nodeHasLeft() throws {
+        let cluster = try TestCluster(of: 2)
+        cluster.poll(0, "begins the change") { $0.ask("DELETE", "/api/v1/cluster/nodes/node-2", [], [])?.status == 200 }
+        cluster.poll(1, "leaves") { $0.get("/api/v1/tables")?.text.contains("has left") == true }
+        let answer = try #require(cluster.client(1).get("/api/v1/tables"))
+        let port = try #require(cluster.nodes[0]).port
+        let error = answer.json["error"] as? String ?? ""
+        #expect(answer.status == 503 && answer["Retry-After"] == nil)
+        #expect(error.hasPrefix("node-2 has left the cluster: send requests to node-1 at 127.0.0.1:\(port);"))
+    }
 }

@@ -21,7 +21,10 @@ package final class ClusterNode {
     /// until the cluster is bootstrapped.
     private(set) var active: ActiveMember?
     /// Whether this node was removed from the cluster. Then it serves no clients any more.
-    package private(set) var hasLeft = false
+    package var hasLeft: Bool { remainingMembers != nil }
+    /// The members that the cluster had when this node left it, with their addresses, as text for clients; nil if this
+    /// node has not left.
+    private var remainingMembers: String?
 
     /// Creates the cluster part of a node that is starting. `rows` is the cluster metadata from the node's disk.
     /// `contradiction` compares the configuration that all members share with this node's own settings, and returns an
@@ -76,10 +79,7 @@ package final class ClusterNode {
     /// proposed next cluster configuration that this node has accepted.
     private func activate(_ record: ClusterRecord, isNew: Bool, recovery: [UInt8]?, accepted: [UInt8]?) {
         precondition(active == nil, "a cluster was bootstrapped twice")
-        guard record.member(dependencies.settings.nodeID) != nil else {
-            hasLeft = true
-            return
-        }
+        guard record.member(dependencies.settings.nodeID) != nil else { return leave(record) }
         membership.adopt(record, isNew: isNew)
         dependencies.time.adopt(record, isDead: membership.isDead)
         let store = membership.own.storeID
@@ -100,7 +100,7 @@ package final class ClusterNode {
     /// members according to the previous configuration, because some of them may not have the new one yet.
     private func replaceRecord(by record: ClusterRecord) {
         guard let active, record.member(dependencies.settings.nodeID) != nil else {
-            hasLeft = true
+            leave(record)
             dependencies.observer.noted(.changed(record))
             return gossip.spreadRecord()
         }
@@ -112,6 +112,12 @@ package final class ClusterNode {
         active.replaceRecord(by: record)
         active.recoverIfReplaced(afterRollback: false)
         gossip.spreadRecord()
+    }
+
+    private func leave(_ record: ClusterRecord) {
+        remainingMembers = record.nodeIDs.map { nodeID in
+            membership.address(of: nodeID).map { "\(nodeID) at \($0)" } ?? nodeID.description
+        }.joined(separator: ", ")
     }
 
     private func persist(_ member: PersistedMember) {
@@ -316,9 +322,11 @@ extension ClusterNode {
 
     /// The reasons why this node serves no clients, in sentences; empty while it serves them.
     package var bootstrapProblems: [String] {
-        if hasLeft {
-            let nodeID = dependencies.settings.nodeID
-            return ["\(nodeID) has left the cluster: stop it; to add it again, delete its data directory first"]
+        if let remainingMembers {
+            return [
+                "\(dependencies.settings.nodeID) has left the cluster: send requests to \(remainingMembers); stop this "
+                    + "node, and to add it again, delete its data directory first"
+            ]
         }
         guard active == nil else { return [] }
         return [bootstrap.problem ?? "the cluster is not bootstrapped yet"] + gossip.problems

@@ -13,7 +13,7 @@ extension API {
     }
 
     func addNode(_ exchange: Exchange) throws(Failure) {
-        guard node.member.isBootstrapped else { throw .notBootstrapped(node.clusterProblem) }
+        try requireMembership()
         let body = try AddNodeBody(jsonBody: takeBody(exchange), required: #""node" that is the id of the new node"#)
         let nodeID = try Self.nodeID(body.node, among: nil)
         guard let replaced = body.replace else { return request(.add(nodeID), "\(nodeID) is joining", exchange) }

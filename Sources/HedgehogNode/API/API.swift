@@ -119,7 +119,13 @@ final class API: RequestHandler {
     }
 
     private func requireCluster(of route: Route) throws(Failure) {
-        if route.needsCluster, !node.member.isBootstrapped { throw .notBootstrapped(node.clusterProblem) }
+        if route.needsCluster { try requireMembership() }
+    }
+
+    func requireMembership() throws(Failure) {
+        guard !node.member.isBootstrapped else { return }
+        if node.member.hasLeft, let problem = node.clusterProblem { throw .hasLeft(problem) }
+        throw .notBootstrapped(node.clusterProblem)
     }
 
     private func dispatch(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {

@@ -386,6 +386,10 @@ extension Failure {
         return failure
     }
 
+    /// The error of a node that was removed from its cluster. `problem` names the members. There is no time after which
+    /// a client should try this node again.
+    static func hasLeft(_ problem: String) -> Failure { Failure(.notReady, problem) }
+
     static var catalogUnknown: Failure {
         var failure = Failure(
             .notReady,
