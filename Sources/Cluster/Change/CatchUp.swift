@@ -135,7 +135,7 @@ final class CatchUp {
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .copy(bytesPerSecond: dependencies.settings.copiedBytesPerSecond)
         ) { [self] in ended($0, with: peer) }
-        session.passesFences = fencesNeedFailedMember
+        session.passesFences = fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
         self.session = session
         session.start()
     }

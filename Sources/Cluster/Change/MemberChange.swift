@@ -134,7 +134,8 @@ extension ClusterRecord {
         members: [Member], current: MemberSet, next: MemberSet?, replicas: Int, stores: (Member) -> StoreID
     ) -> ClusterRecord {
         let listed = members.enumerated().map { index, member in
-            let keepsStore = member.hasFailed || MemberIndex(index) == failedMember
+            let keepsStore = (member.hasFailed || MemberIndex(index) == failedMember)
+                && !PlantedFault.storeOfFailedMemberListed.isPlanted
             return Member(
                 nodeID: member.nodeID, storeID: keepsStore ? member.storeID : stores(member),
                 hasFailed: member.hasFailed)

@@ -40,6 +40,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case changeEndsEarly = "change-ends-early"
     case copiedFromOneReplica = "copied-from-one-replica"
     case formerMarkKept = "former-mark-kept"
+    case storeOfFailedMemberListed = "store-of-failed-member-listed"
+    case copyWaitsForFailedMember = "copy-waits-for-failed-member"
     case loneMemberDecides = "lone-member-decides"
     case acceptedRecordIgnored = "accepted-record-ignored"
     case absentForOneReplica = "absent-for-one-replica"

@@ -21,6 +21,7 @@ struct Mutants {
         .formerMarkKept: .changingMembers,
         .copiedFromOneReplica: .newestItemOnLeavingMember, .loneMemberDecides: .membersRemoveEachOther,
         .acceptedRecordIgnored: .proposerFailsAfterDecision, .absentForOneReplica: .removedMemberIsAsked,
+        .storeOfFailedMemberListed: .removalOfEmptyDiskCancelled, .copyWaitsForFailedMember: .fenceNeedsFailedMember,
         .nonvoterAcknowledges: .diskLostAfterFence, .fencesNotSettled: .recoveryBesideFence,
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,

@@ -113,6 +113,47 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
+    /// Tests that the record does not list the new disk of a failed member. [Otherwise: the member's removal is
+    /// cancelled, and it restarts during its recovery. It takes its empty disk for complete, and answers reads.]
+    func cancelRemovalOfEmptyDisk() {
+        let (a, c) = (nodes[0], nodes[2])
+        putEverywhere("a", item)
+        c.kill()
+        // Neither B's copying nor C's recovery proceeds while the network holds these calls back.
+        network.holds = { $0.asksToSettle && $0.from != a.index }
+        begin(.remove(c.id), at: a)
+        wait(until: "the removal is in force") { a.member?.record?.next != nil }
+        c.loseDisk()
+        c.start()
+        wait(until: "the new disk is known") { a.member?.members.contains(where: \.isRecovering) == true }
+        begin(.cancel, at: a)
+        wait(until: "the removal is cancelled") { isStable(c, epoch: 3) }
+        c.kill()
+        c.start()
+        if c.member?.isRecovering == false { checker.fail("a node with an empty disk has skipped its recovery") }
+        network.holds = nil
+        network.release()
+    }
+
+    /// Tests that a fence which cannot be settled without a failed member does not hold up that member's removal.
+    /// [Otherwise: with R = 3, B has granted a fence when A fails. B refuses to copy an older write from C, for ever.]
+    func removeMemberThatFenceNeeds() {
+        let (a, b, c) = (nodes[0], nodes[1], nodes[2])
+        waitForConditionalWrites()
+        putEverywhere("a", item)
+        isolate(c)
+        wait(for: item.put("w", at: c, .eventual))
+        guard let newest = item.stored(on: c)?.version.clock else { return }
+        a.kill()
+        let fence = Version(clock: HybridTimestamp(rawValue: newest.rawValue + 1), writeID: 1)
+        b.store?.submit(fence: fence, at: RowPlace(table: item.subject.table.id, key: item.subject.key)) { _ in }
+        run(milliseconds: 100)
+        network.reconnectAll()
+        begin(.remove(a.id), at: b)
+        wait(until: "the failed member is removed") { [b, c].allSatisfy { isStable($0, epoch: 3) } }
+        wait(for: item.get(at: b))
+    }
+
     /// Tests that a strong read reports an item as absent only after a majority of the replicas has answered.
     /// [Otherwise: with R = 1 and W = 3, a member is cut off from the others, which remove it and then store a new
     /// item. A client asks the removed member, which answers from its own replica that there is no such item.]

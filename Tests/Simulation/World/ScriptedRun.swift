@@ -34,6 +34,8 @@ final class ScriptedRun {
         case .readByOutdatedMember: readAtOutdatedMember()
         case .membersRemoveEachOther: removeEachOther()
         case .proposerFailsAfterDecision: loseProposerAfterDecision()
+        case .removalOfEmptyDiskCancelled: cancelRemovalOfEmptyDisk()
+        case .fenceNeedsFailedMember: removeMemberThatFenceNeeds()
         case .removedMemberIsAsked: askRemovedMember()
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()

@@ -22,6 +22,10 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a member proposes a membership change, switches to the new list of members, and fails
     /// before any other member has switched.
     case proposerFailsAfterDecision = "proposer-fails-after-decision"
+    /// Simulated situation: a failed member returns with an empty disk, and its removal is cancelled.
+    case removalOfEmptyDiskCancelled = "removal-of-empty-disk-cancelled"
+    /// Simulated situation: a failed member is removed while a conditional write that needs it is undecided.
+    case fenceNeedsFailedMember = "fence-needs-failed-member"
     /// Simulated situation: a member is removed because it seems to have failed, but it runs and is asked for an item.
     case removedMemberIsAsked = "removed-member-is-asked"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
@@ -244,6 +248,8 @@ extension Scenario {
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
+        case .removalOfEmptyDiskCancelled: faults.losesDisks = true
+        case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked: (members, readQuorum, writeQuorum) = (4, 1, 3)
