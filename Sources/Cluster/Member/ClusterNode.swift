@@ -61,6 +61,9 @@ package final class ClusterNode {
         let accepted = rows[.nextRecord]
         bootstrap.onBootstrapped = { [unowned self] in
             self.activate($0, isNew: $1, recovery: recovery, accepted: accepted)
+            // A joining node counts in no quorum until a member has answered its heartbeat, and the strong operations
+            // of a single member need the second node. So it does not wait for the next heartbeat interval.
+            if $0.next != nil { self.gossip.spreadRecord() }
         }
         bootstrap.onChanged = { [unowned self] in self.replaceRecord(by: $0) }
         if let record = bootstrap.bootstrapped {
