@@ -22,7 +22,7 @@ TESTS = [
          (count("ROUNDS", 20, "how many disks are lost"), count("ITEMS", 5000, "items that stay unchanged"), SEED),
          products=("check-history",)),
     Test("change-test", "members", "members are added and removed under load; strong operations stay linearizable",
-         (count("ROUNDS", 3, "how often two members are added and two removed"), SEED), products=("check-history",)),
+         (count("ROUNDS", 3, "how often members are added, removed and replaced"), SEED), products=("check-history",)),
     Test("rot", "rot", "bits flip in the table files of three running nodes, which repair one another",
          (count("ROUNDS", 10, "how often each node is hit"), count("ITEMS", 20000, "items", minimum=1000))),
     Test("outage", "outage", "one of three nodes is down under load; hints are delivered after its return",
