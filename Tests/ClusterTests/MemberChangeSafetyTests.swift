@@ -33,6 +33,7 @@ import Testing
         for (index, node) in group.nodes.enumerated() {
             let status = try #require(group.member(index).changeStatus)
             #expect(node.store.state.items.count - before[index] == Int(status.ownProgress.items))
+            #expect(status.problem?.contains("have the new cluster record") != true)
         }
         #expect(group.nodes.map(\.store.state.items.count) != before)
     }

@@ -99,6 +99,7 @@ final class CatchUp {
             return problem = "waiting for \(names.joined(separator: ", ")) to answer or to recover"
         }
         lastPeer = peer
+        if beganAt == nil { problem = "copying its partitions" }
         let began = beganAt ?? now
         beganAt = began
         guard needsSettledFences else { return compare(with: peer) }
