@@ -212,6 +212,19 @@ extension Call {
         return call
     }
 
+    static func replayHints(for node: String) -> Call {
+        var call = Call(.post, ["api", "v1", "debug", "replay-hints", node])
+        call.isForOneNode = true
+        return call
+    }
+
+    /// Returns the request so that it is signed with the cluster secret; the request itself if the secret is nil.
+    func signed(with secret: ClusterSecret?) -> Call {
+        var call = self
+        call.secret = secret
+        return call
+    }
+
     /// Requests the spans that one node holds of one trace or of one client request.
     static func traces(_ subject: TraceSubject) -> Call {
         var call = Call(.get, ["api", "v1", "debug", "traces"])
@@ -252,8 +265,7 @@ extension Call {
     private static func admin(
         _ name: String, _ body: [UInt8], _ secret: ClusterSecret?, isForOneNode: Bool = false
     ) -> Call {
-        var call = Call(.post, ["internal", "v1", "admin", name], body: body)
-        call.secret = secret
+        var call = Call(.post, ["internal", "v1", "admin", name], body: body).signed(with: secret)
         call.isForOneNode = isForOneNode
         return call
     }

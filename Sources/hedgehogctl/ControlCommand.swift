@@ -32,8 +32,8 @@ struct ControlCommand: ParsableCommand {
                 name: "Cluster",
                 subcommands: [
                     StatusCommand.self, ReadyCommand.self, ClusterStatusCommand.self, ClusterNodesCommand.self,
-                    ReplicaNodesCommand.self, HintsCommand.self, TraceCommand.self, BenchCommand.self,
-                    AddNodeCommand.self, RemoveNodeCommand.self, CancelChangeCommand.self,
+                    ReplicaNodesCommand.self, HintsCommand.self, ReplayHintsCommand.self, TraceCommand.self,
+                    BenchCommand.self, AddNodeCommand.self, RemoveNodeCommand.self, CancelChangeCommand.self,
                     AcceptDataLossCommand.self, AbortBootstrapCommand.self, AbandonFormationCommand.self,
                 ]),
             CommandGroup(

@@ -14,9 +14,10 @@ struct AddNodeCommand: ShowingCommand {
     @OptionGroup var place: NodePlace
     @Option(help: "The id of a member that the new node replaces. It may have failed for good.") var replace: String?
     @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .addNode(place.node, replacing: replace) }
+    func call() throws -> Call { Call.addNode(place.node, replacing: replace).signed(with: try admin.secret()) }
 
     func run() throws {
         try show { _ in
@@ -40,9 +41,10 @@ struct RemoveNodeCommand: ShowingCommand {
 
     @OptionGroup var place: NodePlace
     @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .removeNode(place.node) }
+    func call() throws -> Call { Call.removeNode(place.node).signed(with: try admin.secret()) }
 
     func run() throws {
         try show { _ in
@@ -60,7 +62,8 @@ struct CancelChangeCommand: ShowingCommand {
             afterwards. A node that was being added needs an empty data directory before it can be added again.
             """)
 
+    @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .cancelChange }
+    func call() throws -> Call { Call.cancelChange.signed(with: try admin.secret()) }
 }

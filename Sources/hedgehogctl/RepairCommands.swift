@@ -24,6 +24,19 @@ struct HintsCommand: CallingCommand {
     }
 }
 
+struct ReplayHintsCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration = CommandConfiguration(
+        commandName: "replay-hints", abstract: "Make the node send its hints for one member at once.",
+        discussion: "Each node holds its own hints, so run this against the node that has them (--url).")
+
+    @OptionGroup var place: NodePlace
+    @OptionGroup var admin: AdminOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() throws -> Call { Call.replayHints(for: place.node).signed(with: try admin.secret()) }
+}
+
 struct AcceptDataLossCommand: ShowingCommand {
     typealias Answer = Confirmation
     static let configuration = CommandConfiguration(

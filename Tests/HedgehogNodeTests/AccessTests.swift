@@ -65,6 +65,14 @@ import Testing
         #expect(text.contains("\n" + table + "\n"))
     }
 
+    private func path(_ row: Row) throws -> String {
+        try #require(row.route.template).replacing("{name}", with: "t").replacing("{key}", with: "k")
+    }
+
+    private func expect(_ status: Int?, isAdmitted: Bool, _ row: Row, _ credential: String) {
+        #expect(status.map { $0 != 401 && $0 != 403 } == isAdmitted, "\(row.name) with \(credential): \(status ?? 0)")
+    }
+
     @Test("Every route admits exactly the credentials that the table allows")
     func matrix() throws {
         let secret = try TestDirectory.privateFile("s3cret\n")
@@ -72,14 +80,96 @@ import Testing
         let node = try TestNode([.clusterSecretFile: secret.path, .authTokenFile: tokens.path])
         let signer = MessageSigner(try #require(ClusterSecret(Array("s3cret".utf8))))
         for row in Self.rows {
-            let path = try #require(row.route.template).replacing("{name}", with: "t").replacing("{key}", with: "k")
             for credential in Credential.allCases {
                 let status = credential == .secret
-                    ? signedStatus(node, signer, row.method.name, path)
-                    : node.client().ask(row.method.name, path, credential.fields, [0x78])?.status
-                let isAdmitted = status.map { $0 != 401 && $0 != 403 }
-                #expect(isAdmitted == row.admits(credential), "\(row.name) with \(credential): \(status ?? 0)")
+                    ? signedStatus(node, signer, row.method.name, try path(row))
+                    : node.client().ask(row.method.name, try path(row), credential.fields, [0x78])?.status
+                expect(status, isAdmitted: row.admits(credential), row, credential.rawValue)
             }
+        }
+    }
+
+    @Test("An unknown token opens no route, and an admin token for some tables only theirs", arguments: [true, false])
+    func limitedTokens(hasSecret: Bool) throws {
+        let secret = try TestDirectory.privateFile("s3cret\n")
+        let tokens = try TestDirectory.privateFile(
+            Self.line("own", .admin, prefix: "t") + Self.line("other", .admin, prefix: "u"))
+        var settings: [Setting: String] = [.authTokenFile: tokens.path]
+        if hasSecret { settings[.clusterSecretFile] = secret.path }
+        let node = try TestNode(settings)
+        for row in Self.rows {
+            let isOpen = row.admits(.none)
+            let listsTables = row.route.template == "/api/v1/tables"
+            let admitted = [
+                "guessed": isOpen, "other": isOpen || listsTables,
+                "own": isOpen || listsTables || row.name.contains("{name}"),
+            ]
+            for (name, isAdmitted) in admitted {
+                let fields = ["Authorization: Bearer \(name)-token"]
+                let status = node.client().ask(row.method.name, try path(row), fields, [0x78])?.status
+                expect(status, isAdmitted: isAdmitted, row, name)
+            }
+        }
+    }
+
+    /// Whether the request changes the cluster or a node, and not items or tables.
+    private func isCommand(_ row: Row) -> Bool { row.method != .get && !row.name.contains("/api/v1/tables") }
+
+    @Test("With a secret and no tokens, commands need a signature, and all other routes are open")
+    func secretAlone() throws {
+        let secret = try TestDirectory.privateFile("s3cret\n")
+        let node = try TestNode([.clusterSecretFile: secret.path])
+        let signer = MessageSigner(try #require(ClusterSecret(Array("s3cret".utf8))))
+        let forger = MessageSigner(try #require(ClusterSecret(Array("guessed".utf8))))
+        for row in Self.rows {
+            let (method, path) = (row.method.name, try path(row))
+            expect(node.client().ask(method, path, [], [0x78])?.status, isAdmitted: !isCommand(row), row, "nothing")
+            expect(signedStatus(node, forger, method, path), isAdmitted: !isCommand(row), row, "another secret")
+            expect(signedStatus(node, signer, method, path), isAdmitted: true, row, "the secret")
+        }
+    }
+
+    @Test("With neither tokens nor a secret, programs on the node's machine may give commands, and web pages not")
+    func neither() throws {
+        let node = try TestNode([.corsOrigin: "*"])
+        for row in Self.rows {
+            let (method, path) = (row.method.name, try path(row))
+            expect(node.client().ask(method, path, [], [0x78])?.status, isAdmitted: true, row, "nothing")
+            let status = node.client().ask(method, path, ["Origin: https://example.com"], [0x78])?.status
+            expect(status, isAdmitted: !isCommand(row), row, "an origin")
+        }
+    }
+
+    @Test("A signed message that arrives twice is refused and counted")
+    func replay() throws {
+        let secret = try TestDirectory.privateFile("s3cret\n")
+        let node = try TestNode([.clusterSecretFile: secret.path])
+        let signer = MessageSigner(try #require(ClusterSecret(Array("s3cret".utf8))))
+        let path = "/internal/v1/gossip"
+        #expect(signedStatus(node, signer, "POST", path) == 400)
+        let fields = [signer.sign([0x78], path: path, to: "node").headerLine]
+        #expect((0..<3).map { _ in node.client().ask("POST", path, fields, [0x78])?.status } == [400, 403, 403])
+        let page = try #require(node.client().get("/metrics")).text
+        #expect(page.contains(#"hedgehog_peer_messages_refused_total{reason="replayed"} 2\#n"#))
+    }
+
+    @Test("Spans have the name of the client, and neither spans nor metrics have a token or the secret")
+    func telemetry() throws {
+        let secret = try TestDirectory.privateFile("s3cret\n")
+        let tokens = try TestDirectory.privateFile(Self.clients)
+        let node = try TestNode([.clusterSecretFile: secret.path, .authTokenFile: tokens.path])
+        let client = node.client()
+        let secrets = ["Authorization: Bearer write-token", "Authorization: Bearer x-token", "X-Cluster-Secret: s3cret"]
+        for field in secrets {
+            _ = client.get("/api/v1/tables", [field, "X-Request-ID: seen"])
+            _ = client.ask("POST", "/internal/v1/admin/backup", [field, "X-Request-ID: seen"], [0x78])
+        }
+        let traces = try #require(client.get("/api/v1/debug/traces?request_id=seen", Credential.read.fields)).text
+        #expect(traces.contains(#"{"key":"hedgehog.client","value":"write"}"#), "\(traces)")
+        let metrics = try #require(client.get("/metrics", Credential.read.fields))
+        #expect(metrics.status == 200)
+        for page in [traces, metrics.text] {
+            #expect(!page.contains("write-token") && !page.contains("x-token") && !page.contains("s3cret"))
         }
     }
 

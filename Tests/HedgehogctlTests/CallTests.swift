@@ -1,4 +1,6 @@
 import ArgumentParser
+import Authentication
+import Foundation
 import HTTPClient
 @testable import hedgehogctl
 import Testing
@@ -18,6 +20,18 @@ import Testing
         #expect(Call.replicaNodes("t", key).target == "/api/v1/debug/replica-nodes?table=t&key=" + encoded)
         #expect(Call.get(key, "k", .strong).target == "/api/v1/tables/\(encoded)/items/k?consistency=strong")
         #expect(Call.scan("t", ScanRange(prefix: key)).target == "/api/v1/tables/t/items?prefix=" + encoded)
+    }
+
+    @Test("Commands of operators are signed with the cluster secret", arguments: [
+        ["add-node", "n"], ["remove-node", "n"], ["cancel-change"], ["replay-hints", "n"],
+    ])
+    func signed(arguments: [String]) throws {
+        let path = NSTemporaryDirectory() + "secret-" + UUID().uuidString
+        let file = FileManager.default
+        #expect(file.createFile(atPath: path, contents: Data("s3cret".utf8), attributes: [.posixPermissions: 0o600]))
+        defer { try? file.removeItem(atPath: path) }
+        let command = try ControlCommand.parseAsRoot(arguments + ["--cluster-secret-file", path])
+        #expect(try (command as? any CallingCommand)?.call().secret != nil)
     }
 
     @Test("Every command sends the expected request", arguments: [
@@ -56,6 +70,7 @@ import Testing
             ["accept-data-loss", "node-2", "--yes"],
             "POST /internal/v1/admin/accept-data-loss {\"node\":\"node-2\"}"
         ),
+        (["replay-hints", "node-2"], "POST /api/v1/debug/replay-hints/node-2 "),
         (["abort-bootstrap"], "POST /internal/v1/admin/abandon-formation {}"),
         (["abandon-formation"], "POST /internal/v1/admin/abandon-formation {}"),
     ])

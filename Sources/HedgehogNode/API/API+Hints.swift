@@ -15,6 +15,7 @@ extension API {
     }
 
     private func replayHints(_ exchange: Exchange, of segment: Range<Int>) throws(Failure) {
+        try requireOperator(exchange)
         let bytes = try decode(segment, exchange.head, "node id", .invalidParameter)
         let name = String(repairing: bytes.span)
         guard let nodeID = NodeID(name), node.member.replayHints(of: nodeID) else {

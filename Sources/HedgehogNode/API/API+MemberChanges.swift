@@ -13,6 +13,7 @@ extension API {
     }
 
     func addNode(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
         try requireMembership()
         let body = try AddNodeBody(jsonBody: takeBody(exchange), required: #""node" that is the id of the new node"#)
         let nodeID = try Self.nodeID(body.node, among: nil)
@@ -22,9 +23,15 @@ extension API {
     }
 
     func removeNode(_ exchange: Exchange, _ segment: Range<Int>) throws(Failure) {
+        try requireOperator(exchange)
         let name = try decode(segment, exchange.head, "node id", .invalidParameter)
         let nodeID = try Self.nodeID(String(repairing: name.span), among: node.member.record?.nodeIDs ?? [])
         request(.remove(nodeID), "\(nodeID) is leaving", exchange)
+    }
+
+    func cancelChange(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
+        request(.cancel, "the change is being undone", exchange)
     }
 
     /// Parses a node id. Throws if the text is no valid node id, or if the node is not one of `members`; nil allows
@@ -34,7 +41,7 @@ extension API {
         throw .noSuchMember(text, others: members ?? [])
     }
 
-    func request(_ change: MemberChange, _ effect: String, _ exchange: Exchange) {
+    private func request(_ change: MemberChange, _ effect: String, _ exchange: Exchange) {
         node.member.request(change) { refusal in
             guard exchange.isOpen else { return }
             if let refusal { return exchange.fail(.changeRefused(refusal)) }

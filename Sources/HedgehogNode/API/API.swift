@@ -147,7 +147,7 @@ final class API: RequestHandler {
         case .metrics: try handleMetrics(exchange, context, scrapes)
         case .clusterNodes where exchange.head.method == .post: try addNode(exchange)
         case .clusterNode(let node): try removeNode(exchange, node)
-        case .memberChange: request(.cancel, "the change is being undone", exchange)
+        case .memberChange: try cancelChange(exchange)
         case .serviceDiscovery, .clusterStatus, .clusterNodes, .clusterTableCounts, .replicaNodes:
             try handleCluster(exchange, context)
         case .memberView(let node, let view): try relay(exchange, to: node, view)

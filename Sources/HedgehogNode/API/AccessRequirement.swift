@@ -11,7 +11,8 @@ enum AccessRequirement: Equatable {
     /// The client must be another node of the cluster, and prove that it knows the cluster secret, if there is one.
     case member
     /// The client must be an operator, who shows a token with the role admin or signs with the cluster secret. If a
-    /// node has neither tokens nor a secret, everyone on its own machine may use the route.
+    /// node has neither tokens nor a secret, everyone on its own machine may use the route. The route's handler
+    /// must call `requireOperator`.
     case `operator`
 }
 
@@ -24,9 +25,8 @@ extension Route {
         case .metrics, .serviceDiscovery: .metrics
         case .memberView(_, let view): view.route.requirement(method)
         case .replicate, .gossip: .member
-        case .abortBootstrap, .acceptDataLoss, .backUp, .restore: .operator
-        case .replayHints, .clusterNode, .memberChange: .role(.admin)
-        case .clusterNodes where method == .post: .role(.admin)
+        case .abortBootstrap, .acceptDataLoss, .backUp, .restore, .replayHints, .clusterNode, .memberChange: .operator
+        case .clusterNodes where method == .post: .operator
         default: .role(method == .get || method == .head ? .read : .write)
         }
     }

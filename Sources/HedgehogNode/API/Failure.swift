@@ -435,7 +435,7 @@ extension Failure {
     }
 
     static let originNotAllowed = Failure(
-        .forbidden, "internal routes reject requests that carry an Origin header")
+        .forbidden, "routes for nodes and operators reject requests that carry an Origin header")
 
     static let onlyFromLoopback = Failure(
         .forbidden,
