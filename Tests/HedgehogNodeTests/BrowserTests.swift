@@ -33,6 +33,7 @@ import Testing
         #expect(ask(node, "GET", "/api/v1/tables", "DB.example.com:443")?.status == 200)
         #expect(ask(node, "GET", "/api/v1/tables", "other.example.com")?.status == 200)
         #expect(ask(node, "GET", "/api/v1/tables", "example.com")?.status == 403)
+        #expect(node.client().get("/metrics")?.text.contains(#"access_refused_total{reason="host"} 1\#n"#) == true)
         #expect(ask(try TestNode([.allowedHosts: "*"]), "GET", "/api/v1/tables", "example.com")?.status == 200)
     }
 
@@ -61,6 +62,7 @@ import Testing
         #expect(preflight["Access-Control-Allow-Methods"] == "GET, HEAD, PUT, PATCH, DELETE, OPTIONS")
         let allowed = preflight["Access-Control-Allow-Headers"]?.split(separator: ", ").map(String.init) ?? []
         #expect(Set(allowed).isSuperset(of: ["Authorization", "Content-Type", "If-Match", "Idempotency-Key"]))
+        #expect(allowed.contains("Content-Encoding"))
         let change = client.ask("POST", "/api/v1/tables", [Self.page], Array(#"{"name":"t"}"#.utf8))
         #expect(change?.status == 201)
         #expect(change?["Access-Control-Expose-Headers"]?.contains("Retry-After") == true)

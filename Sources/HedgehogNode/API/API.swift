@@ -169,9 +169,9 @@ final class API: RequestHandler {
             fields.appendList("Allow", of: methods)
             guard node.configuration.browsers.allowsOrigin(of: exchange.head) else { return }
             fields.appendList("Access-Control-Allow-Methods", of: methods)
-            fields.append("Access-Control-Allow-Headers: Authorization, Content-Type, Idempotency-Key, If-Match, ")
-            fields.append("If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, baggage, traceparent, ")
-            fields.append("tracestate\r\n")
+            fields.append("Access-Control-Allow-Headers: Authorization, Content-Encoding, Content-Type, ")
+            fields.append("Idempotency-Key, If-Match, If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, ")
+            fields.append("baggage, traceparent, tracestate\r\n")
             fields.append("Access-Control-Max-Age: 86400\r\n")
         }
     }
