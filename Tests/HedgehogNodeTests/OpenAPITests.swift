@@ -19,6 +19,17 @@ import Testing
             names == ["name", "limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter"])
     }
 
+    @Test("The OpenAPI document lists 403 for exactly the routes that refuse a foreign Host")
+    func forbidden() throws {
+        let paths = try #require(document()["paths"] as? [String: [String: [String: Any]]])
+        for (path, operations) in paths {
+            guard let responses = operations["get"]?["responses"] as? [String: Any] else { continue }
+            let client = TestNode.shared.client()
+            client.send("GET \(path) HTTP/1.1\r\nHost: attacker.example\r\n\r\n")
+            #expect((client.receive()?.status == 403) == (responses["403"] != nil), "\(path)")
+        }
+    }
+
     @Test("Every request body in the OpenAPI document has an example")
     func examples() throws {
         let paths = try #require(document()["paths"] as? [String: [String: [String: Any]]])

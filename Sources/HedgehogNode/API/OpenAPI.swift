@@ -54,7 +54,9 @@ extension Route {
     /// knows the route, such as a request that arrives too slowly, is not listed for each route.
     fileprivate func failures(of method: Method) -> [Status] {
         var failures: [Status] = [.badRequest]
-        if requirement(method) != .none { failures += [.unauthorized, .forbidden] }
+        if requirement(method) != .none { failures.append(.unauthorized) }
+        // Every route but the health checks refuses a Host field that is not the node's.
+        if !isHealthCheck { failures.append(.forbidden) }
         if template?.contains("{") ?? false { failures.append(.notFound) }
         switch self {
         case .replicaNodes: failures.append(.notFound)
