@@ -1,3 +1,4 @@
+internal import Authentication
 package import Cluster
 package import Observability
 package import Reactor
@@ -125,7 +126,17 @@ package struct NodeConfiguration: Sendable {
         if let origin = sources.text(.tracesPerSecond)?.origin, origin != Setting.tracesPerSecond.environmentName {
             tracing.maximumTracesPerSecond = try sources.integer(.tracesPerSecond, default: 100, in: 0...1_000_000)
         }
+        try Self.checkKeyFiles(of: tracing)
         self.tracing = tracing
+    }
+
+    /// Throws if a private key for a collector of telemetry cannot be read, or if other users can read it.
+    private static func checkKeyFiles(of tracing: TracingSettings) throws(ConfigurationError) {
+        do throws(CredentialError) {
+            for path in tracing.collectors.compactMap(\.keyFile) { _ = try CredentialFile.read(path) }
+        } catch {
+            throw ConfigurationError("OTEL_EXPORTER_OTLP_CLIENT_KEY: \(error)")
+        }
     }
 
     /// An address at which other machines can reach this node; nil if only programs on its own machine can reach it.

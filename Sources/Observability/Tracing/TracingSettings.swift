@@ -95,9 +95,14 @@ package struct TracingSettings: Equatable, Sendable {
     /// Whether the settings of any collector contain secrets: a private key for TLS, a password or a query in the URL,
     /// or header fields, which usually carry a token.
     package var hasCredentials: Bool {
+        collectors.contains { $0.keyFile != nil || $0.shownURL != $0.url || !$0.headerLines.isEmpty }
+    }
+
+    /// The collectors to which the node exports spans, metrics or log lines.
+    package var collectors: [Collector] {
         var collectors = [metricsCollector, logsCollector].compactMap(\.self)
         if case .collector(let collector) = destination { collectors.append(collector) }
-        return collectors.contains { $0.keyFile != nil || $0.shownURL != $0.url || !$0.headerLines.isEmpty }
+        return collectors
     }
 
     package init() {}
