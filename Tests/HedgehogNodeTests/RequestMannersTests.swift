@@ -1,3 +1,4 @@
+import HTTP
 import Testing
 
 @testable import HedgehogNode
@@ -5,17 +6,17 @@ import Testing
 /// Tests of the rules that hold for all routes of the HTTP API, and of requests that count the items in a part of a
 /// table.
 @Suite(.sharedNode) struct RequestMannersTests {
-    @Test("Every route refuses a parameter that it does not know", arguments: [
-        "/", "/livez", "/readyz", "/metrics", "/sd/prometheus", "/api/v1/health", "/api/v1/tables", "/api/v1/tables/t",
-        "/api/v1/tables/t/count", "/api/v1/tables/t/items", "/api/v1/tables/t/items/k", "/api/v1/cluster/status",
-        "/api/v1/cluster/nodes", "/api/v1/cluster/table-counts", "/api/v1/debug/replica-nodes",
-        "/api/v1/debug/replication-backlog", "/api/v1/debug/traces",
-    ])
-    func unknownParameters(path: String) throws {
-        let answer = try #require(TestNode.shared.client().get(path + "?colour=red"))
-        #expect(answer.status == 400)
-        #expect(answer.json["code"] as? String == "invalid_parameter")
-        #expect((answer.json["error"] as? String)?.hasPrefix(#""colour" is not a parameter of this path"#) == true)
+    @Test("Every route refuses a parameter that it does not know, with each of its methods")
+    func unknownParameters() throws {
+        for route in Route.documented {
+            let path = try #require(route.template).replacing(/\{[a-z]+\}/, with: "x")
+            for method in route.methods where method != .head {
+                let answer = try #require(TestNode.shared.client().ask(method.name, path + "?colour=red"))
+                let error = answer.json["error"] as? String ?? ""
+                #expect(answer.status == 400 && answer.json["code"] as? String == "invalid_parameter", "\(path)")
+                #expect(error.hasPrefix(#""colour" is not a parameter of this path"#), "\(method.name) \(path)")
+            }
+        }
     }
 
     @Test("A count of a range counts exactly the items in it")

@@ -167,6 +167,7 @@ class TLSTest:
         self.cluster.make_table(TABLE)
         self._change_modes()
         node = self.cluster.node(1)
+        self._expiry(node)
         self._refusals(node)
         self._expired_peer(node)
         slow = socket.create_connection(node.address, timeout=WAIT_SECONDS)
@@ -241,12 +242,21 @@ class TLSTest:
             self.checks.expect(second.session_reused, "a session is resumed by its ticket")
         first.close()
 
+    def _expiry(self, node):
+        end = subprocess.run(["openssl", "x509", "-noout", "-enddate", "-in", self.certificates.path("node-1.pem")],
+                             capture_output=True, text=True, check=True).stdout.strip().partition("=")[2]
+        shown = metric(node, "hedgehog_tls_certificate_expiry_timestamp_seconds")
+        self.checks.expect(shown == ssl.cert_time_to_seconds(end), f"the metrics show the certificate's end, {end}")
+
     def _expect_refused(self, node, tls, name):
+        before = metric(node, "hedgehog_tls_handshakes_total", result="failed")
         try:
             answer = ask_once(node.address, "GET", "/readyz", tls=tls).status
         except (OSError, Unanswered) as error:
             answer = str(error)
         self.checks.expect(answer != 200, f"{name} is refused: {answer}")
+        failed = metric(node, "hedgehog_tls_handshakes_total", result="failed") - before
+        self.checks.expect(failed == 1, f"it is counted as one failed handshake: {failed:.0f}")
 
     def _heartbeat(self):
         """A heartbeat of node-2, as it arrives at a server of this test instead of at node-1."""
