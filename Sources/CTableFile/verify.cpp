@@ -5,7 +5,7 @@
 #include <cstring>
 #include <rocksdb/convenience.h>
 
-char *hedgehog_find_table_file_damage(const char *path) {
+char *hedgehog_verify_table_file(const char *path) {
     rocksdb::Status status = rocksdb::VerifySstFileChecksum(rocksdb::Options(), rocksdb::EnvOptions(), path);
-    return status.IsCorruption() ? strdup(status.ToString().c_str()) : nullptr;
+    return status.ok() ? nullptr : strdup(status.ToString().c_str());
 }

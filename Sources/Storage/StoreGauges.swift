@@ -20,6 +20,8 @@ package struct StoreGauges: Equatable, Sendable {
     package var lastFailure: String?
     /// Whether the data directory has damage that can be repaired only by replacing the whole directory.
     package var isBeyondRepair = false
+    /// False if the database is so damaged that it cannot even be opened for reading.
+    package var isReadable = true
     /// The size in bytes of the writes that wait in the commit queue.
     package var queuedBytes = 0
     package var maximumQueueBytes = 0

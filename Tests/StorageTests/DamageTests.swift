@@ -264,6 +264,22 @@ import Testing
         }
     }
 
+    @Test("A column family is copied or given up only while its file fails a later verification", arguments: [
+        Family.items, .hints,
+    ], [true, false])
+    func verification(family: Family, lasts: Bool) {
+        let second: UInt64 = 1_000_000_000
+        var families = DamagedFamilies()
+        var isCondemned: Bool { families.isBeyondRepair || families.nextToCopy != nil }
+        let place = DamagedPlace(reason: "IO error: While pread offset 19 len 7: /d/000017.sst: Input/output error")
+        families.insert(place, of: family, nowNanoseconds: 0)
+        #expect(families.removeIntact(nowNanoseconds: second - 1) { _ in true }.isEmpty && !isCondemned)
+        let intact = families.removeIntact(nowNanoseconds: second) { _ in lasts }
+        #expect(intact == (lasts ? [] : ["000017.sst"]) && isCondemned == lasts)
+        _ = families.removeIntact(nowNanoseconds: 3 * second) { _ in false }
+        #expect(families.isEmpty && !isCondemned)
+    }
+
     @Test("Of several copies of a column family, the one with the lowest number is complete")
     func names() {
         let names = FamilyNames(present: ["default", "meta", "items.12", "items.3", "index.1", "hints", "leaves"])

@@ -5,8 +5,8 @@ extern "C" {
 #endif
 
 /// Reads every block of a RocksDB table file from the file system, bypassing RocksDB's caches, and checks its checksum.
-/// Returns RocksDB's error message if the file is damaged, which the caller frees; otherwise NULL.
-char *hedgehog_find_table_file_damage(const char *path);
+/// Returns RocksDB's error message if the file is damaged or unreadable, which the caller frees; otherwise NULL.
+char *hedgehog_verify_table_file(const char *path);
 
 #ifdef __cplusplus
 }

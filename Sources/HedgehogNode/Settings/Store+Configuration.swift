@@ -28,13 +28,24 @@ extension Store {
             }
         }
         let quarantine = configuration.quarantine
+        // A store that replaces a damaged one needs the cluster's number of partitions, also without `--partitions`.
+        var partitions: Int {
+            let cluster = configuration.cluster
+            let replaced = cluster.fixedSettingsGiven.contains(.partitions) ? nil : quarantine.partitions
+            return replaced ?? cluster.partitions
+        }
         if quarantine.isUnfinished { try quarantine.moveStore() }
         do {
-            return try open(configuration.nodeID, configuration.cluster.partitions)
-        } catch StoreOpenError.damaged(_, let why) where configuration.mayReplaceStore {
-            StandardError.write("hedgehogdb: the store is damaged, and is moved to \(quarantine.folder): \(why)")
-            try quarantine.moveStore()
-            return try open(configuration.nodeID, configuration.cluster.partitions)
+            return try open(configuration.nodeID, partitions)
+        } catch StoreOpenError.damaged where configuration.mayReplaceStore {
+            // The store is opened once more before it is given up, because a disk may return wrong bytes only once.
+            do {
+                return try open(configuration.nodeID, partitions)
+            } catch StoreOpenError.damaged(_, let why) {
+                StandardError.write("hedgehogdb: the store is damaged, and is moved to \(quarantine.folder): \(why)")
+                try quarantine.moveStore()
+                return try open(configuration.nodeID, partitions)
+            }
         }
     }
 }

@@ -39,11 +39,9 @@ final class Committer {
     /// errors, the commit thread tests again whether it can write.
     private var harmlessErrors: UInt64 = 0
     private var compactions = CompactionSchedule()
-    /// The column families in which a compaction has met a damaged table file.
-    private var damagedFamilies: Set<Family> = []
-    /// The damaged column families that cannot be repaired by copying their readable rows to a new family: the keys of
-    /// the unreadable rows are stored nowhere else, so the node could not tell which rows the copy lacks.
-    private var uncopiedFamilies: Set<Family> = []
+    private var damagedFamilies = DamagedFamilies()
+    /// The column families that RocksDB does not compact, because they were damaged when it was last reopened.
+    private var uncompactedFamilies: Set<Family> = []
     /// The copy that is being made of a damaged column family and will replace it; nil while none is being made.
     private var copy: FamilyCopy?
     /// How many of the damaged blocks that reads have found were looked at by the commit thread.
@@ -366,7 +364,10 @@ extension Committer {
         }
         // After a compaction has found no space, RocksDB compacts nothing more until the database is reopened.
         if harmlessErrors > 0 { compactions.countUnknown() }
-        if health.fault != nil || harmlessErrors > 0 { outcome.reopened = reopenIfPossible(nowNanoseconds: now) }
+        verifyDamage(nowNanoseconds: now)
+        if health.fault != nil || harmlessErrors > 0 || !uncompactedFamilies.allSatisfy(damagedFamilies.all.contains) {
+            outcome.reopened = reopenIfPossible(nowNanoseconds: now)
+        }
         if harmlessErrors == 0 { compact(nowNanoseconds: now) }
         // The store reserves disk space with placeholder files, which it deletes when the disk is full. It does not
         // create them again while a compaction runs on a full disk, because the compaction needs that space.
@@ -443,14 +444,15 @@ extension Committer {
     private func reopen() -> CommitOutcome.Reopened? {
         endCopy()
         do throws(StoreOpenError) {
-            try engine.reopen(damagedFamilies: damagedFamilies)
+            uncompactedFamilies = damagedFamilies.all
+            try engine.reopen(damagedFamilies: uncompactedFamilies)
             let loaded = try LoadedState(
                 reading: Self.require(engine.commitThreadDatabase), directory: engine.directory,
                 partitions: options.partitions)
             resume(with: loaded)
             return CommitOutcome.Reopened(tables: loaded.tables, meta: loaded.meta)
         } catch {
-            if case .damaged = error { cannotReopen = true }
+            cannotReopen = if case .damaged = error { true } else { false }
             health.fail(error)
             return nil
         }
@@ -479,8 +481,8 @@ extension Committer {
         now.diskReserveBytes = health.disk.reserveBytes
         now.blockCacheBytes = engine.blockCacheUsedBytes
         now.reopens = reopens
-        now.isBeyondRepair = cannotReopen || !uncopiedFamilies.isEmpty
-            || !damagedFamilies.isSubset(of: FamilyCopy.possibleFamilies)
+        now.isBeyondRepair = cannotReopen || damagedFamilies.isBeyondRepair
+        now.isReadable = !cannotReopen || engine.commitThreadDatabase != nil
         engine.commitThreadDatabase?.fill(&now)
         gauges.publish(now)
     }
@@ -495,7 +497,9 @@ extension Committer {
         guard failure.isCorruption else { return }
         let place = DamagedPlace(reason: failure.message)
         engine.damage.note(place)
-        guard let family = place.file.flatMap(database.family), damagedFamilies.insert(family).inserted else { return }
+        guard let family = place.file.flatMap(database.family),
+            damagedFamilies.insert(place, of: family, nowNanoseconds: monotonicNanoseconds())
+        else { return }
         // A compaction has met a damaged file, so RocksDB refuses writes until it is reopened. Reopening needs no
         // backoff: it turns off compactions of the damaged column family, so the failure cannot recur.
         health.reopenSoon()
@@ -507,10 +511,22 @@ extension Committer {
         let found = engine.damage.found
         guard found > examinedDamage else { return }
         examinedDamage = found
-        let names = Set(engine.damage.places.compactMap(\.file))
-        for file in database.tableFiles where names.contains(file.name) {
-            if let family = file.family, family != .items { damagedFamilies.insert(family) }
+        let places = engine.damage.places
+        for file in database.tableFiles {
+            guard let family = file.family, family != .items else { continue }
+            for place in places where place.file == file.name {
+                damagedFamilies.insert(place, of: family, nowNanoseconds: tickedAtNanoseconds)
+            }
         }
+    }
+
+    /// Reads the damaged table files again, and takes those that are intact after all off the lists of damage.
+    private func verifyDamage(nowNanoseconds: UInt64) {
+        guard copy == nil else { return }
+        let intact = damagedFamilies.removeIntact(nowNanoseconds: nowNanoseconds) { [engine] in
+            TableFile.findDamage(at: engine.directory + "/" + $0) != nil
+        }
+        engine.damage.removePlaces(in: intact)
     }
 
     /// Copies the next few rows from a column family with a damaged table file into a new column family. When all rows
@@ -529,7 +545,7 @@ extension Committer {
             switch progress {
             case .unfinished: break
             case .impossible:
-                uncopiedFamilies.insert(family)
+                damagedFamilies.markUncopied(family)
                 database.abandonCopy()
                 endCopy()
             case .complete:
@@ -544,8 +560,7 @@ extension Committer {
     }
 
     private func beginCopy(_ database: Database) throws(RocksFailure) {
-        let possible = damagedFamilies.intersection(FamilyCopy.possibleFamilies).subtracting(uncopiedFamilies)
-        guard let family = possible.first,
+        guard let family = damagedFamilies.nextToCopy,
             health.disk.hasRoom(forCopyOf: database.tableFileBytes(of: family))
         else { return }
         let begun = try FamilyCopy(of: family, in: database, partitions: options.partitions, damage: engine.damage)

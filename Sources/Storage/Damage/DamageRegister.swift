@@ -70,6 +70,11 @@ final class DamageRegister: Sendable {
         }
     }
 
+    /// Removes the known damage of table files that have passed a verification since.
+    func removePlaces(in files: Set<String>) {
+        entries.withLock { $0.places.removeAll { $0.file.map(files.contains) ?? false } }
+    }
+
     /// The rows that are damaged and still have to be restored from other replicas.
     var rows: Set<RowPlace> { entries.withLock { $0.rows } }
 

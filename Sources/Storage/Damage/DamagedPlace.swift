@@ -18,6 +18,10 @@ package struct DamagedPlace: Hashable, Sendable {
         offset = label.flatMap { words.indices.contains($0) ? UInt64(words[$0]) : nil }
     }
 
+    /// Whether a verification of the file finds this damage again if it lasts. It finds wrong checksums and unreadable
+    /// sectors, but not wrong contents with a right checksum.
+    var isVerifiable: Bool { reason.contains("checksum mismatch") || RocksFailure(message: reason).isDeviceError }
+
     /// Whether `other` describes the same damage on the disk. If the damaged file is known, only the file and the
     /// offset in it are compared, because the descriptions also name the reads that failed.
     func isSamePlace(as other: DamagedPlace) -> Bool {

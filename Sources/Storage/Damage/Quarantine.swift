@@ -24,14 +24,19 @@ package struct Quarantine {
     package var isUnfinished: Bool { access(unfinished, F_OK) == 0 }
 
     /// Whether a damaged store may be moved aside: other nodes hold its items, no earlier one is still there, and the
-    /// disk has room for the items a second time.
+    /// disk takes new files and has room for the items a second time. Waits for the disk.
     package var isPossible: Bool {
         guard !isOccupied, DurabilityFile(directory: directory).earlier?.hasReplicas == true else { return false }
         let bytes = storeFiles.reduce(UInt64(0)) { sum, name in
             var status = stat()
             return stat(directory + "/" + name, &status) == 0 ? sum + UInt64(status.st_size) : sum
         }
-        return DataDirectory.space(directory).map { $0.freeBytes > bytes } ?? false
+        return DataDirectory.space(directory)?.freeBytes ?? 0 > bytes && DataDirectory.takesFiles(directory)
+    }
+
+    /// The number of partitions of the store that was moved aside; nil if there is none, or if it is not known.
+    package var partitions: Int? {
+        DurabilityFile(directory: folder).earlier.flatMap { $0.partitions > 0 ? Int($0.partitions) : nil }
     }
 
     /// The names of the files that make up the store. Others in the data directory, such as a node's log, stay there.

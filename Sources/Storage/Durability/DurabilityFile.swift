@@ -53,11 +53,11 @@ final class DurabilityFile {
 
     /// Begins to track the sequence number of the last acknowledged write in the file `SYNCED`. When the database is
     /// next opened, that number shows whether writes were lost. `sequence` is RocksDB's last sequence number.
-    func begin(sequence: UInt64, hasReplicas: Bool, syncsAtIntervals: Bool) {
+    func begin(sequence: UInt64, hasReplicas: Bool, syncsAtIntervals: Bool, partitions: Int = 0) {
         syncedSequence = sequence
         record = DurabilityRecord(
             writtenSequence: sequence, machineRun: Self.machineRun, hasReplicas: hasReplicas,
-            syncsAtIntervals: syncsAtIntervals)
+            syncsAtIntervals: syncsAtIntervals, partitions: UInt16(partitions))
         openFile()
         write()
         // The file `SYNCED` was just rewritten to show that the store is open. Without a sync, a machine crash could

@@ -33,13 +33,15 @@ struct DurabilityRecord: Equatable {
     /// Whether the node acknowledges writes before they are synced to the disk. The last ones are then perhaps lost
     /// when the machine crashes.
     var syncsAtIntervals = false
+    /// The number of partitions of the store, which the store that replaces it after damage needs; 0 if unknown.
+    var partitions: UInt16 = 0
 }
 
-// The file `SYNCED` lets a starting node detect lost writes. Its layout, with sizes in bytes: magic (8); flags (8; bit
-// 0: closed cleanly, bit 1: other members hold copies, bit 2: writes are synced only at intervals); the last
-// acknowledged sequence number, the machine's boot id, number and size of the oldest write-ahead log needed, number of
-// the newest log, number and size of RocksDB's manifest (8 each); the XXH3 hash of all preceding bytes (8). Integers
-// are big-endian.
+// The file `SYNCED` lets a starting node detect lost writes. Its layout, with sizes in bytes: magic (8); number of
+// partitions (2); flags (6; bit 0: closed cleanly, bit 1: other members hold copies, bit 2: writes are synced only at
+// intervals); the last acknowledged sequence number, the machine's boot id, number and size of the oldest write-ahead
+// log needed, number of the newest log, number and size of RocksDB's manifest (8 each); the XXH3 hash of all preceding
+// bytes (8). Integers are big-endian.
 extension DurabilityRecord {
     private static let magic = Array("HEDGSYN1".utf8)
     static let encodedBytes = 80
@@ -47,7 +49,8 @@ extension DurabilityRecord {
     var encoded: [UInt8] {
         var bytes = Self.magic
         bytes.reserveCapacity(Self.encodedBytes)
-        bytes.appendBigEndian((isClosed ? 1 : 0) | (hasReplicas ? 2 : 0) | (syncsAtIntervals ? 4 : 0) as UInt64)
+        let flags: UInt64 = (isClosed ? 1 : 0) | (hasReplicas ? 2 : 0) | (syncsAtIntervals ? 4 : 0)
+        bytes.appendBigEndian(UInt64(partitions) << 48 | flags)
         for number in [
             writtenSequence, machineRun, oldestLog, oldestLogBytes, newestLog, manifestNumber, manifestBytes,
         ] { bytes.appendBigEndian(number) }
@@ -72,6 +75,6 @@ extension DurabilityRecord {
             writtenSequence: written, machineRun: machineRun, oldestLog: oldestLog, oldestLogBytes: oldestLogBytes,
             newestLog: newestLog, manifestNumber: manifestNumber, manifestBytes: manifestBytes,
             isClosed: flags & 1 != 0, hasReplicas: flags & 2 != 0,
-            syncsAtIntervals: flags & 4 != 0)
+            syncsAtIntervals: flags & 4 != 0, partitions: UInt16(flags >> 48))
     }
 }

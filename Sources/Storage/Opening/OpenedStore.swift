@@ -22,7 +22,7 @@ struct OpenedStore {
         loaded = try LoadedState(reading: database, directory: engine.directory, partitions: options.partitions)
         engine.durability.begin(
             sequence: database.sequence, hasReplicas: ClusterRecord.hasReplicas(stored: loaded.meta.cluster[.record]),
-            syncsAtIntervals: options.sync != .always)
+            syncsAtIntervals: options.sync != .always, partitions: options.partitions)
         durableSequence = database.sequence
         let meta = MetaReader(database: database, directory: engine.directory)
         let uptime = CumulativeUptime(earlierMilliseconds: try meta.number(MetaRow.uptime) ?? 0)

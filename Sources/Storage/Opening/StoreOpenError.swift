@@ -60,6 +60,8 @@ extension StoreOpenError: CustomStringConvertible {
                 + "the node, and it recovers them"
         case .inputOutput(let directory, let why):
             "the data directory \(directory) could not be opened: \(why); look for errors of the disk: dmesg | tail"
+                + (RocksFailure(message: why).isDeviceError
+                    ? "; if the error lasts, " + DiskAdvice.replaceDirectory(directory) : "")
         }
     }
 }

@@ -9,9 +9,10 @@ struct RocksFailure: Error, Equatable {
     var isIncomplete: Bool { message.hasPrefix("Result incomplete") }
     /// Whether a read failed because the disk returned wrong bytes, or because it cannot read a sector.
     var isCorruption: Bool {
-        message.hasPrefix("Corruption")
-            || message.hasPrefix("IO error: While pread") && message.contains("Input/output error")
+        message.hasPrefix("Corruption") || message.hasPrefix("IO error: While pread") && isDeviceError
     }
+    /// Whether the disk has reported an error (EIO). That may pass, and does not show that stored bytes are wrong.
+    var isDeviceError: Bool { message.contains("Input/output error") }
     var isNoSpace: Bool { message.contains("No space left on device") }
     var isReadOnly: Bool { message.contains("Read-only file system") }
 }

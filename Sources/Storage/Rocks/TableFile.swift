@@ -8,13 +8,14 @@ struct TableFile {
     /// Nil for a file of an unfinished copy of a column family.
     let family: Family?
 
-    /// Checks all blocks of a table file, including its index and its Bloom filter. Returns the first damage; nil if
-    /// there is none, or if a compaction has removed the file.
-    func findDamage(in directory: String) -> DamagedPlace? {
-        let path = directory + "/" + name
-        guard let message = hedgehog_find_table_file_damage(path) else { return nil }
+    /// Checks all blocks of a table file, including its index and its Bloom filter. Returns the first wrong or
+    /// unreadable block; nil if there is none, or if a compaction has removed the file.
+    static func findDamage(at path: String) -> DamagedPlace? {
+        guard let message = hedgehog_verify_table_file(path) else { return nil }
         defer { rocksdb_free(message) }
-        let place = DamagedPlace(reason: String(cString: message))
+        let failure = RocksFailure(message: String(cString: message))
+        guard failure.isCorruption || failure.isDeviceError else { return nil }
+        let place = DamagedPlace(reason: failure.message)
         return place.file == nil ? DamagedPlace(reason: "\(place.reason) in \(path)") : place
     }
 }
