@@ -40,8 +40,15 @@ package final class Node {
     private var descriptorCheckNanoseconds: UInt64 = 0
     private var lastingProblems = LastingProblems()
     /// Whether the node stops by itself to replace its damaged store. When `run` returns, the data directory is then
-    /// empty, and the caller should create and run another node with the same settings.
-    package private(set) var needsRestart = false
+    /// empty, and `successor` returns the node that goes on with it.
+    private var needsRestart = false
+    /// The signals to which the running node reacts.
+    private var signals: [ProcessSignal] = []
+    /// Collects signals from the moment at which a node begins to replace its store until its successor watches them.
+    private var pendingSignals: PendingSignals?
+    /// The settings of the last reload that succeeded; nil if there was none.
+    private var reloadedConfiguration: NodeConfiguration?
+    private let logDescriptor: Int32
 
     /// Stops the node from any thread. The first call lets running requests finish, like the signal SIGTERM; the second
     /// one stops the node at once. Calls after the end of `run` have no effect.
@@ -67,6 +74,7 @@ package final class Node {
         _ configuration: NodeConfiguration, logDescriptor: Int32 = 1, limits: HTTPServerLimits = HTTPServerLimits()
     ) throws {
         self.limits = limits
+        self.logDescriptor = logDescriptor
         loop = try EventLoop()
         ticker = Timer(loop: loop)
         let box = WeakNode()
@@ -84,7 +92,8 @@ package final class Node {
         }
         // A node that has replaced its damaged store only joins its cluster, and forms no new one. [Otherwise: the
         // stores of all nodes are damaged, and the nodes serve an empty database as if nothing had happened.]
-        if configuration.quarantine.isOccupied { configuration.cluster.bootstrapExpect = 0 }
+        configuration.hasReplacedStore = configuration.quarantine.isOccupied
+        if configuration.hasReplacedStore { configuration.cluster.bootstrapExpect = 0 }
         self.configuration = configuration
         metrics = NodeMetrics(configuration)
         do {
@@ -116,11 +125,17 @@ package final class Node {
         } catch {
             fail(StartError("\(error)"))
         }
+        self.signals = signals + (reloadSignal.map { [$0] } ?? [])
+        let arrived = pendingSignals.take()?.collect() ?? []
+        if !arrived.isDisjoint(with: signals) { stopping.signal() }
         // The node starts only after the event loop has polled for events once. That poll delivers a stop signal that
         // was sent before `run` was called, so a node that was stopped before it started never listens. Two nested
         // callbacks cause the delay: the loop polls between them.
         loop.enqueue {
-            self.loop.enqueue { self.begin() }
+            self.loop.enqueue {
+                self.begin()
+                if !arrived.isEmpty { self.reload() }
+            }
         }
         loop.run()
         // Closing the event loop waits for the worker threads, and these may hang in a read from the disk. So the
@@ -129,6 +144,19 @@ package final class Node {
         shutdownWatchdog?.end()
         if let failure { throw failure }
         if needsRestart { try configuration.quarantine.moveStore() }
+    }
+
+    /// Returns the node that the caller must run next, if `run` has returned because this node replaces its damaged
+    /// store; otherwise nil. The new node has the settings that were in force. [Otherwise: a file of settings has a
+    /// mistake, which a reload has refused. The node reads the file again, and ends.]
+    package func successor() throws -> Node? {
+        guard needsRestart else { return nil }
+        let node = try Node(configuration, logDescriptor: logDescriptor, limits: limits)
+        node.readSettings = readSettings
+        node.supervisor = supervisor
+        node.reloadedConfiguration = reloadedConfiguration
+        node.pendingSignals = pendingSignals.take()
+        return node
     }
 }
 
@@ -165,6 +193,7 @@ extension Node {
         observe(services, service.server)
         log.started(services, store)
         log.opened(store, services.member)
+        if let reloadedConfiguration { apply(reloadedConfiguration) }
         warnOfFewDescriptors(EventLoop.monotonicNanoseconds())
         services.recorder.onBootstrapped.append { [unowned self] in self.bootstrapped($0) }
         // A restarted node has already loaded its cluster's member list from disk, so the `onBootstrapped` callback
@@ -220,6 +249,7 @@ extension Node {
     }
 
     private func apply(_ configuration: NodeConfiguration) {
+        reloadedConfiguration = configuration
         log.level = configuration.logLevel
         services?.tracing.apply(configuration.tracing)
         if let tokens = configuration.access.tokens { services?.access.replaceTokens(tokens) }
@@ -357,11 +387,12 @@ extension Node {
 
     private func tick(nowNanoseconds: UInt64) {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
-        let damage = store.takeNewDamage()
-        for place in damage { log.damaged(place) }
         if case .serving(let services, let service) = state {
-            if !services.isLeaving, services.isStoreReplacementDue {
+            let damage = store.takeNewDamage()
+            for place in damage { log.damaged(place, advice: services.damageAdvice) }
+            if !services.isLeaving, services.replacement.tick(nowNanoseconds: nowNanoseconds) {
                 log.write(.error, "the store is damaged beyond repair: restarting with an empty one to recover", [])
+                pendingSignals = try? PendingSignals(signals)
                 needsRestart = true
                 return drain(services, service)
             }

@@ -36,6 +36,7 @@ final class NodeServices {
     let tables: LiveTables
     let transport: HTTPPeerTransport
     let member: ClusterNode
+    let replacement: StoreReplacement
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
@@ -93,6 +94,7 @@ final class NodeServices {
             for listener in listeners { listener.close() }
             throw StartError(error, directory: configuration.dataDirectory)
         }
+        replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         if let refusal = startRefusal {
             close()

@@ -40,12 +40,12 @@ struct ServeCommand: ParsableCommand {
             if configuration.holdsSecrets { ProcessStart.protectMemory() }
             DescriptorLimit.reserve(DescriptorBudget.limit(for: configuration.maximumConnections))
             var node = try Node(configuration)
+            node.readSettings = { try sources.read() }
+            node.supervisor = ServiceSupervisor(environment: ProcessInfo.processInfo.environment)
             while true {
-                node.readSettings = { try sources.read() }
-                node.supervisor = ServiceSupervisor(environment: ProcessInfo.processInfo.environment)
                 try node.run(stoppingOn: [.terminate, .interrupt], reloadingOn: .hangUp)
-                guard node.needsRestart else { return }
-                node = try Node(sources.read())
+                guard let successor = try node.successor() else { return }
+                node = successor
             }
         } catch {
             StandardError.write("hedgehogdb: \(error)")

@@ -47,10 +47,11 @@ final class TestCluster {
         nodes[index] = nil
     }
 
-    /// Starts a stopped test node on its old port, with its old data or, if `afresh` is true, without any.
-    func start(_ index: Int, afresh: Bool = false) throws {
+    /// Starts a stopped test node on its old port, with its old data or, if `afresh` is true, without any. The
+    /// node does not get the setting `omitted`.
+    func start(_ index: Int, afresh: Bool = false, without omitted: Setting? = nil) throws {
         if afresh { directories[index] = TestDirectory() }
-        nodes[index] = try TestNode(in: directories[index], settings(of: index))
+        nodes[index] = try TestNode(in: directories[index], settings(of: index).filter { $0.key != omitted })
     }
 
     /// Repeats requests to a node until `holds`, which sends them and examines the answers, returns true. The test

@@ -9,13 +9,16 @@ are overwritten. The test fails if
 
 After the rounds, every node merges the damaged table file with others, which fails until the node has replaced the
 file. Then bits flip in the log of one killed node after the other; each recovers from the other two. At last, each
-other kind of file is damaged on one node, which must repair or replace its store by itself. Prints one table.
+other kind of file is damaged on one node, which must repair or replace its store by itself. Reads of a file also fail
+with EIO, for a while and for good. Prints one table.
 """
 
 import glob
 import os
 import random
 import shutil
+import signal
+import subprocess
 import time
 
 from harness.bulk_requests import perform
@@ -126,6 +129,7 @@ class Rot:
         self._merge_damaged_files()
         self._recover_from_damaged_logs()
         self._damage_other_files()
+        self._fail_reads()
         Convergence(self.cluster, TABLE, [key(number) for number in range(0, self.values.items, 97)]).expect(
             self.checks, REPAIR_SECONDS, "the last repair")
         self._read("eventual")
@@ -214,6 +218,55 @@ class Rot:
             self.rows.append((kind, "store replaced, recovery" if is_replaced else "rebuilt", seconds))
             shutil.rmtree(quarantine, ignore_errors=True)
             self._read("strong")
+
+    def _fail_reads(self):
+        node = self.cluster.node(1)
+        library, link, settings, quarantine = (os.path.join(node.folder, name) for name in (
+            "failing_reads.so", "failing", "settings.json", "store/damaged"))
+        source = os.path.join(os.path.dirname(__file__), "faults/failing_reads.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        with open(settings, "w", encoding="ascii") as file:
+            file.write("{}")
+        node.terminate()
+        node.command_prefix = ["env", f"LD_PRELOAD={library}", f"FAIL_READS_OF={link}"]
+        node.flags += ["--config", settings]
+        node.start_and_wait()
+        node.terminate()
+        os.symlink(file_of(node, "meta"), link)
+        node.start()
+        seconds_until(lambda: node.process.poll() is not None or os.path.isdir(quarantine))
+        require(node.process.poll() == 1 and not os.path.isdir(quarantine), "EIO at the start moves no files")
+        os.remove(link)
+        self.cluster.terminate(2)
+        os.remove(node.log_path)
+        node.start_and_wait()
+        # No client reads the file of `meta`, so only the scrub can find that it is unreadable. Damaged items make the
+        # scrub begin at once.
+        os.symlink(file_of(node, "meta"), link)
+        damage_table_file(node, 0.5)
+        for number in range(self.values.items):
+            node.ask("GET", item_target(TABLE, key(number), "strong"))
+        require(seconds_until(lambda: node.has_logged("store needs replacement")) is not None,
+                "the scrub finds a file that cannot be read")
+        self._replace_under_signals(node, settings, quarantine)
+        os.remove(link)
+        node.flags = node.flags[:-2]
+
+    def _replace_under_signals(self, node, settings, quarantine):
+        """Lets the node replace its store while it gets SIGHUP all the time, and its settings have a mistake."""
+        with open(settings, "w", encoding="ascii") as file:
+            file.write("{")
+        self.cluster.node(2).start()
+        started = time.monotonic()
+        while node.process.poll() is None and time.monotonic() - started < REPAIR_SECONDS and not (
+                os.path.isdir(quarantine) and node.is_ready()):
+            node.process.send_signal(signal.SIGHUP)
+            time.sleep(0.002)
+        require(node.is_ready() and os.path.isdir(quarantine),
+                "the node replaces its store in spite of signals and wrong settings")
+        self.rows.append(("meta unreadable (EIO)", "store replaced, recovery", time.monotonic() - started))
+        shutil.rmtree(quarantine)
+        self._read("strong")
 
     def _damage_all_stores(self):
         for node in self.cluster.nodes:

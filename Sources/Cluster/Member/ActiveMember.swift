@@ -12,6 +12,8 @@ final class ActiveMember {
     let purger: Purger
     private let timeouts: OperationTimeouts
     private let rowRepair: RowRepair
+    /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
+    private(set) var handover: Handover?
     private let agreement: ChangeAgreement
     /// The task that copies the partitions which this node gains in the running membership change from their current
     /// replicas; nil if no change is running.
@@ -102,6 +104,7 @@ extension ActiveMember {
         replica.fences.holdOff.tick()
         coordinator.settleDue(replica.fences)
         rowRepair.tick()
+        handover?.tick()
         agreement.tick()
         progressPoll?.tick()
         release.tick()
@@ -145,6 +148,7 @@ extension ActiveMember {
         links.membersChanged()
         coordinator.services.admission.membersChanged()
         antiEntropy.membersChanged()
+        if handover != nil { beginHandover() }
         release.membersChanged()
         agreement.membersChanged()
         if let recovery = policy.recovery, recovery.phase != .complete {
@@ -273,6 +277,19 @@ extension ActiveMember {
     }
 
     var knowsCatalog: Bool { policy.knowsCatalog }
+
+    func setHandingOver(_ isHandingOver: Bool) {
+        if !isHandingOver {
+            handover = nil
+        } else if handover == nil {
+            beginHandover()
+        }
+    }
+
+    private func beginHandover() {
+        handover = Handover(replica: replica, calls: router, dependencies: dependencies)
+        handoff.onMissedWrite = { [weak handover] in handover?.missedWrite(of: $0, on: $1) }
+    }
 }
 
 // Answers the batches of requests that other nodes send to this node, and counts the requests for the metrics.

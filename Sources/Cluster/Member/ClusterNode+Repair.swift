@@ -93,6 +93,17 @@ extension ClusterNode {
         return member == roster.selfIndex ? nil : member
     }
 
+    /// Starts or ends the handover: the copying of this node's rows to the other replicas, before the node gives up a
+    /// damaged store. Does nothing if the handover is in that state already.
+    package func setHandingOver(_ isHandingOver: Bool) { active?.setHandingOver(isHandingOver) }
+
+    /// The members that are not yet known to hold all the rows that they share with this node; empty if the handover is
+    /// complete or none is running.
+    package var peersAwaitingHandover: [NodeID] {
+        guard let active, let handover = active.handover else { return [] }
+        return handover.incompletePeers.map { active.roster.nodeID(of: $0) }
+    }
+
     /// The reason why old tombstones cannot be purged, for each blocked partition whose purges this node coordinates.
     package var blockedPurges: [PartitionID: String] { active?.purger.blocked ?? [:] }
 

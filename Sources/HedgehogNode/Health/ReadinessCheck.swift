@@ -34,16 +34,20 @@ extension NodeServices {
     /// A warning about damaged data on this node's disk; nil if no damage is known. Damage does not fail the readiness
     /// check: the node refuses only requests for the damaged data, and is still a useful replica of all the rest.
     private var damageWarning: String? {
-        if let storeReplacementAdvice { return storeReplacementAdvice }
+        if let advice = replacement.advice { return advice }
         let places = store.damagedPlaces
         guard let first = places.first else { return nil }
         let more = places.count > 1 ? ", and \(places.count - 1) more places" : ""
+        return "damaged data on the disk: \(first.name)\(more); check the disk; \(damageAdvice)"
+    }
+
+    /// Advice for the operator about damaged rows on this node's disk.
+    var damageAdvice: String {
         let command = "`hedgehogctl accept-data-loss \(configuration.nodeID) --yes`"
-        let advice = member.record?.quorums.replicas == 1
+        return member.record?.quorums.replicas == 1
             ? "there is no other replica: restore a backup, or give the damaged items up with \(command)"
             : "other replicas answer for it; if hedgehog_storage_damaged_rows stays above 0, too few of them are "
                 + "intact, and \(command) takes what they have"
-        return "damaged data on the disk: \(first.name)\(more); check the disk; \(advice)"
     }
 
     /// A warning for `/readyz` if this node has refused the certificate of another one within the last minute.
@@ -57,7 +61,8 @@ extension NodeServices {
     /// The reason why the cluster's bootstrap is not complete, so that this node does not serve items and tables yet;
     /// nil once the bootstrap is complete.
     var clusterProblem: String? {
-        let problems = member.bootstrapProblems
+        var problems = member.bootstrapProblems
+        if configuration.hasReplacedStore, member.record == nil { problems.append(configuration.quarantineProblem) }
         return problems.isEmpty ? nil : problems.joined(separator: "; ")
     }
 

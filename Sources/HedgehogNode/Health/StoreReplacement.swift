@@ -1,41 +1,85 @@
 internal import Cluster
+internal import Observability
 internal import Reactor
 internal import Storage
-
-// Decides when a node replaces a store that is damaged beyond repair by an empty one, which it then fills from the
-// other replicas as after the loss of its disk.
 
 extension NodeConfiguration {
     var quarantine: Quarantine { Quarantine(directory: dataDirectory) }
 
     /// Whether the node may replace a damaged store by an empty one. Its settings alone must then tell it its id and
-    /// where the other nodes are.
+    /// where the other nodes are. Waits for the disk, because it writes a file as a test.
     var mayReplaceStore: Bool { isNodeIDGiven && !cluster.seeds.isEmpty && quarantine.isPossible }
+
+    /// The reason why a node that has replaced its store forms no new cluster, with the ways out.
+    var quarantineProblem: String {
+        "this node has moved its damaged store to \(quarantine.folder), so it ignores --bootstrap-expect and only "
+            + "joins its cluster: start the other members, and it recovers from them; if all stores are damaged, stop "
+            + "the nodes and either move the files of that folder back into an emptied \(dataDirectory), or move the "
+            + "folder away on all nodes, start them as a new cluster and restore a backup"
+    }
 }
 
-extension NodeServices {
+/// Decides when a running node replaces a store that is damaged beyond repair by an empty one, which it then fills from
+/// the other replicas as after the loss of its disk. Only the event loop may use it.
+final class StoreReplacement {
     private static let heartbeatsPerTurn: UInt64 = 4
+    /// How often the node tests whether its disk allows the replacement. The test syncs a file on the event loop.
+    private static let testPeriodNanoseconds: UInt64 = 5_000_000_000
 
-    /// Whether this running node should replace its damaged store now. All other members must be intact. The members
-    /// take turns by the clock, some heartbeats apart. [Otherwise: two nodes give up their stores at the same moment,
-    /// with a write that only they hold.]
-    var isStoreReplacementDue: Bool {
-        guard store.gauges.isBeyondRepair, member.record?.change == nil else { return false }
+    private let configuration: NodeConfiguration
+    private let store: Store
+    private let member: ClusterNode
+    private let log: NodeLog
+    /// Whether the settings and the disk allow the replacement; nil while the store needs none.
+    private var isPossible: Bool?
+    private var nextTestNanoseconds: UInt64 = 0
+
+    init(_ configuration: NodeConfiguration, store: Store, member: ClusterNode, log: NodeLog) {
+        self.configuration = configuration
+        self.store = store
+        self.member = member
+        self.log = log
+    }
+
+    /// A sentence for the operator if the store is damaged beyond repair; otherwise nil.
+    var advice: String? {
+        guard let isPossible else { return nil }
+        let byHand = DiskAdvice.replaceDirectory(configuration.dataDirectory)
+        guard isPossible else { return "the store is damaged beyond repair; " + byHand }
+        let peers = member.peersAwaitingHandover.map(\.description).joined(separator: ", ")
+        return "the store is damaged beyond repair; this node replaces it as soon as all other members are intact and "
+            + "hold all its rows\(peers.isEmpty ? "" : " (not yet: \(peers))"); to give up what only this node holds, "
+            + byHand
+    }
+
+    /// Follows the state of the store, and logs the advice when it changes. Returns whether the node should replace its
+    /// store now. Called ten times a second.
+    func tick(nowNanoseconds: UInt64) -> Bool {
+        let gauges = store.gauges
+        let wasPossible = isPossible
+        if !gauges.isBeyondRepair {
+            isPossible = nil
+        } else if isPossible == nil || nowNanoseconds >= nextTestNanoseconds {
+            isPossible = configuration.mayReplaceStore
+            nextTestNanoseconds = nowNanoseconds + Self.testPeriodNanoseconds
+        }
+        // The rows are handed over even if the node cannot replace its store, because an operator will do that.
+        member.setHandingOver(gauges.isBeyondRepair && gauges.isReadable)
+        if isPossible != wasPossible, let advice {
+            log.write(.error, "store needs replacement", [LogField("reason", .text(advice))])
+        }
+        return isPossible == true && member.peersAwaitingHandover.isEmpty && isOwnTurn && configuration.mayReplaceStore
+    }
+
+    /// Whether all members are intact, and it is this node's turn. The members take turns by the clock, some heartbeats
+    /// apart. [Otherwise: two nodes give up their stores at the same moment, with a write that only they hold.]
+    private var isOwnTurn: Bool {
         let members = member.members
-        guard members.allSatisfy({ $0.state == .alive && !$0.isRecovering }),
+        guard member.record?.change == nil, members.allSatisfy({ $0.state == .alive && !$0.isRecovering }),
             let position = members.firstIndex(where: \.isSelf)
         else { return false }
         let now = UInt64(clamping: Int64(EventLoop.wallMilliseconds()) - member.clusterTime.wallClockAheadMilliseconds)
         let heartbeat = now / configuration.cluster.heartbeatIntervalMilliseconds
         return heartbeat % (UInt64(members.count) * Self.heartbeatsPerTurn) == UInt64(position) * Self.heartbeatsPerTurn
-            && configuration.mayReplaceStore
-    }
-
-    /// A sentence for the operator if the store is damaged beyond repair; otherwise nil.
-    var storeReplacementAdvice: String? {
-        guard store.gauges.isBeyondRepair else { return nil }
-        return "the store is damaged beyond repair; " + (configuration.mayReplaceStore
-            ? "this node replaces it as soon as all other members are intact"
-            : DiskAdvice.replaceDirectory(configuration.dataDirectory))
     }
 }

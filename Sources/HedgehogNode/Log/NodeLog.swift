@@ -131,14 +131,13 @@ extension NodeLog {
         ])
     }
 
-    /// Logs that damaged data was found on the disk, with the file and the offset if they are known. Called once for
-    /// each damage.
-    func damaged(_ place: DamagedPlace) {
-        write(.error, "damaged data on the disk: this node does not vote for it; check the disk", [
-            LogField("file", .text(place.file ?? "unknown")),
-            LogField("offset", .integer(Int(clamping: place.offset ?? 0))),
-            LogField("reason", .text(place.reason)),
-        ])
+    /// Logs that damaged data was found on the disk, with the file and the offset if they are known, and with advice
+    /// for the operator. Called once for each damage.
+    func damaged(_ place: DamagedPlace, advice: String) {
+        var fields = [LogField("file", .text(place.file ?? "unknown"))]
+        if let offset = place.offset { fields.append(LogField("offset", .integer(Int(clamping: offset)))) }
+        fields.append(LogField("reason", .text("\(place.reason); \(advice)")))
+        write(.error, "damaged data on the disk: this node does not vote for it; check the disk", fields)
     }
 
     /// Logs at the start of the node if the store has lost acknowledged writes or rejects new ones.

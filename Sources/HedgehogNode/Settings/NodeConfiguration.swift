@@ -16,6 +16,8 @@ package struct NodeConfiguration: Sendable {
     /// The id of the node. Without `--node-id`, an existing data directory says which node it belongs to.
     package internal(set) var nodeID: NodeID
     let isNodeIDGiven: Bool
+    /// Whether the data directory held the folder of a replaced store at the start. The node then forms no cluster.
+    var hasReplacedStore = false
     /// The addresses on which the node listens, at least one. Other nodes use the first, unless `advertise` is given.
     package let bind: [SocketAddress]
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.

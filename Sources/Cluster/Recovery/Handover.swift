@@ -1,0 +1,90 @@
+/// Makes sure that the other replicas hold every row of this node, before the node gives up its damaged store.
+///
+/// Anti-entropy does not show that. It skips recent writes, and it takes two Merkle tree leaves with equal digests for
+/// equal, although a row may be unreadable on the peer's disk. So each peer must list each leaf from its disk, and
+/// receives the rows that it lacks. [Otherwise: A and B hold a write, and B's row is damaged, which nobody has noticed.
+/// A gives up its store, and with it the last intact copy.]
+final class Handover {
+    /// The Merkle tree leaves that one data directory of one peer is not yet known to hold.
+    private final class Progress {
+        let storeID: StoreID
+        var queue: [KeyPlace]
+        /// The leaves that are checked once more, after all those in the queue.
+        var again: Set<KeyPlace> = []
+        var inFlight = 0
+        var nextAt: UInt64 = 0
+
+        init(storeID: StoreID, leaves: [KeyPlace]) {
+            self.storeID = storeID
+            queue = leaves
+        }
+
+        var isComplete: Bool { queue.isEmpty && again.isEmpty && inFlight == 0 }
+    }
+
+    private let replica: Replica
+    private unowned let calls: any PeerCalls
+    private let dependencies: MemberDependencies
+    private var progress: [MemberIndex: Progress] = [:]
+
+    init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies) {
+        self.replica = replica
+        self.calls = calls
+        self.dependencies = dependencies
+    }
+
+    private var peers: [MemberIndex] { calls.roster.record.memberIndexes.filter { $0 != calls.roster.selfIndex } }
+
+    /// The peers that are not known to hold all the rows that they share with this node.
+    var incompletePeers: [MemberIndex] { peers.filter { validProgress(of: $0)?.isComplete != true } }
+
+    /// Returns how far a peer was checked; nil if the check must begin again, because the peer is dead or has lost its
+    /// disk.
+    private func validProgress(of peer: MemberIndex) -> Progress? {
+        guard calls.roster.liveness(of: peer).answersReads, progress[peer]?.storeID == calls.roster.storeID(of: peer)
+        else { return nil }
+        return progress[peer]
+    }
+
+    /// Schedules another check of a key's Merkle tree leaf, because a peer has not acknowledged a write of that key.
+    /// The hint for the write would be lost with the store.
+    func missedWrite(of key: ItemKey, on peer: MemberIndex) {
+        progress[peer]?.again.insert(KeyPlace(key: key, partitions: replica.policy.partitions))
+    }
+
+    func tick() {
+        let now = dependencies.clock.monotonicMilliseconds
+        for peer in peers {
+            progress[peer] = validProgress(of: peer) ?? begin(with: peer)
+            guard let state = progress[peer], state.inFlight == 0, now >= state.nextAt else { continue }
+            state.nextAt = now + RecoveryLimits.againMilliseconds
+            state.queue += state.again.sorted { ($0.partition, $0.leaf) < ($1.partition, $1.leaf) }
+            state.again = []
+            advance(state, of: peer)
+        }
+    }
+
+    private func begin(with peer: MemberIndex) -> Progress? {
+        guard calls.roster.liveness(of: peer) == .alive else { return nil }
+        let leaves = replica.policy.sharedPartitions(with: peer).flatMap { partition in
+            replica.store.leaves(of: partition).enumerated().filter { $0.element != 0 }.map {
+                KeyPlace(partition: partition, leaf: UInt8($0.offset))
+            }
+        }
+        return Progress(storeID: calls.roster.storeID(of: peer), leaves: leaves)
+    }
+
+    private func advance(_ state: Progress, of peer: MemberIndex) {
+        while state.inFlight < AntiEntropyLimits.leavesInFlight, let place = state.queue.popLast() {
+            state.inFlight += 1
+            LeafHandover(
+                place, to: peer, replica: replica, calls: calls,
+                timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds
+            ) { [weak self] isHeld in
+                state.inFlight -= 1
+                if !isHeld { state.again.insert(place) }
+                if let self, progress[peer] === state { advance(state, of: peer) }
+            }.start()
+        }
+    }
+}
