@@ -47,6 +47,8 @@ package struct SocketAddress: Hashable, Sendable {
     /// the wanted port.
     func with(port: UInt16) -> SocketAddress { SocketAddress(host: host, port: port) }
 
+    package func hasSameHost(as other: SocketAddress) -> Bool { host == other.host }
+
     /// Whether the address is 0.0.0.0 or `::`, which a server may listen on but no client can connect to.
     package var isUnspecified: Bool {
         switch host {

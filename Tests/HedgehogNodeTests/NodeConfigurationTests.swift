@@ -1,5 +1,6 @@
 import Authentication
 import Foundation
+import Reactor
 import Testing
 
 @testable import HedgehogNode
@@ -28,6 +29,12 @@ import Storage
         #expect(configuration.maximumItemBytes == 1 << 20)
         #expect(configuration.logFormat == .json)
         #expect(configuration.maximumConnections == 4096 - 640)
+    }
+
+    @Test("Clients with a loopback address or the node's own are on its machine, and no others",
+        arguments: [("127.0.0.1:5", true), ("10.0.0.1:5", true), ("10.0.0.2:8081", false), ("[2001:db8::1]:5", false)])
+    func ownMachine(client: String, isOwn: Bool) throws {
+        #expect(try configuration([.bind: "10.0.0.1:8081"]).isOwnMachine(SocketAddress(client)) == isOwn)
     }
 
     @Test("A flag takes precedence over the environment, and the environment over the file")

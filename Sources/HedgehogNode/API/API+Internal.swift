@@ -77,12 +77,12 @@ extension API {
     }
 
     /// Throws unless the request comes from an operator: it must carry an admin token that is not limited to some
-    /// tables, or be signed with the cluster secret. A request from the loopback address is exempt only if the node is
+    /// tables, or be signed with the cluster secret. A request from the node's machine is exempt only if the node is
     /// configured with neither tokens nor a secret. The address is weak evidence, because a proxy on the node's machine
     /// could forward anybody's requests.
     func requireOperator(_ exchange: Exchange) throws(Failure) {
         if let client = exchange.context.client, client.role == .admin, client.tablePrefix == nil { return }
-        let isLocal = (try? SocketAddress(exchange.peer))?.isLoopback == true
+        let isLocal = (try? SocketAddress(exchange.peer)).map(node.configuration.isOwnMachine) == true
         guard node.verifier != nil || isLocal else { throw counted(.onlyFromLoopback) }
         do throws(Failure) {
             _ = try verify(exchange)

@@ -144,6 +144,12 @@ package struct NodeConfiguration: Sendable {
     /// An address at which other machines can reach this node; nil if only programs on its own machine can reach it.
     var publicAddress: SocketAddress? { bind.first { !$0.isLoopback } }
 
+    /// Whether a client with this address runs on the node's own machine. A client there that connects to an address of
+    /// `--bind` has that same IP address itself.
+    func isOwnMachine(_ client: SocketAddress) -> Bool {
+        client.isLoopback || bind.contains(where: client.hasSameHost)
+    }
+
     /// Whether this node refuses all messages from other nodes. It does if clients need tokens, but nodes authenticate
     /// with neither a cluster secret nor certificates. [Otherwise: a client without a token poses as a node, and so
     /// reads and writes items.]
