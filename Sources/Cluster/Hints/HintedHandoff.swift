@@ -13,8 +13,6 @@ final class HintedHandoff {
     private var replays: [MemberIndex: HintReplay] = [:]
     private var nextReplayAt: UInt64 = 0
     private var nextSweepAt: UInt64
-    /// Called for each write that a replica has not acknowledged, whether or not its hint can be stored.
-    var onMissedWrite: ((ItemKey, MemberIndex) -> Void)?
 
     init(
         calls: any PeerCalls, pendingHints: PendingHints, dependencies: MemberDependencies,
@@ -36,7 +34,6 @@ final class HintedHandoff {
         _ item: StoredItem, of replicas: ReplicaSet, for target: MemberIndex, missedBecause result: SendResult,
         trace: RequestTrace
     ) {
-        onMissedWrite?(replicas.key, target)
         let missed = MissedWrite(
             target: target, result: result, isDelete: item.isTombstone, table: replicas.table, trace: trace)
         let write = ReplicaWrite(table: replicas.tableID, key: replicas.key, item: item)

@@ -278,17 +278,18 @@ extension ActiveMember {
 
     var knowsCatalog: Bool { policy.knowsCatalog }
 
-    func setHandingOver(_ isHandingOver: Bool) {
+    func setHandingOver(_ isHandingOver: Bool, isStoreGivenUp: Bool) {
         if !isHandingOver {
-            handover = nil
+            (handover, replica.handover) = (nil, nil)
         } else if handover == nil {
             beginHandover()
         }
+        handover?.isStoreGivenUp = isStoreGivenUp
     }
 
     private func beginHandover() {
         handover = Handover(replica: replica, calls: router, dependencies: dependencies)
-        handoff.onMissedWrite = { [weak handover] in handover?.missedWrite(of: $0, on: $1) }
+        replica.handover = handover
     }
 }
 

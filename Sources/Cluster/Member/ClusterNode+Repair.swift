@@ -94,8 +94,11 @@ extension ClusterNode {
     }
 
     /// Starts or ends the handover: the copying of this node's rows to the other replicas, before the node gives up a
-    /// damaged store. Does nothing if the handover is in that state already.
-    package func setHandingOver(_ isHandingOver: Bool) { active?.setHandingOver(isHandingOver) }
+    /// damaged store. If `isStoreGivenUp` is true, the node does so as soon as the handover is complete, and its
+    /// replica refuses writes for the last step. Otherwise it takes writes, and the handover may never be complete.
+    package func setHandingOver(_ isHandingOver: Bool, isStoreGivenUp: Bool) {
+        active?.setHandingOver(isHandingOver, isStoreGivenUp: isStoreGivenUp)
+    }
 
     /// The members that are not yet known to hold all the rows that they share with this node; empty if the handover is
     /// complete or none is running.

@@ -4,6 +4,10 @@
 /// equal, although a row may be unreadable on the peer's disk. So each peer must list each leaf from its disk, and
 /// receives the rows that it lacks. [Otherwise: A and B hold a write, and B's row is damaged, which nobody has noticed.
 /// A gives up its store, and with it the last intact copy.]
+///
+/// The node takes writes during this check, which may last long. Then it refuses new writes, and checks once more the
+/// leaves that were written meanwhile. [Otherwise: B's disk fills up after the check. A alone stores an acknowledged
+/// eventual write, and gives it up with its store.]
 final class Handover {
     /// The Merkle tree leaves that one data directory of one peer is not yet known to hold.
     private final class Progress {
@@ -26,6 +30,13 @@ final class Handover {
     private unowned let calls: any PeerCalls
     private let dependencies: MemberDependencies
     private var progress: [MemberIndex: Progress] = [:]
+    /// The Merkle tree leaves that were written during the handover, and are not yet scheduled for another check.
+    private var written: Set<KeyPlace> = []
+    /// Whether the node gives up its store as soon as the handover is complete. If not, it keeps taking writes.
+    var isStoreGivenUp = false
+    /// Whether this replica refuses new writes, so that the handover can end. It still takes copies of existing rows,
+    /// because another member may be handing its rows over, too.
+    private(set) var refusesWrites = false
 
     init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies) {
         self.replica = replica
@@ -36,7 +47,9 @@ final class Handover {
     private var peers: [MemberIndex] { calls.roster.record.memberIndexes.filter { $0 != calls.roster.selfIndex } }
 
     /// The peers that are not known to hold all the rows that they share with this node.
-    var incompletePeers: [MemberIndex] { peers.filter { validProgress(of: $0)?.isComplete != true } }
+    var incompletePeers: [MemberIndex] {
+        written.isEmpty ? peers.filter { validProgress(of: $0)?.isComplete != true } : peers
+    }
 
     /// Returns how far a peer was checked; nil if the check must begin again, because the peer is dead or has lost its
     /// disk.
@@ -46,14 +59,25 @@ final class Handover {
         return progress[peer]
     }
 
-    /// Schedules another check of a key's Merkle tree leaf, because a peer has not acknowledged a write of that key.
-    /// The hint for the write would be lost with the store.
-    func missedWrite(of key: ItemKey, on peer: MemberIndex) {
-        progress[peer]?.again.insert(KeyPlace(key: key, partitions: replica.policy.partitions))
+    /// Notes that this replica has stored a write, which the peers may lack.
+    func stored(_ key: ItemKey) { written.insert(KeyPlace(key: key, partitions: replica.policy.partitions)) }
+
+    /// Begins to refuse writes when every peer has passed the first check, and then schedules the written leaves. Takes
+    /// writes again if a peer dies or loses its disk, because the handover cannot end soon.
+    private func checkWrittenLeaves() {
+        let states = peers.map(validProgress)
+        refusesWrites = isStoreGivenUp && states.allSatisfy { $0.map { refusesWrites || $0.isComplete } ?? false }
+        guard refusesWrites, !written.isEmpty else { return }
+        for peer in peers {
+            let shared = Set(replica.policy.sharedPartitions(with: peer))
+            progress[peer]?.again.formUnion(written.filter { shared.contains($0.partition) })
+        }
+        written = []
     }
 
     func tick() {
         let now = dependencies.clock.monotonicMilliseconds
+        checkWrittenLeaves()
         for peer in peers {
             progress[peer] = validProgress(of: peer) ?? begin(with: peer)
             guard let state = progress[peer], state.inFlight == 0, now >= state.nextAt else { continue }

@@ -14,6 +14,8 @@ final class Replica {
     /// Runs the protocol by which the members agree on a membership change. Set once, before this replica receives its
     /// first request.
     weak var agreement: ChangeAgreement?
+    /// Copies this node's rows to the other replicas before the node gives up a damaged store; usually nil.
+    weak var handover: Handover?
     /// Called when this replica refuses a request because a newer conditional write of the key is under way.
     var onFenced: (FenceEvent.Refused) -> Void = { _ in }
 
@@ -93,17 +95,26 @@ final class Replica {
     private func put(
         _ write: ReplicaWrite, in table: TableState, _ trace: RequestTrace, completion: @escaping (PeerAnswer) -> Void
     ) {
-        guard policy.takesWrites else { return completion(.recovering) }
+        guard takes(write) else { return completion(.recovering) }
         guard !catalog.isSealed(table.id) else { return completion(.sealed) }
         require(table, otherwise: completion) { [self] in
             let work = tracer.begin(.writeStore(valueBytes: write.item.value.count), parent: trace)
             store.submit(write) { [self] result in
                 tracer.end(work, .written(result, store.lastCommit))
-                if result == .committed { recentWrites?.note(write.place) }
+                if result == .committed { noteStored(write) }
                 completion(answer(result, to: write))
             }
             fences.holdOff.ended(write.item.version, at: write.place)
         }
+    }
+
+    private func takes(_ write: ReplicaWrite) -> Bool {
+        policy.takesWrites && (write.isRepair || handover?.refusesWrites != true)
+    }
+
+    private func noteStored(_ write: ReplicaWrite) {
+        recentWrites?.note(write.place)
+        handover?.stored(write.key)
     }
 
     /// Ensures that this replica knows a table before an operation uses it: a table that is new to the replica is added
@@ -129,15 +140,11 @@ final class Replica {
     /// traces of the requests do not show these writes as spans of their own.
     func put(_ writes: [ReplicaWrite], in table: TableState, completion: @escaping ([PeerAnswer]) -> Void) {
         let answerAll = { completion(Array(repeating: $0, count: writes.count)) }
-        guard policy.takesWrites else { return answerAll(.recovering) }
+        guard writes.allSatisfy(takes) else { return answerAll(.recovering) }
         guard !catalog.isSealed(table.id) else { return answerAll(.sealed) }
         require(table, otherwise: answerAll) { [self] in
             store.submit(writes) { [self] results in
-                if let recentWrites {
-                    for (write, result) in zip(writes, results) where result == .committed {
-                        recentWrites.note(write.place)
-                    }
-                }
+                for (write, result) in zip(writes, results) where result == .committed { noteStored(write) }
                 completion(zip(results, writes).map { answer($0, to: $1) })
             }
             for write in writes { fences.holdOff.ended(write.item.version, at: write.place) }

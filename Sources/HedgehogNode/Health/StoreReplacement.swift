@@ -64,18 +64,24 @@ final class StoreReplacement {
             nextTestNanoseconds = nowNanoseconds + Self.testPeriodNanoseconds
         }
         // The rows are handed over even if the node cannot replace its store, because an operator will do that.
-        member.setHandingOver(gauges.isBeyondRepair && gauges.isReadable)
+        let isGivenUp = isPossible == true && member.record?.change == nil
+        member.setHandingOver(gauges.isBeyondRepair && gauges.isReadable, isStoreGivenUp: isGivenUp)
         if isPossible != wasPossible, let advice {
             log.write(.error, "store needs replacement", [LogField("reason", .text(advice))])
         }
-        return isPossible == true && member.peersAwaitingHandover.isEmpty && isOwnTurn && configuration.mayReplaceStore
+        return isGivenUp && member.peersAwaitingHandover.isEmpty && isOwnTurn && configuration.mayReplaceStore
     }
 
     /// Whether all members are intact, and it is this node's turn. The members take turns by the clock, some heartbeats
     /// apart. [Otherwise: two nodes give up their stores at the same moment, with a write that only they hold.]
+    ///
+    /// Every member must also have answered since the previous turn. [Otherwise: a node that is shutting down to
+    /// replace its store still counts as alive when the turn of the next one comes.]
     private var isOwnTurn: Bool {
         let members = member.members
-        guard member.record?.change == nil, members.allSatisfy({ $0.state == .alive && !$0.isRecovering }),
+        let longestSilence = configuration.cluster.heartbeatIntervalMilliseconds * Self.heartbeatsPerTurn / 2
+        guard members.allSatisfy({ $0.state == .alive && !$0.isRecovering }),
+            members.allSatisfy({ $0.silentMilliseconds ?? .max <= longestSilence }),
             let position = members.firstIndex(where: \.isSelf)
         else { return false }
         let now = UInt64(clamping: Int64(EventLoop.wallMilliseconds()) - member.clusterTime.wallClockAheadMilliseconds)
