@@ -15,7 +15,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.bulk_requests import perform
-from harness.checks import require
+from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node_queries import ask_json, item_target, metric
@@ -27,6 +27,7 @@ PAGES_AT_A_TIME = 8
 FIRST_ROUNDS = 6
 LIMITS = [1, 10, 1000, 10000]
 SCANS = 20
+HEARTBEAT_BYTES = 4000
 LISTERS = 20
 LISTS_EACH = 5
 POINT_READS = 300
@@ -153,10 +154,24 @@ class ScanCost:
     def _sent_bytes(self):
         return metric(self.nodes[0], "hedgehog_peer_sent_bytes_total")
 
+    def _sends_only_heartbeats(self):
+        """Watches the first node for two heartbeats, and returns whether it has sent its peers nothing larger."""
+        before = self._sent_bytes()
+        limit = HEARTBEAT_BYTES * (len(self.nodes) - 1)
+        deadline = time.monotonic() + 2
+        while time.monotonic() < deadline:
+            if self._sent_bytes() - before > limit:
+                return False
+            time.sleep(0.25)
+        return True
+
     def _list_tables(self):
         statuses, refusals = perform(self.nodes[:1], (
             ("POST", "/api/v1/tables", b'{"name":"t%d"}' % number) for number in range(self.tables)))
         require(statuses == {201: self.tables}, f"{self.tables} tables created {'' if 201 in statuses else refusals}")
+        # Heartbeats carry the new tables until the nodes have seen that their catalogs are equal.
+        if len(self.nodes) > 1:
+            wait_until(self._sends_only_heartbeats, "the heartbeats carry no tables")
         for path in ("/api/v1/tables", "/api/v1/cluster/table-counts"):
             began = time.monotonic()
             self.nodes[0].ask("GET", path)
@@ -181,7 +196,7 @@ class ScanCost:
             # bytes for heartbeats, which need a few hundred. If the list has item counts, it also allows 200 bytes for
             # each table, whose count needs at least 40.
             rounds = 0 if path == "/api/v1/tables" else elapsed + 1
-            allowed = (rounds * 200 * self.tables + 4000 * (elapsed + 1)) * (len(self.nodes) - 1)
+            allowed = (rounds * 200 * self.tables + HEARTBEAT_BYTES * (elapsed + 1)) * (len(self.nodes) - 1)
             self.checks.expect(sent <= allowed, f"at most {allowed:.0f} bytes are sent to peers for them")
 
 
