@@ -38,6 +38,7 @@ extension MemoryReplica {
     }
 
     func list(_ request: LeafRequest, completion: @escaping (Result<LeafList, StoreError>) -> Void) {
+        listCount += 1
         let isDamaged = damagedRows.contains { KeyPlace(key: $0.key, partitions: partitions) == request.place }
         read(completion, isDamaged: isDamaged) { [self] in
             let rows = state.items.filter { place, _ in

@@ -28,6 +28,8 @@ final class MemoryReplica: ReplicaStore {
     /// The number of operations of this simulated disk that are not done yet. A test does them by calling `settle`.
     var pendingCount: Int { pending.count }
     private(set) var committed: [ReplicaWrite] = []
+    /// How often the rows of a Merkle tree leaf were listed.
+    var listCount = 0
     var partitions = 16
     var answersFromMemory = true
     var highestClock = HybridTimestamp(rawValue: 0)

@@ -52,13 +52,19 @@ final class LocalPurge {
     private func next(behind list: LeafList) {
         if list.hasMore, let last = list.rows.last {
             after = last.place
-        } else if Int(place.leaf) + 1 < KeyPlace.leavesPerPartition {
-            place = KeyPlace(partition: partition, leaf: place.leaf + 1)
+        } else if let leaf = nextLeafWithRows() {
+            place = KeyPlace(partition: partition, leaf: UInt8(leaf))
             after = nil
         } else {
             return finish(.stored)
         }
         self.list()
+    }
+
+    /// Finds the next Merkle tree leaf that is not empty. Listing a leaf waits for a worker thread, which on a busy
+    /// machine takes milliseconds, and a recovering node purges all its partitions before it votes.
+    private func nextLeafWithRows() -> Int? {
+        store.leaves(of: partition).dropFirst(Int(place.leaf) + 1).firstIndex { $0 != 0 }
     }
 
     private func finish(_ answer: PeerAnswer) {

@@ -344,6 +344,7 @@ extension Recovery {
         }.first
         guard let (partition, mark) = next else { return finish() }
         isStepping = true
+        problem = "all rows are copied; removing the tombstones of partition \(partition.index) that peers have purged"
         LocalPurge(replica.store, partition: partition, mark: mark) { [self] answer in
             isStepping = false
             if answer == .stored { adoptMarks() }
