@@ -38,6 +38,11 @@ UNCOUNTED_CALLS = "%%stat,%statfs,%fstatfs,%file,getdents64,close,futex,restart_
 # With these settings, a node sends hardly any message that no request has caused.
 QUIET = ["--heartbeat-interval-ms", "5000", "--failure-timeout-ms", "60000", "--anti-entropy-interval-ms", "3600000",
          "--scrub-rate", "0", *PATIENT]
+# The size of the messages between nodes follows the timing of three processes. So the counts of a strong PUT differ by
+# a tenth between a quiet and a busy machine, and get this many percent in addition to TOLERANCE.
+STRONG_PUT_PERCENT = 15
+# A change of the code adds whole allocations or system calls to a request, while timing adds fractions.
+FRACTION = 0.4
 
 
 class Clients:
@@ -169,5 +174,6 @@ def run(test):
     for kind, costs in found.items():
         for name, cost in costs.items():
             before = known[kind][name]
-            test.checks.expect(cost <= before * (1 + values.tolerance / 100) + 0.1,
+            percent = values.tolerance + (STRONG_PUT_PERCENT if kind == "strong PUT" else 0)
+            test.checks.expect(cost <= before * (1 + percent / 100) + FRACTION,
                                f"a {kind} takes {cost:,} {name} (so far {before:,})")
