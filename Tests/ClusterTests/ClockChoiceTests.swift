@@ -33,6 +33,7 @@ import Testing
             agreeing: 2),
         Row(description: "a restart among liars", clocks: [0, day, day], members: 5, soFar: 4, chosen: 0, agreeing: 1),
         Row(description: "time so far was wrong", clocks: [0, 1, 2], members: 3, soFar: day, chosen: 1, agreeing: 3),
+        Row(description: "two of three are known", clocks: [0, -100], members: 3, soFar: 1, chosen: 0, agreeing: 2),
         Row(description: "the only clock", clocks: [7], members: 1, chosen: 7, agreeing: 1),
     ])
     func choice(row: Row) {
@@ -41,6 +42,13 @@ import Testing
             toleranceMicroseconds: 500_000, soFar: row.soFar.map { $0 * 1_000 })
         #expect(choice.clock.offset == row.chosen * 1_000)
         #expect(choice.agreeing == row.agreeing)
+    }
+
+    @Test("[The answer of a frozen member is late, so its clock seems ahead] A wrong clock does not become the median")
+    func impreciseReading() {
+        let (right, wrong) = (ClockReading(offset: 0), ClockReading(offset: 20_000))
+        let clocks = [right, wrong, ClockReading(offset: 200_000, error: 200_500)]
+        #expect(ClockChoice(among: clocks, members: 3, toleranceMicroseconds: 500_000, soFar: 0).clock == right)
     }
 
     @Test("A reading contains the true offset, however unequal the two ways of the heartbeat are", arguments: [

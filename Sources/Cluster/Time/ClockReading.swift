@@ -51,6 +51,10 @@ struct ClockReading: Equatable, Sendable {
 /// clocks changes nothing. Without such a majority it is the clock nearest to the previous cluster time, so a clock
 /// that jumps loses against a steady one.
 ///
+/// While a clock is unknown or badly measured, several of the other clocks may be the median. The choice is then the
+/// one of these that is nearest to the previous cluster time. [Otherwise: a node restarts and reaches only a member
+/// whose clock is 100 ms behind. It follows that clock, and its writes lose against earlier ones of the others.]
+///
 /// The very first choice has no previous cluster time and always takes the median. If there are two middle clocks, it
 /// takes the one that is behind: a clock that is ahead creates versions in the future, which do harm even after it is
 /// corrected.
@@ -68,11 +72,23 @@ struct ClockChoice: Equatable {
         let sorted = clocks.sorted { $0.offset < $1.offset }
         let agreeing = { (clock: ClockReading) in sorted.count { $0.isWithin(tolerance, of: clock.offset) } }
         var chosen = sorted[(sorted.count - 1) / 2]
-        if let soFar, agreeing(chosen) * 2 <= members {
-            chosen = sorted.min { ($0.offset - soFar).magnitude < ($1.offset - soFar).magnitude } ?? chosen
+        if let soFar {
+            let range = Self.possibleMedians(of: clocks, members: members)
+            let candidates = agreeing(chosen) * 2 > members
+                ? sorted.filter { range.contains($0.offset) && agreeing($0) * 2 > members } : sorted
+            chosen = candidates.min { ($0.offset - soFar).magnitude < ($1.offset - soFar).magnitude } ?? chosen
         }
         if PlantedFault.liarFollowed.isPlanted, let fastest = sorted.last { chosen = fastest }
         clock = chosen
         self.agreeing = agreeing(chosen)
+    }
+
+    /// Returns the offsets that the median of all members' clocks may have, given the errors of the known `clocks`.
+    private static func possibleMedians(of clocks: [ClockReading], members: Int) -> ClosedRange<Int64> {
+        let unknown = max(members - clocks.count, 0)
+        let earliest = clocks.map { $0.offset - $0.error } + repeatElement(.min, count: unknown)
+        let latest = clocks.map { $0.offset + $0.error } + repeatElement(.max, count: unknown)
+        let middle = (earliest.count - 1) / 2
+        return earliest.sorted()[middle]...latest.sorted()[middle]
     }
 }
