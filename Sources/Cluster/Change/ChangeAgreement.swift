@@ -204,9 +204,9 @@ extension ChangeAgreement {
         }
         guard !isAsking, !isStoring, !isCollecting else {
             if !isCollecting, postponed == nil { return postponed = (change, completion) }
-            // All members were ready for the cluster configuration that this one is asking them to accept. So a member
-            // that has failed since can be left out now. [Otherwise: a member is left out of the check for readiness,
-            // stays in the cluster, and answers for partitions that it has not copied.]
+            // This node is collecting votes for a new cluster configuration, so every member has already reported that
+            // it is ready for it. Only in this phase may the vote go on without a member that has failed. [Otherwise: a
+            // member is never asked whether it is ready, and later serves partitions that it has not copied.]
             if isCollecting, let failed, (try? requireEnoughOthers(without: record.members[failed].nodeID)) != nil {
                 absent = absent ?? failed
             }

@@ -191,8 +191,8 @@ enum FenceLimits {
     /// at most this length. The maximum doubles with each further attempt, up to `doublings` times.
     static let pauseMilliseconds: UInt64 = 5
     static let doublings = 5
-    /// A conditional write that reaches its deadline is reported as contended only if other writes of its key have left
-    /// its last attempt less than this percentage of the operation timeout. Otherwise the replicas were too slow.
+    /// When a conditional write times out, its error blames competing writes if its last attempt began with less than
+    /// this percentage of the operation timeout left. If more time was left, the error blames slow replicas.
     static let lastAttemptPercent: UInt64 = 10
 }
 
