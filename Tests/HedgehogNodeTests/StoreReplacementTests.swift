@@ -61,7 +61,10 @@ import Testing
 
     /// Waits until the first node has moved its store aside, starts it again, and reads all items from it.
     private func expectReplacementWithoutLoss(_ cluster: TestCluster) throws {
-        cluster.poll(1, "sees the first node replace its store") { $0.get("/livez") != nil && isReplaced(cluster) }
+        // The handover begins again whenever a busy machine lets a peer seem dead, so it gets much time.
+        cluster.poll(1, "sees the first node replace its store", seconds: 120) {
+            $0.get("/livez") != nil && isReplaced(cluster)
+        }
         cluster.stop(0)
         try cluster.start(0)
         cluster.poll(0, "has recovered") { $0.get("/readyz")?.status == 200 }

@@ -23,6 +23,9 @@ extension NodeConfiguration {
 /// the other replicas as after the loss of its disk. Only the event loop may use it.
 final class StoreReplacement {
     private static let heartbeatsPerTurn: UInt64 = 4
+    /// The shortest turn in which a node may replace its store. The node looks at the time ten times a second, and
+    /// could miss a shorter turn again and again.
+    private static let shortestTurnMilliseconds: UInt64 = 200
     /// How often the node tests whether its disk allows the replacement. The test syncs a file on the event loop.
     private static let testPeriodNanoseconds: UInt64 = 5_000_000_000
 
@@ -79,13 +82,14 @@ final class StoreReplacement {
     /// replace its store still counts as alive when the turn of the next one comes.]
     private var isOwnTurn: Bool {
         let members = member.members
-        let longestSilence = configuration.cluster.heartbeatIntervalMilliseconds * Self.heartbeatsPerTurn / 2
+        let interval = max(configuration.cluster.heartbeatIntervalMilliseconds, Self.shortestTurnMilliseconds)
+        let longestSilence = interval * Self.heartbeatsPerTurn / 2
         guard members.allSatisfy({ $0.state == .alive && !$0.isRecovering }),
             members.allSatisfy({ $0.silentMilliseconds ?? .max <= longestSilence }),
             let position = members.firstIndex(where: \.isSelf)
         else { return false }
         let now = UInt64(clamping: Int64(EventLoop.wallMilliseconds()) - member.clusterTime.wallClockAheadMilliseconds)
-        let heartbeat = now / configuration.cluster.heartbeatIntervalMilliseconds
+        let heartbeat = now / interval
         return heartbeat % (UInt64(members.count) * Self.heartbeatsPerTurn) == UInt64(position) * Self.heartbeatsPerTurn
     }
 }
