@@ -30,9 +30,11 @@ final class FinalConvergenceCheck {
     /// Checks that every node soon learns the true simulated time from its peers, even if its own clock is wrong. The
     /// check applies only to simulations that give a minority of the nodes a wrong clock.
     private func checkClocks() {
-        guard scenario.faults.wrongClocks != nil else { return }
+        guard let wrongClocks = scenario.faults.wrongClocks else { return }
         let end = world.now + scenario.timing.heartbeatMilliseconds * 10_000
         while world.now < end, !nodes.allSatisfy(Self.knowsTime) { world.run(until: world.now + 10_000) }
+        // After members were removed, the right clocks may no longer be a majority. Nothing is promised then.
+        guard wrongClocks * 2 < nodes.count else { return }
         for node in nodes where !Self.knowsTime(node) {
             let status = node.member.map { "\($0.clusterTime)" } ?? "not running"
             checker.fail("\(node.id) does not know the time, although most clocks are right: \(status)")
