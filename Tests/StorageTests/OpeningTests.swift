@@ -82,6 +82,32 @@ import Testing
         #expect(failure(directory)?.isDamaged == true)
     }
 
+    @Test("Every flipped bit of the file CURRENT is damage, also if the file then names a manifest that does not exist")
+    func flippedCurrent() throws {
+        let directory = try closedStore()
+        let file = URL(filePath: directory + "/CURRENT")
+        let intact = try Data(contentsOf: file)
+        for bit in 0..<intact.count * 8 {
+            var damaged = intact
+            damaged[bit / 8] ^= 1 << (bit % 8)
+            try damaged.write(to: file)
+            let error = failure(directory)
+            #expect(error?.isDamaged == true, "bit \(bit): \(String(describing: error))")
+        }
+    }
+
+    @Test("A store that lacks its manifest or its table files is damaged", arguments: ["MANIFEST-", ".sst"])
+    func missingFile(namePart: String) throws {
+        let directory = try closedStore()
+        // Opening the store again moves the rows of its log into table files.
+        #expect(failure(directory) == nil)
+        for name in try FileManager.default.contentsOfDirectory(atPath: directory) where name.contains(namePart) {
+            try FileManager.default.removeItem(atPath: directory + "/" + name)
+        }
+        let error = failure(directory)
+        #expect(error?.isDamaged == true, "\(String(describing: error))")
+    }
+
     @Test("A changed byte within the log fails the opening of a lone store, and the error names the log")
     func logDamage() throws {
         let changed = try closedStore()

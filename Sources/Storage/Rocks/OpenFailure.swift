@@ -14,7 +14,7 @@ extension StoreOpenError {
             self = .notPermitted(path: directory)
         } else if message.contains("Column families not opened") {
             self = .notAStore(directory: directory, why: message)
-        } else if failure.isCorruption, !failure.isDeviceError {
+        } else if failure.isCorruption && !failure.isDeviceError || failure.isMissingManifest {
             self = .damaged(directory: directory, why: message)
         } else {
             self = .inputOutput(directory: directory, why: message)

@@ -13,6 +13,9 @@ struct RocksFailure: Error, Equatable {
     }
     /// Whether the disk has reported an error (EIO). That may pass, and does not show that stored bytes are wrong.
     var isDeviceError: Bool { message.contains("Input/output error") }
+    /// Whether the manifest, which lists the files of the database, does not exist under the name that the file CURRENT
+    /// gives. Either the manifest is lost, or CURRENT is damaged.
+    var isMissingManifest: Bool { message.contains("No such file or directory") && message.contains("/MANIFEST-") }
     var isNoSpace: Bool { message.contains("No space left on device") }
     var isReadOnly: Bool { message.contains("Read-only file system") }
 }
