@@ -118,6 +118,30 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
         #expect(group.nodes[0].observer.events.contains(.hedged))
     }
 
+    @Test("After a hedged request has overtaken a replica, strong operations ask that replica last for two seconds")
+    func overtakenReplica() throws {
+        let group = try ReplicaGroup()
+        group.held = { $0.to == 1 }
+        _ = group.put("a")
+        group.advance(10)
+        _ = try version(group.put("b"))
+        #expect(group.get().value != nil)
+        group.advance(2_000)
+        #expect(group.put("c").value == nil)
+    }
+
+    @Test("If hedged requests have overtaken both other replicas, the one that answered last time is asked first")
+    func overtakenInTurn() throws {
+        let group = try ReplicaGroup()
+        for slow in [2, 1, 2] as [MemberIndex] {
+            group.held = { $0.to == slow }
+            _ = group.put("a")
+            group.advance(10)
+            _ = try version(group.put("b"))
+            group.release()
+        }
+    }
+
     @Test("A write rejected by a peer may have reached it twice: only an unsent one is `notApplied`", arguments: [
         (PeerFailure.refused, Unavailable.Outcome.notApplied), (.unreachable("far"), .notApplied),
         (.rejected("stopping"), .unknown), (.timedOut, .unknown), (.broken("cut"), .unknown),

@@ -102,6 +102,14 @@ extension OperationContext {
         return ordered
     }
 
+    /// The replicas in the order in which a strongly consistent operation asks them for their version of a key. It is
+    /// the order of `readers(of:)`, except that other nodes that were slow in the last two seconds come last.
+    func strongReaders(of replicas: ReplicaSet) -> [MemberIndex] {
+        var ordered = readers(of: replicas)
+        services.outrunReaders.moveToEnd(of: &ordered)
+        return ordered
+    }
+
     /// Returns the replicas in the order in which a read with eventual consistency tries them: this node first, and
     /// slow nodes last. A write with eventual consistency waits for the first replica in this list, so that a client
     /// that always uses the same node reads its own writes.

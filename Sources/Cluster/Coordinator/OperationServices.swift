@@ -19,7 +19,13 @@ final class OperationServices {
     let readRepair: ReadRepair
     let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
+    /// The replicas for which an eventually consistent operation has given up waiting. Eventually consistent writes do
+    /// not wait for them, and eventually consistent reads ask them last.
     let slowReaders: SlowReaders
+    /// The replicas that had not answered yet when a hedged request to another replica completed a quorum. Strongly
+    /// consistent operations ask them last. A delay of 10 ms is enough to get on this list, so it has no influence on
+    /// eventually consistent operations: clients read their own writes only while those keep using the same replica.
+    let outrunReaders: SlowReaders
     /// The keys of the eventually consistent writes that this node has acknowledged in the last two seconds. Eventually
     /// consistent reads of these keys are not hedged to a second replica, which might not have the write yet.
     let acknowledgedWrites: RecentWrites
@@ -38,6 +44,7 @@ final class OperationServices {
         readRepair = ReadRepair(observer: dependencies.observer)
         fenceSupport = FenceSupport(roster, dependencies)
         slowReaders = SlowReaders(clock: dependencies.clock)
+        outrunReaders = SlowReaders(clock: dependencies.clock)
         acknowledgedWrites = RecentWrites(
             clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         tracer = dependencies.tracer

@@ -77,7 +77,7 @@ final class StrongRead: Operation {
         state = .askingVersions
         unable = []
         let round = VersionRound(
-            replicas, context, .init(members: context.readers(of: replicas), quorum: .read, asksForItem: true)
+            replicas, context, .init(members: context.strongReaders(of: replicas), quorum: .read, asksForItem: true)
         ) { [self] in versionsEnded($0) }
         versions = round
         round.start()

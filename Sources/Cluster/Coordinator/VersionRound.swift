@@ -38,6 +38,8 @@ final class VersionRound {
     private let exempt: MemberIndex?
     private var unasked: [MemberIndex]
     private var pending: [MemberIndex] = []
+    /// The replicas that had been asked and had not answered when the hedged requests were sent.
+    private var late: [MemberIndex] = []
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
     private var asksForItem: Bool
@@ -95,6 +97,7 @@ final class VersionRound {
     func hedge() {
         guard !isFinished, !unasked.isEmpty else { return }
         context.note(.hedged)
+        late = pending
         while !unasked.isEmpty { askNext() }
     }
 
@@ -160,6 +163,9 @@ final class VersionRound {
         if isQuorum(quorum) {
             let required = replicas.size(of: quorum) - (exempt == nil ? 0 : 1)
             context.note(.versionsKnown(answers: held.count, required: required))
+            for member in late where pending.contains(member) && member != context.roster.selfIndex {
+                context.services.outrunReaders.note(member)
+            }
             return finish(.answered)
         }
         askMore()

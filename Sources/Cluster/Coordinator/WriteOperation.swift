@@ -145,7 +145,7 @@ extension WriteOperation {
         if PlantedFault.oneRoundStrongWrite.isPlanted, case .put = kind { return write(above: nil) }
         let own = floorCoversOwnReplica() ? context.ownReplica(in: replicas) : nil
         if replicas.isQuorum(.fence, where: { $0 == own }) { return write(above: nil) }
-        ask(context.readers(of: replicas).filter { $0 != own }, for: .fence, exempt: own)
+        ask(context.strongReaders(of: replicas).filter { $0 != own }, for: .fence, exempt: own)
     }
 
     /// Returns whether this write can skip reading the key's version from the local replica. A put can, by choosing a
