@@ -8,7 +8,7 @@ import Testing
     /// Returns a throughput meter that has observed a simulated queue for one second. During that second, a write of
     /// size `bytes` leaves the queue every `milliseconds`.
     private static func steady(_ bytes: Int, every milliseconds: UInt64) -> DrainRate {
-        var rate = DrainRate()
+        var rate = DrainRate(averagedSeconds: 0.5)
         rate.start(nowNanoseconds: 0)
         for step in 1...(1000 / milliseconds) {
             rate.count(bytes, nowNanoseconds: step * milliseconds * 1_000_000)
@@ -27,7 +27,7 @@ import Testing
 
     @Test("The rate is unknown at first, falls while nothing leaves, and stays while the queue is empty")
     func stalls() throws {
-        var rate = DrainRate()
+        var rate = DrainRate(averagedSeconds: 0.5)
         rate.start(nowNanoseconds: 0)
         rate.count(Self.mebibyte, nowNanoseconds: 10_000_000)
         #expect(rate.bytesPerSecond(nowNanoseconds: 20_000_000) == nil)
@@ -43,13 +43,13 @@ import Testing
 @Suite struct ReplicaWindowTests {
     private static let mebibyte = 1 << 20
 
-    /// Returns a flow-control window after one second of simulated traffic, in which a constantly busy replica answered
+    /// Returns a flow-control window after `seconds` of simulated traffic, in which a constantly busy replica answered
     /// one 1 MiB write every `milliseconds`. The window limits the bytes of unanswered writes to a replica, and adapts
     /// to the replica's speed.
-    private static func window(answersEvery milliseconds: UInt64) -> ReplicaWindow {
+    private static func window(answersEvery milliseconds: UInt64, seconds: UInt64 = 1) -> ReplicaWindow {
         var window = ReplicaWindow(WriteLimits())
         window.enter(mebibyte, nowNanoseconds: 0)
-        for step in 1...(1000 / milliseconds) {
+        for step in 1...(seconds * 1000 / milliseconds) {
             window.enter(mebibyte, nowNanoseconds: step * milliseconds * 1_000_000)
             window.leave(mebibyte, isAnswered: true, nowNanoseconds: step * milliseconds * 1_000_000)
         }
@@ -83,12 +83,35 @@ import Testing
         // The test checks when a replica counts as too slow. One that still answers writes is compared with the other
         // replicas, which answer 100 MiB per second. A silent one is judged by the duration of its silence alone.
         let usualRate = silentMilliseconds == 0 ? Double(100 * Self.mebibyte) : nil
-        #expect(window.isBehind(usualRate: usualRate, nowNanoseconds: now) == expected)
+        #expect(window.isBehind(.init(recent: usualRate), nowNanoseconds: now) == expected)
+    }
+
+    @Test("A replica is behind when it has been more than a fifth slower than others for seconds", arguments: [
+        (UInt64(12), UInt64(3), false), (15, 3, true), (30, 3, true), (20, 1, false),
+    ])
+    func isBehindForLong(milliseconds: UInt64, seconds: UInt64, expected: Bool) {
+        let window = Self.window(answersEvery: milliseconds, seconds: seconds)
+        let usual = Self.window(answersEvery: 10, seconds: seconds).throughput(nowNanoseconds: seconds * 1_000_000_000)
+        #expect(window.isBehind(usual, nowNanoseconds: seconds * 1_000_000_000) == expected)
+    }
+
+    @Test("A replica is not behind right after a stall of 300 ms, or a second after a freeze of 5 s", arguments: [
+        (UInt64(300), UInt64(0)), (5_000, 1_000),
+    ])
+    func afterStall(stallMilliseconds: UInt64, laterMilliseconds: UInt64) {
+        var window = Self.window(answersEvery: 10, seconds: 4)
+        let usual = window.throughput(nowNanoseconds: 4_000_000_000)
+        let resumed = 4_000 + stallMilliseconds
+        for now in stride(from: resumed, through: resumed + laterMilliseconds, by: 10) {
+            window.enter(Self.mebibyte, nowNanoseconds: now * 1_000_000)
+            window.leave(Self.mebibyte, isAnswered: true, nowNanoseconds: now * 1_000_000)
+        }
+        #expect(!window.isBehind(usual, nowNanoseconds: (resumed + laterMilliseconds) * 1_000_000))
     }
 
     @Test("A replica that has nothing to answer is not behind")
     func idle() {
         let window = ReplicaWindow(WriteLimits())
-        #expect(!window.isBehind(usualRate: 1e9, nowNanoseconds: 10_000_000_000))
+        #expect(!window.isBehind(.init(recent: 1e9, sustained: 1e9), nowNanoseconds: 10_000_000_000))
     }
 }

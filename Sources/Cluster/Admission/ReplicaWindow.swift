@@ -1,8 +1,16 @@
 /// Flow control for client writes from this node to one replica. It counts and limits the bytes that were sent but not
 /// answered yet. The faster the replica has answered so far, the higher the limit is.
 struct ReplicaWindow {
+    /// A replica's write throughput in bytes per second, averaged over a short and over a long period. A value is nil
+    /// until half of its period has been measured.
+    struct Throughput {
+        var recent: Double?
+        var sustained: Double?
+    }
+
     private(set) var occupiedBytes = 0
-    private var rate = DrainRate()
+    private var rate = DrainRate(averagedSeconds: WriteLimits.averagedSeconds)
+    private var sustainedRate = DrainRate(averagedSeconds: WriteLimits.sustainedSeconds)
     private var answeredNanoseconds: UInt64 = 0
     private let limits: WriteLimits
 
@@ -13,6 +21,7 @@ struct ReplicaWindow {
     mutating func enter(_ bytes: Int, nowNanoseconds now: UInt64) {
         if occupiedBytes == 0 {
             rate.start(nowNanoseconds: now)
+            sustainedRate.start(nowNanoseconds: now)
             answeredNanoseconds = now
         }
         occupiedBytes += bytes
@@ -24,14 +33,22 @@ struct ReplicaWindow {
         precondition(bytes <= occupiedBytes, "a write has left the window of a replica that it had not entered")
         occupiedBytes -= bytes
         rate.count(isAnswered ? bytes : 0, nowNanoseconds: now)
+        sustainedRate.count(isAnswered ? bytes : 0, nowNanoseconds: now)
         if isAnswered { answeredNanoseconds = now }
-        if occupiedBytes == 0 { rate.stop() }
+        if occupiedBytes == 0 {
+            rate.stop()
+            sustainedRate.stop()
+        }
     }
 
-    func bytesPerSecond(nowNanoseconds now: UInt64) -> Double? { rate.bytesPerSecond(nowNanoseconds: now) }
+    func throughput(nowNanoseconds now: UInt64) -> Throughput {
+        Throughput(
+            recent: rate.bytesPerSecond(nowNanoseconds: now),
+            sustained: sustainedRate.bytesPerSecond(nowNanoseconds: now))
+    }
 
     func limitBytes(nowNanoseconds now: UInt64) -> Int {
-        guard let rate = bytesPerSecond(nowNanoseconds: now) else { return limits.minimumWindowBytes }
+        guard let rate = rate.bytesPerSecond(nowNanoseconds: now) else { return limits.minimumWindowBytes }
         let bytes = min(rate * WriteLimits.drainSeconds, Double(limits.maximumWindowBytes))
         return max(Int(bytes), limits.minimumWindowBytes)
     }
@@ -42,12 +59,20 @@ struct ReplicaWindow {
         occupiedBytes == 0 || occupiedBytes + bytes <= limitBytes(nowNanoseconds: now)
     }
 
-    /// Whether the replica has stopped answering writes, or is much slower than the other replicas. `usualRate` is the
-    /// write throughput of the other replicas, in bytes per second.
-    func isBehind(usualRate: Double?, nowNanoseconds now: UInt64) -> Bool {
+    /// Whether the replica has stopped answering writes, or is slower than the other replicas: by far at present, or by
+    /// less for a long time. `usual` is the write throughput of the other replicas.
+    func isBehind(_ usual: Throughput, nowNanoseconds now: UInt64) -> Bool {
         guard occupiedBytes > 0 else { return false }
         if now.subtractingToZero(answeredNanoseconds) >= WriteLimits.stallNanoseconds { return true }
-        guard let usualRate, let rate = bytesPerSecond(nowNanoseconds: now) else { return false }
-        return rate * WriteLimits.slownessFactor < usualRate
+        let own = throughput(nowNanoseconds: now)
+        if Self.isLower(own.recent, than: usual.recent, by: WriteLimits.slownessFactor) { return true }
+        // The long average stays low for seconds after a replica has recovered, so the short one must be low, too.
+        return Self.isLower(own.sustained, than: usual.sustained, by: WriteLimits.sustainedSlownessFactor)
+            && Self.isLower(own.recent, than: usual.recent, by: WriteLimits.sustainedSlownessFactor)
+    }
+
+    private static func isLower(_ rate: Double?, than usualRate: Double?, by factor: Double) -> Bool {
+        guard let rate, let usualRate else { return false }
+        return rate * factor < usualRate
     }
 }

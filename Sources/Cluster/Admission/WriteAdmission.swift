@@ -5,7 +5,7 @@ internal import DequeModule
 ///
 /// Each replica has a window: a limit on the bytes of writes that it has not answered yet. A write waits until the
 /// windows of all its live replicas and this node's commit queue have room. A replica that has stopped answering, or is
-/// much slower than the others, is not waited for if enough others have room. So one slow replica does not hold up all
+/// slower than the others, is not waited for if enough others have room. So one slow replica does not hold up all
 /// writes.
 final class WriteAdmission {
     private let roster: any Roster
@@ -120,17 +120,20 @@ extension WriteAdmission {
         }
         guard !full.isEmpty else { return [] }
         let live = roster.takingWrites(of: room.replicas.members)
-        let usualRate = usualRate(of: live, room.replicas.size(of: .write), nowNanoseconds: now)
-        let keepingUp = full.filter { !windows[$0].isBehind(usualRate: usualRate, nowNanoseconds: now) }
+        let usual = usualThroughput(of: live, room.replicas.size(of: .write), nowNanoseconds: now)
+        let keepingUp = full.filter { !windows[$0].isBehind(usual, nowNanoseconds: now) }
         guard keepingUp.isEmpty else { return keepingUp }
         return room.replicas.isQuorum(room.quorum) { live.contains($0) && !full.contains($0) } ? [] : full
     }
 
-    /// Returns the write throughput of the W-th fastest of `replicas`, in bytes per second, where W is `quorum`. It is
-    /// the baseline for detecting a lagging replica. Returns nil while fewer than W replicas have been measured.
-    private func usualRate(of replicas: [MemberIndex], _ quorum: Int, nowNanoseconds now: UInt64) -> Double? {
-        let rates = replicas.compactMap { windows[$0].bytesPerSecond(nowNanoseconds: now) }.sorted(by: >)
-        return rates.count < quorum ? nil : rates[quorum - 1]
+    /// Returns the write throughput of the W-th fastest of `replicas`, where W is `quorum`. It is the baseline for
+    /// detecting a lagging replica, and is unknown while fewer than W replicas have been measured.
+    private func usualThroughput(
+        of replicas: [MemberIndex], _ quorum: Int, nowNanoseconds now: UInt64
+    ) -> ReplicaWindow.Throughput {
+        let all = replicas.map { windows[$0].throughput(nowNanoseconds: now) }
+        let usual = { (rates: [Double]) in rates.sorted(by: >).dropFirst(quorum - 1).first }
+        return .init(recent: usual(all.compactMap(\.recent)), sustained: usual(all.compactMap(\.sustained)))
     }
 
     fileprivate func leave(_ member: MemberIndex, _ bytes: Int, isAnswered: Bool) {

@@ -65,8 +65,8 @@ enum CoordinatorLimits {
     /// same replica for both lets clients read their own writes. After this time, an answer from any other replica
     /// suffices. The value allows for a busy disk, which takes up to about 100 ms to sync a write.
     static let readerWaitMilliseconds: UInt64 = 250
-    /// How long a replica counts as slow after an eventually consistent read or write has given up waiting for it.
-    /// During this time, such writes do not wait for the replica, and such reads ask other replicas first.
+    /// How long a replica counts as slow after an operation has given up waiting for it. During this time, operations
+    /// ask other replicas first, and eventually consistent writes do not wait for this one.
     static let slowMilliseconds: UInt64 = 2_000
     /// How many milliseconds a request to create or delete a table waits for the remaining live members to store the
     /// change, after a quorum has stored it.
@@ -126,6 +126,11 @@ package struct WriteLimits: Equatable, Sendable {
     /// A replica counts as lagging when it answers writes this many times more slowly than the other replicas. New
     /// writes are not held back for a lagging replica if enough other replicas can take them.
     static let slownessFactor = 4.0
+    /// A replica also counts as lagging when it is this many times slower than the other replicas on average over
+    /// `sustainedSeconds`. So waiting for one replica costs the cluster at most a fifth of its throughput for long.
+    static let sustainedSlownessFactor = 1.25
+    /// The period of that average, in seconds. It is so long that a short stall of a healthy disk does not count.
+    static let sustainedSeconds = 2.0
     /// Writes wait in a queue while their replicas are too busy. To save time, the search for writes that can now start
     /// stops after skipping this many blocked ones. Writes further back keep waiting, even if their replicas are free.
     static let lookahead = 64
