@@ -9,10 +9,15 @@ test fails if, while all nodes are healthy,
 and, in all three cases,
   - goodput with some number of writers is less than FLOOR percent of the highest with fewer or as many writers;
 or if the highest goodput with a slow or frozen node is less than FLOOR percent of the highest without.
+
+The speed of a shared machine changes between runs. So if two runs differ by more than FLOOR allows, both are repeated
+in PAIRS alternating pairs, and the median of these ratios decides.
 """
 
+import statistics
 import threading
 import time
+from typing import NamedTuple
 
 from harness.arguments import bytes_of
 from harness.cluster import Cluster
@@ -21,9 +26,25 @@ from harness.node_queries import Backlog
 from workloads.parallel_writers import ParallelWriters
 
 TABLE = "overload"
-WARM_UP_SECONDS = 1.0
+PAIRS = 5
 SETTLE_SECONDS = 60
 COLUMNS = "{:>7} {:>9} {:>8} {:>7} {:>8} {:>11} {:>8} {:>6} {:>8}"
+
+
+class Load(NamedTuple):
+    size: str
+    consistency: str
+    # The state of the third node: healthy, slow or frozen.
+    third: str
+    writers: int
+
+
+class Run(NamedTuple):
+    load: Load
+    goodput: float
+
+    def share_of(self, base):
+        return self.goodput / base.goodput if base.goodput else 0.0
 
 
 def slow_down(node, ended):
@@ -48,52 +69,63 @@ class Overload:
                                     "p99 ms"))
         for size in self.values.sizes.split(","):
             for consistency in ("strong", "eventual"):
-                healthy = self._grow(size, consistency, "healthy")
+                healthy = self._grow(Load(size, consistency, "healthy", 0))
                 for third in ("slow", "frozen"):
-                    best = self._grow(size, consistency, third)
-                    self.checks.expect(0 < healthy * self.values.floor / 100 <= best, (
-                        f"a {third} node does not slow the others down: {best:.0f} writes per second at best, "
-                        f"{healthy:.0f} without it"))
+                    best = self._grow(Load(size, consistency, third, 0))
+                    ratio = self._ratio(best, healthy)
+                    self.checks.expect(ratio >= self.values.floor / 100, (
+                        f"a {third} node does not slow the others down: {ratio:.2f} of the goodput without it"))
 
-    def _grow(self, size, consistency, third):
-        """Measures each number of writers, and returns the highest goodput."""
-        best = 0.0
+    def _grow(self, load):
+        """Measures `load` with each number of writers, and returns the run with the highest goodput."""
+        best = None
         problems = []
         for writers in map(int, self.values.writers.split(",")):
-            tally, hints = self._measure(bytes_of(size), consistency, third, writers)
-            outcomes = tally.outcomes
-            others = {name: tally.examples[name] for name in outcomes if name not in ("ok", "not_applied")}
-            print("  " + COLUMNS.format(
-                size, consistency, third, writers, f"{tally.goodput:.0f}", outcomes["not_applied"],
-                outcomes["unknown"], hints, f"{tally.p99_milliseconds:.0f}"), flush=True)
-            best = max(best, tally.goodput)
-            if tally.goodput < best * self.values.floor / 100:
-                problems.append(f"{writers} writers have {tally.goodput:.0f} writes per second, after {best:.0f}")
-            if others and third == "healthy":
-                problems.append(f"{writers} writers get {others}")
-            if hints and third == "healthy":
-                problems.append(f"{hints} hints with {writers} writers")
-        self.checks.expect(not problems, f"{size} {consistency}, node-3 {third}: goodput stays {problems or ''}")
+            latest = self._run(load._replace(writers=writers))
+            if best is None or latest.goodput > best.goodput:
+                best = latest
+            ratio = self._ratio(latest, best)
+            if ratio < self.values.floor / 100:
+                problems.append(f"{writers} writers have {ratio:.2f} of the goodput of {best.load.writers}")
+        self.checks.expect(not problems, f"{load.size} {load.consistency}, node-3 {load.third}: goodput stays "
+                           f"{problems or ''}")
         return best
 
-    def _measure(self, size, consistency, third, writers):
+    def _ratio(self, run, base):
+        """Returns the goodput of `run` as a share of that of `base`. Measures both again if it is below the floor."""
+        if run.share_of(base) >= self.values.floor / 100:
+            return run.share_of(base)
+        return statistics.median(self._run(run.load).share_of(self._run(base.load)) for _ in range(PAIRS))
+
+    def _run(self, load):
+        """Measures `load` once and prints its row of the table."""
+        tally, hints = self._measure(load)
+        outcomes = tally.outcomes
+        print("  " + COLUMNS.format(*load, f"{tally.goodput:.0f}", outcomes["not_applied"], outcomes["unknown"], hints,
+                                    f"{tally.p99_milliseconds:.0f}"), flush=True)
+        others = {name: tally.examples[name] for name in outcomes if name not in ("ok", "not_applied")}
+        if load.third == "healthy" and (others or hints):
+            self.checks.expect(False, f"healthy nodes store {hints} hints and give the answers {others} under {load}")
+        return Run(load, tally.goodput)
+
+    def _measure(self, load):
         """Returns the tally of one run and the number of hints that all nodes stored meanwhile."""
         node, last = self.cluster.nodes[0], self.cluster.nodes[-1]
         self._settle()
         before = self._stored_hints()
         ended = threading.Event()
         brake = threading.Thread(target=slow_down, args=(last, ended))
-        if third == "frozen":
+        if load.third == "frozen":
             last.pause()
-        elif third == "slow":
+        elif load.third == "slow":
             brake.start()
-        load = ParallelWriters(node, TABLE, size, writers, consistency)
+        writers = ParallelWriters(node, TABLE, bytes_of(load.size), load.writers, load.consistency)
         try:
-            tally = load.run(self.values.seconds_each)
+            tally = writers.run(self.values.seconds_each)
         finally:
-            load.close()
+            writers.close()
             ended.set()
-            if third == "slow":
+            if load.third == "slow":
                 brake.join()
             last.resume()
         return tally, self._stored_hints() - before
