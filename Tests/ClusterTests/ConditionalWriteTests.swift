@@ -238,7 +238,7 @@ import Testing
         let group = try ReplicaGroup()
         guard case .unavailable(let unavailable) = group.append("a").value, case .notReady(let why) = unavailable.reason
         else { return _ = Issue.record("it was written") }
-        #expect(why == "node-1 has not reported that it knows conditional writes; upgrade or start it")
+        #expect(why.hasPrefix("node-1 has not reported yet that it knows conditional writes"))
     }
 
     @Test("A lineage keeps the latest 32 conditional writes, and tells what became of a write")

@@ -83,8 +83,9 @@ final class FenceSupport {
             let number = published[member.nodeID]
             if number == Self.withoutSync { return Self.problemWithoutSync(member.nodeID) }
             guard number == Self.mark(of: roster.storeID(of: index)) else {
-                let text = "\(member.nodeID) has not reported that it knows conditional writes; upgrade or start it"
-                return .temporary(text)
+                return .temporary(
+                    "\(member.nodeID) has not reported yet that it knows conditional writes; if this lasts, start or "
+                        + "upgrade it")
             }
         }
         return nil
