@@ -107,6 +107,25 @@ import Testing
         for number in 0..<50 { #expect(group.read("k\(number)", at: number % 3) == "\(number)") }
     }
 
+    @Test("Members that serve clients remove a few hundred rows of former partitions within two seconds")
+    func releasingWhileBusy() throws {
+        for number in 0..<600 { _ = group.write("\(number)", "k\(number)", at: number % 3) }
+        #expect(request(.add("node-4"), at: 0) == nil)
+        let rows = { group.nodes.map(\.store.state.items.count).reduce(0, +) }
+        let serve = { (milliseconds: Int) in
+            for _ in 0..<milliseconds / 50 {
+                for number in 0..<4 { _ = group.write("again", "k\(number)", at: number % 3) }
+                group.run(milliseconds: 50, step: 50)
+            }
+        }
+        for _ in 0..<200 where group.member(0).record?.current.members.count != 4 { serve(50) }
+        let most = rows()
+        try #require(most > 2_100)
+        for _ in 0..<400 where rows() == most { serve(50) }
+        serve(2_000)
+        #expect(rows() == 1_800)
+    }
+
     @Test("What is left to copy is estimated from the partitions that are copied")
     func estimate() {
         #expect(WireSamples.progress.remainingItems == 3_000)

@@ -17,6 +17,7 @@ final class PartitionRelease {
     /// none.
     private var partition: PartitionID?
     private var removedRows = 0
+    private var rowsSincePause = 0
     private var nextAt: UInt64
     /// Whether the store is listing or deleting rows to clean up a partition that has moved to other nodes. Meanwhile
     /// this node must not copy partitions from other members: if the partition has moved back, copied rows could be
@@ -102,7 +103,12 @@ final class PartitionRelease {
             isWorking = false
             guard result == .committed else { return pause(ChangeLimits.releaseIntervalMilliseconds) }
             removedRows += rows.count
-            if isBusy() { pause(ChangeLimits.releasePauseMilliseconds) } else if self.partition != nil { advance() }
+            rowsSincePause += max(rows.count, ChangeLimits.leastRowsPerRelease)
+            if rowsSincePause >= ChangeLimits.rowsReleasedAtOnce {
+                rowsSincePause = 0
+                if isBusy() { return pause(ChangeLimits.releasePauseMilliseconds) }
+            }
+            if self.partition != nil { advance() }
         }
     }
 }

@@ -47,10 +47,12 @@ enum ChangeLimits {
     /// After a change of the members, a node removes the rows of partitions that it no longer holds. When it finds
     /// none, it looks again after this delay, because a late write may have stored one.
     static let releaseIntervalMilliseconds: UInt64 = 10_000
-    /// A node deletes the rows of a partition that has moved to other nodes in batches of this many rows. If the node
-    /// is busy with client requests, it pauses for this many milliseconds after each batch.
+    /// A node deletes the rows of a partition that has moved to other nodes in batches of at most this many rows. If
+    /// the node is busy with client requests, it pauses for this many milliseconds whenever it has deleted that many.
     static let rowsReleasedAtOnce = 256
     static let releasePauseMilliseconds: UInt64 = 50
+    /// A smaller batch counts as this many rows toward that pause, because every batch syncs the disk.
+    static let leastRowsPerRelease = 16
     /// The pause before this node tries again to continue a change of the members that was held up, for example by a
     /// member that did not answer.
     static let againMilliseconds: UInt64 = 250
