@@ -95,8 +95,8 @@ import Testing
         #expect(window.isBehind(usual, nowNanoseconds: seconds * 1_000_000_000) == expected)
     }
 
-    @Test("A replica is not behind right after a stall of 300 ms, or a second after a freeze of 5 s", arguments: [
-        (UInt64(300), UInt64(0)), (5_000, 1_000),
+    @Test("A replica is not behind right after a stall of 300 ms, or 300 ms after a freeze of 5 s", arguments: [
+        (UInt64(300), UInt64(0)), (5_000, 300),
     ])
     func afterStall(stallMilliseconds: UInt64, laterMilliseconds: UInt64) {
         var window = Self.window(answersEvery: 10, seconds: 4)

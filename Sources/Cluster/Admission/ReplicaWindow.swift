@@ -20,6 +20,7 @@ struct ReplicaWindow {
 
     mutating func enter(_ bytes: Int, nowNanoseconds now: UInt64) {
         if occupiedBytes == 0 {
+            forgetAfterSilence(nowNanoseconds: now)
             rate.start(nowNanoseconds: now)
             sustainedRate.start(nowNanoseconds: now)
             answeredNanoseconds = now
@@ -33,12 +34,25 @@ struct ReplicaWindow {
         precondition(bytes <= occupiedBytes, "a write has left the window of a replica that it had not entered")
         occupiedBytes -= bytes
         rate.count(isAnswered ? bytes : 0, nowNanoseconds: now)
+        forgetAfterSilence(nowNanoseconds: now)
         sustainedRate.count(isAnswered ? bytes : 0, nowNanoseconds: now)
         if isAnswered { answeredNanoseconds = now }
         if occupiedBytes == 0 {
             rate.stop()
             sustainedRate.stop()
         }
+    }
+
+    /// Discards the long average of the replica's throughput if the replica has answered nothing for a while, because
+    /// it was idle or stalled. [Otherwise: a replica that was frozen counts as slow for seconds after it has recovered.
+    /// Writes do not wait for it, and become hints.]
+    private mutating func forgetAfterSilence(nowNanoseconds now: UInt64) {
+        guard isSilent(nowNanoseconds: now) else { return }
+        sustainedRate = DrainRate(averagedSeconds: WriteLimits.sustainedSeconds)
+    }
+
+    private func isSilent(nowNanoseconds now: UInt64) -> Bool {
+        now.subtractingToZero(answeredNanoseconds) >= WriteLimits.stallNanoseconds
     }
 
     func throughput(nowNanoseconds now: UInt64) -> Throughput {
@@ -63,10 +77,10 @@ struct ReplicaWindow {
     /// less for a long time. `usual` is the write throughput of the other replicas.
     func isBehind(_ usual: Throughput, nowNanoseconds now: UInt64) -> Bool {
         guard occupiedBytes > 0 else { return false }
-        if now.subtractingToZero(answeredNanoseconds) >= WriteLimits.stallNanoseconds { return true }
+        if isSilent(nowNanoseconds: now) { return true }
         let own = throughput(nowNanoseconds: now)
         if Self.isLower(own.recent, than: usual.recent, by: WriteLimits.slownessFactor) { return true }
-        // The long average stays low for seconds after a replica has recovered, so the short one must be low, too.
+        // The long average stays low for seconds after a replica has become faster, so the short one must be low, too.
         return Self.isLower(own.sustained, than: usual.sustained, by: WriteLimits.sustainedSlownessFactor)
             && Self.isLower(own.recent, than: usual.recent, by: WriteLimits.sustainedSlownessFactor)
     }
