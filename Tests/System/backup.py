@@ -16,9 +16,8 @@ import time
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import Unanswered
-from harness.node import BINARY
+from harness.node import CONTROL
 
-CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
 TABLE = "kept"
 WRITERS = 6
 KEYS = 40

@@ -26,10 +26,9 @@ from harness.bulk_requests import BulkRequests
 from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.http_client import request
-from harness.node import BINARY
+from harness.node import CONTROL
 from harness.node_queries import ask_json, item_target
 
-CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
 FILL = "x" * 175  # makes items of 200 bytes
 # The test fails if a node's memory grows by more than this many MiB during the second half of an import. Some growth is
 # expected, because the node's caches are still filling.

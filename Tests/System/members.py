@@ -12,7 +12,6 @@ killed. The test fails if
   - a node with another number of partitions is added.
 """
 
-import json
 import os
 import time
 
@@ -22,16 +21,17 @@ from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.error_rates import ERROR_LIMIT
 from harness.history_checker import expect_linearizable
-from harness.node import Node, NodeFailure
+from harness.member_changes import (CHANGE_SECONDS, POLL_SECONDS, ask_until, begin_adding, begin_removing,
+                                    cancel_change, wait_for_membership)
+from harness.node import Node
 from harness.node_queries import ask_json
 from workloads.mixed_workload import TABLE, Client, History, keys_of, read_all_keys
 
 NODES = 3
 CLIENTS = 8
-CHANGE_SECONDS = EQUAL_SECONDS = 60
+EQUAL_SECONDS = 60
 LOAD_SECONDS = 2
 SECOND_NODE_SECONDS = 1
-POLL_SECONDS = 0.05
 # A node with these flags copies one item per second, so that its change lasts until the test ends it.
 SLOW_COPY = ["--copy-rate", "1KiB"]
 
@@ -114,8 +114,8 @@ class MemberTest:
 
     def _expect_refusal(self):
         node = self._start_node(["--partitions", "8"])
-        body = json.dumps({"node": node.node_id}).encode()
-        answer = self._ask_until(lambda answer: b"not been in touch" not in answer.body, "POST", "nodes", body)
+        answer = ask_until(self._asked, lambda answer: b"not been in touch" not in answer.body, "POST", "nodes",
+                           {"node": node.node_id})
         self.checks.expect(answer.status == 409 and b"--partitions is 8" in answer.body,
                            f"a node with other partitions is refused ({answer.status} {answer.json().get('error')})")
         node.kill()
@@ -159,10 +159,6 @@ class MemberTest:
         self.left.append(node)  # until it is a member, so that it ends with the test
         return node
 
-    def _begin_adding(self, node, replaced=None):
-        change = {"node": node.node_id, **({"replace": replaced.node_id} if replaced else {})}
-        self._change("POST", "nodes", json.dumps(change).encode())
-
     def _finish_adding(self, node):
         self._wait_for_members(node, True)
         self.left.remove(node)
@@ -174,7 +170,7 @@ class MemberTest:
         a member `replaced`, the new node takes its place."""
         node = self._start_node()
         began = time.monotonic()
-        self._begin_adding(node, replaced)
+        begin_adding(self._asked, node, replaced)
         if dies:
             node.kill()
             time.sleep(LOAD_SECONDS)
@@ -189,7 +185,7 @@ class MemberTest:
             return change and any(copy["copied_items"] for copy in change["copying"] if copy["node"] == node.node_id)
 
         node = self._start_node(SLOW_COPY)
-        self._begin_adding(node)
+        begin_adding(self._asked, node)
         wait_until(is_copying, f"{node.node_id} copies items")
         return node
 
@@ -197,7 +193,7 @@ class MemberTest:
         """Cancels a change while the new node copies. Returns after how many seconds the change was undone."""
         node = self._begin_slow_copy()
         began = time.monotonic()
-        self._change("DELETE", "changes/current", None)
+        cancel_change(self._asked)
         self._wait_for_members(node, False)
         self._expect_gone(node)
         return time.monotonic() - began
@@ -221,7 +217,7 @@ class MemberTest:
         if has_failed:
             node.kill()
         began = time.monotonic()
-        self._change("DELETE", f"nodes/{node.node_id}", None)
+        begin_removing(self._asked, node)
         self._wait_for_members(node, False)
         seconds = time.monotonic() - began
         self.cluster.nodes.remove(node)
@@ -238,34 +234,15 @@ class MemberTest:
         self.checks.expect(status == 503, f"{node.node_id} serves no clients after it was removed ({status})")
         node.kill()
 
-    def _change(self, method, path, body):
-        """Requests a change of the members. A node that has just started may not be known yet."""
-        self._ask_until(lambda answer: answer.status == 200, method, path, body)
-
-    def _ask_until(self, is_final, method, path, body):
-        """Repeats a request for a change until `is_final` holds for its answer, and returns that answer. The request
-        goes to a member that does not propose, if there is one."""
-        asked = self.cluster.nodes[:2][-1]
-        deadline = time.monotonic() + CHANGE_SECONDS
-        while not is_final(answer := asked.ask(method, f"/api/v1/cluster/{path}", body)):
-            if time.monotonic() > deadline:
-                raise NodeFailure(f"{method} cluster/{path} answered {answer.status} {answer.body!r}")
-            time.sleep(POLL_SECONDS)
-        return answer
+    @property
+    def _asked(self):
+        """The member to which requests for changes go: one that does not propose, if there is one."""
+        return self.cluster.nodes[:2][-1]
 
     def _wait_for_members(self, node, is_member):
         """Waits until the nodes that clients use know that no change is under way, and that `node` is a member or not.
         If one of them still had the former members, the next fault could leave it without a quorum."""
-        deadline = time.monotonic() + CHANGE_SECONDS
-        for asked in [member for member in self.cluster.nodes[:2] if member is not node]:
-            while True:
-                status = ask_json(asked, "/api/v1/cluster/status")
-                listed = node.node_id in [member["id"] for member in status["nodes"]]
-                if status["change"] is None and listed == is_member:
-                    break
-                if time.monotonic() > deadline:
-                    raise NodeFailure(f"the members have not changed after {CHANGE_SECONDS} s: {status['change']}")
-                time.sleep(POLL_SECONDS)
+        wait_for_membership([member for member in self.cluster.nodes[:2] if member is not node], node, is_member)
 
     def _expect_answers(self):
         requests = self.history.requests[self.early_requests:]

@@ -13,6 +13,7 @@ from harness.http_client import Connection, Unanswered, ask_once
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
 BINARY = os.environ.get("HEDGEHOGDB") or os.path.join(ROOT, ".build/release/hedgehogdb")
+CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
 TICKS = os.sysconf("SC_CLK_TCK")
 PAGE = os.sysconf("SC_PAGE_SIZE")
 # The ports for servers under test lie below those that the system gives to outgoing connections. [Otherwise: a
