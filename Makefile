@@ -114,6 +114,12 @@ disk-loss: ## nodes lose their disks under load; no acknowledged strong write is
 change-test: ## members join, leave, fail for good and are replaced under load (ROUNDS=3 SEED=...)
 	$(call system_test,ROUNDS SEED)
 
+change-faults: ## one fault during each change of the members, in every phase (ROUNDS=5 PROFILE=usual|grace SEED=...)
+	$(call system_test,ROUNDS PROFILE SEED)
+
+change-cost: ## bytes, time and latency of adding a node under load, also with kill -9 (ITEMS=1000000 RATE=2000)
+	$(call system_test,ITEMS RATE BYTES_FACTOR P99_FACTOR)
+
 rot: ## bits flip in the table files of three running nodes, which repair one another (ROUNDS=10 ITEMS=20000)
 	$(call system_test,ROUNDS ITEMS)
 

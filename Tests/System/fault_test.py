@@ -44,26 +44,26 @@ SHOWN = 10
 
 
 class FaultTest:
-    def __init__(self, test):
+    def __init__(self, test, hosts=NODES, flags=(), access=False):
         self.test = test
         self.checks = test.checks
         self.profile = PROFILES[test.values.profile]
         seed = str(test.values.seed)
-        self.network = network.Network(NODES)
+        self.network = network.Network(hosts)
         # The cluster of this test has a cluster secret, so that signed messages between nodes are tested as well.
-        secret = write_secret(os.path.join(test.folder, "secret"), os.urandom(32).hex())
-        self.cluster = Cluster(test.folder, hosts=self.network.hosts, clocks=True,
+        self.secret = write_secret(os.path.join(test.folder, "secret"), os.urandom(32).hex())
+        self.cluster = Cluster(test.folder, hosts=self.network.hosts[:NODES], clocks=True,
                                flags=["--log-format", "text", "--access-log", "errors", "--cluster-secret-file",
-                                      secret, *self.profile.flags])
+                                      self.secret, *self.profile.flags, *flags])
         test.at_end(self.cluster.end)
-        if test.values.access:
+        if access:
             require_access(self.cluster, test.folder)
         self.history = History(os.path.join(test.folder, "history.jsonl"))
         self.nemesis = Nemesis(self.cluster, self.network, seed, self.profile, test.say)
         self.clients = [Client(number, number % NODES + 1, self.cluster.node(number % NODES + 1).address,
                                self.history, seed, self.profile.mix) for number in range(CLIENTS_PER_NODE * NODES)]
         self.writers = [ConditionalWriter(number, self.cluster, TABLE) for number in range(NODES)]
-        self.purged = CounterSum(self.cluster.nodes, "hedgehog_tombstones_purged_total")
+        self.purged = CounterSum(self.cluster.nodes[:NODES], "hedgehog_tombstones_purged_total")
         self.generation = 0
 
     def run(self):
@@ -76,7 +76,7 @@ class FaultTest:
         for client in clients:
             client.start()
         try:
-            self.nemesis.run(self.test.values.faults, self._after_fault)
+            self.cause_faults()
         finally:
             for client in clients:
                 client.stop()
@@ -98,7 +98,10 @@ class FaultTest:
         for node in self.cluster.nodes:
             shutil.rmtree(node.store)
 
-    def _after_fault(self, faults):
+    def cause_faults(self):
+        self.nemesis.run(self.test.values.faults, self.after_fault)
+
+    def after_fault(self, faults):
         self.purged.poll()
         if faults // FAULTS_PER_GENERATION > self.generation:
             self.generation = faults // FAULTS_PER_GENERATION
@@ -161,4 +164,4 @@ class FaultTest:
 
 
 def run(test):
-    FaultTest(test).run()
+    FaultTest(test, access=test.values.access).run()

@@ -4,6 +4,7 @@ from harness.arguments import Parameter, byte_size, flag, list_of, number, one_o
 from harness.runner import Test
 
 SEED = Parameter("SEED", whole_number(), None, "seed of the random choices; without it, another one each time")
+PROFILE = Parameter("PROFILE", one_of("usual", "grace"), "usual", "grace: many deletes and a short gc-grace")
 
 
 def count(name, default, help_text, minimum=1):
@@ -14,8 +15,7 @@ TESTS = [
     Test("crash-test", "crash_test", "one node is killed under load; no acknowledged write is lost",
          (count("ROUNDS", 50, "how often the node is ended and started again"), SEED)),
     Test("fault-test", "fault_test", "three nodes under load while faults happen; replicas converge, histories hold",
-         (count("FAULTS", 60, "how many faults happen"),
-          Parameter("PROFILE", one_of("usual", "grace"), "usual", "grace: many deletes and a short gc-grace"),
+         (count("FAULTS", 60, "how many faults happen"), PROFILE,
           Parameter("ACCESS", flag, False, "1: all nodes require TLS and tokens"), SEED),
          setup=("faults",), products=("check-history",), cuts_links=True),
     Test("disk-loss", "disk_loss", "nodes lose their disks one after another; no acknowledged strong write is lost",
@@ -23,6 +23,13 @@ TESTS = [
          products=("check-history",)),
     Test("change-test", "members", "members are added and removed under load; strong operations stay linearizable",
          (count("ROUNDS", 3, "how often members are added, removed and replaced"), SEED), products=("check-history",)),
+    Test("change-faults", "change_faults", "one fault during each change of the members; nothing is lost or left over",
+         (count("ROUNDS", 5, "how often three members become five and three again"), PROFILE, SEED),
+         setup=("faults",), products=("check-history",), cuts_links=True),
+    Test("change-cost", "change_cost", "bytes, time and latency of adding a node to a large cluster under load",
+         (count("ITEMS", 1000000, "items before the change", minimum=50000), count("RATE", 2000, "writes per second"),
+          Parameter("BYTES_FACTOR", number, 1.2, "allowed bytes received for each byte that moves; 0: print it only"),
+          Parameter("P99_FACTOR", number, 2.0, "allowed growth of p99 while the node joins; 0: print it only"))),
     Test("rot", "rot", "bits flip in the table files of three running nodes, which repair one another",
          (count("ROUNDS", 10, "how often each node is hit"), count("ITEMS", 20000, "items", minimum=1000))),
     Test("outage", "outage", "one of three nodes is down under load; hints are delivered after its return",

@@ -50,21 +50,28 @@ class Nemesis:
 
     def run(self, count, after_fault):
         """Causes `count` faults. Calls `after_fault` with the number of faults so far when none is active."""
-        kinds = self._kinds(count)
+        kinds = self.kinds(count)
         while kinds:
             time.sleep(self.chance.uniform(*PAUSE_SECONDS))
-            together = [self._begin(kinds.pop(), set())]
+            together = [self._begin_anywhere(kinds.pop(), set())]
             may_overlap = kinds and not ALONE & {together[0].kind, kinds[-1]}
             if may_overlap and self.chance.random() < OVERLAP_SHARE:
                 time.sleep(self.chance.uniform(0.0, 2.0))
-                together.append(self._begin(kinds.pop(), {together[0].node}))
+                together.append(self._begin_anywhere(kinds.pop(), {together[0].node}))
             for fault in together:
                 self._wait_for_end(fault)
                 self._end(fault)
             self._wait_until_all_ready()
             after_fault(len(self.faults))
 
-    def _kinds(self, count):
+    def cause(self, kind, node, waits_until_ready):
+        """Causes one fault on the node with this number, and returns when it has ended. If the fault stops the node,
+        `waits_until_ready` says whether the fault lasts until the node is ready again."""
+        fault = self._begin(kind, node)
+        self._wait_for_end(fault)
+        self._end(fault, waits_until_ready)
+
+    def kinds(self, count):
         """Returns kinds in random order, each about as often as the others."""
         possible = [kind for kind in DURATION_SECONDS if self.network.can_cut or kind not in NEEDS_CUTS]
         kinds = []
@@ -72,10 +79,12 @@ class Nemesis:
             kinds += self.chance.sample(possible, len(possible))
         return kinds[:count]
 
-    def _begin(self, kind, busy):
+    def _begin_anywhere(self, kind, busy):
         if kind in ALONE:
             self._wait_until_settled()
-        node = self.chance.choice([number for number in self.cluster.numbers if number not in busy])
+        return self._begin(kind, self.chance.choice([number for number in self.cluster.numbers if number not in busy]))
+
+    def _begin(self, kind, node):
         fault = Fault(kind, node, "", {node})
         fault.started = now()
         {"kill -9": self._kill, "freeze": self._freeze, "restart": self._terminate, "isolate": self._isolate,
@@ -89,10 +98,12 @@ class Nemesis:
         until = fault.started + 1e6 * self.chance.uniform(*self.duration_seconds[fault.kind])
         time.sleep(max(0.0, (until - now()) / 1e6))
 
-    def _end(self, fault):
+    def _end(self, fault, waits_until_ready=True):
         node = self.cluster.node(fault.node)
         if fault.kind in ("kill -9", "restart", "wipe"):
-            node.start_and_wait()
+            node.start()
+            if waits_until_ready:
+                node.wait_until_ready()
         elif fault.kind == "freeze":
             node.resume()
         elif fault.kind in NEEDS_CUTS:
@@ -138,7 +149,7 @@ class Nemesis:
             raise NodeFailure(f"SIGTERM ended node-{fault.node} with status {status}")
 
     def _isolate(self, fault):
-        fault.details = "from both other nodes, both ways"
+        fault.details = "from all other nodes, both ways"
         self._cut(fault, {pair for other in self._others(fault) for pair in ((fault.node, other), (other, fault.node))})
 
     def _cut_one_way(self, fault):

@@ -19,16 +19,34 @@ class Cluster:
 
     def __init__(self, folder, hosts=None, count=3, clocks=False, prefix=(), flags=()):
         self.hosts = hosts or [Host(number) for number in range(1, count + 1)]
-        folders = [os.path.join(folder, f"node-{host.number}") for host in self.hosts]
-        self.clocks = [WallClock(folder) for folder in folders] if clocks else []
+        self.folder, self.has_clocks, self.prefix, self.flags = folder, clocks, prefix, flags
+        self.clocks = []
         self.nodes = []
-        for index, host in enumerate(self.hosts):
-            others = [f"{other.address[0]}:{other.address[1]}" for other in self.hosts if other is not host]
-            peers = ["--seed-nodes", ",".join(others), "--bootstrap-expect", str(len(self.hosts))] if others else []
-            clock = self.clocks[index].prefix if clocks else []
-            self.nodes.append(Node(folders[index], node_id=f"node-{host.number}", address=host.address,
-                                   command_prefix=[*host.prefix, *prefix, *clock],
-                                   flags=[*peers, *flags]))
+        for host in self.hosts:
+            self._append(host, bootstrap_expect=len(self.hosts))
+
+    def _append(self, host, bootstrap_expect):
+        folder = os.path.join(self.folder, f"node-{host.number}")
+        if self.has_clocks:
+            self.clocks.append(WallClock(folder))
+        others = [f"{other.address[0]}:{other.address[1]}" for other in self.hosts if other is not host]
+        peers = ["--seed-nodes", ",".join(others), "--bootstrap-expect", str(bootstrap_expect)] if others else []
+        clock = self.clocks[-1].prefix if self.has_clocks else []
+        self.nodes.append(Node(folder, node_id=f"node-{host.number}", address=host.address,
+                               command_prefix=[*host.prefix, *self.prefix, *clock], flags=[*peers, *self.flags]))
+
+    def start_candidate(self, host):
+        """Starts a further node, which waits until it is added to the cluster, and returns it."""
+        self._append(host, bootstrap_expect=0)
+        self.nodes[-1].start()
+        return self.nodes[-1]
+
+    def discard_last(self):
+        """Kills the last node, which has left the cluster, and deletes its data directory."""
+        self.kill(len(self.nodes))
+        self.lose_disk(len(self.nodes))
+        self.nodes.pop()
+        del self.clocks[len(self.nodes):]
 
     @property
     def numbers(self):

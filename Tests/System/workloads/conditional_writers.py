@@ -20,7 +20,8 @@ SECONDS_PER_LIST = 15
 
 class ConditionalWriter:
     def __init__(self, number, cluster, table):
-        self.number, self.cluster, self.table = number, cluster, table
+        self.number, self.table = number, table
+        self.addresses = [node.address for node in cluster.nodes]
         self.turn, self.connection = number, None
         self.requests = 0
         self.counted = 0
@@ -77,7 +78,7 @@ class ConditionalWriter:
         while True:
             try:
                 if self.connection is None:
-                    address = self.cluster.nodes[self.turn % len(self.cluster.nodes)].address
+                    address = self.addresses[self.turn % len(self.addresses)]
                     self.connection = Connection(address, RESPONSE_SECONDS)
                 response = self.connection.ask(method, target, body, fields)
                 if response.status != 503:

@@ -65,10 +65,13 @@ class SteadyLoad:
     def key(self, number):
         return f"w-{number:010d}"
 
+    def body(self, number):
+        return b'{"number":%d,"fill":"%s"}' % (number, b"o" * 60)
+
     def request(self, number):
         """Returns the bytes of a write: odd numbers are strong writes, even ones eventual."""
         consistency = "strong" if number % 2 else "eventual"
-        body = b'{"number":%d,"fill":"%s"}' % (number, b"o" * 60)
+        body = self.body(number)
         return (f"PUT /api/v1/tables/{self.table}/items/{self.key(number)}?consistency={consistency} HTTP/1.1\r\n"
                 f"Host: h\r\nContent-Length: {len(body)}\r\n\r\n").encode() + body
 
