@@ -142,6 +142,23 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
         }
     }
 
+    @Test("[The only replica that reported the newest version stops before it sends the value] Others are read",
+        arguments: [true, false])
+    func holderStops(thirdIsUp: Bool) throws {
+        let group = try ReplicaGroup()
+        group.plant("old", clock: 5, on: [0, 2])
+        group.plant("new", clock: 6, on: [1])
+        group.lost = { message in
+            if case .get = message.call.operation, message.to == 1 { return .refused }
+            return message.to == 2 && !thirdIsUp ? .refused : nil
+        }
+        switch try #require(group.get().value) {
+        case .found(let item): #expect(thirdIsUp && item.value == Array("old".utf8))
+        case .unavailable: #expect(!thirdIsUp)
+        case let other: Issue.record("the answer is \(other)")
+        }
+    }
+
     @Test("A write rejected by a peer may have reached it twice: only an unsent one is `notApplied`", arguments: [
         (PeerFailure.refused, Unavailable.Outcome.notApplied), (.unreachable("far"), .notApplied),
         (.rejected("stopping"), .unknown), (.timedOut, .unknown), (.broken("cut"), .unknown),

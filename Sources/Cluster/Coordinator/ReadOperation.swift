@@ -74,10 +74,25 @@ final class StrongRead: Operation {
     }
 
     private func askVersions() {
-        state = .askingVersions
         unable = []
+        askVersions(of: context.strongReaders(of: replicas))
+    }
+
+    /// Reads again without the replicas that have reported the newest version but not returned its value, if the others
+    /// are enough for a quorum. The others may lack that version, but only if its write is not acknowledged yet.
+    /// [Otherwise: one node stops between its two answers, and the read fails although a quorum is up.]
+    private func askOtherReplicas() {
+        let others = context.strongReaders(of: replicas).filter { !unable.contains($0) }
+        guard replicas.isQuorum(.read, where: others.contains) else {
+            return fail(.tooFewReplicas(last: "no replica returned the value of the newest version"))
+        }
+        askVersions(of: others)
+    }
+
+    private func askVersions(of members: [MemberIndex]) {
+        state = .askingVersions
         let round = VersionRound(
-            replicas, context, .init(members: context.strongReaders(of: replicas), quorum: .read, asksForItem: true)
+            replicas, context, .init(members: members, quorum: .read, asksForItem: true)
         ) { [self] in versionsEnded($0) }
         versions = round
         round.start()
@@ -130,9 +145,7 @@ final class StrongRead: Operation {
         guard let versions else { return }
         state = .fetching
         let holders = versions.held.filter { $0.version == newest }.map(\.holder.member)
-        guard let holder = holders.first(where: { !unable.contains($0) }) else {
-            return fail(.tooFewReplicas(last: "no replica returned the value of the newest version"))
-        }
+        guard let holder = holders.first(where: { !unable.contains($0) }) else { return askOtherReplicas() }
         context.call(holder, .get(replicas.table, replicas.key), over: .reads) { [self] answer in
             guard state == .fetching else { return }
             if case .success(.item(let item)) = answer {
