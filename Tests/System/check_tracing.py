@@ -26,6 +26,7 @@ from harness.trace_context_rules import CASES, fault_of
 from harness.traces import CLIENT, INTERNAL, SERVER, Collector, Trace, faults_of, node_of
 
 TABLE = "traced"
+HEDGED_TRIES = 10
 # How many milliseconds the tested nodes collect spans before they send them to the collector, and after how many
 # milliseconds they give up one attempt to send them.
 DELAY_MILLISECONDS, TIMEOUT_MILLISECONDS = 200, 2000
@@ -92,6 +93,16 @@ class Tracing:
         time.sleep(4 * DELAY_MILLISECONDS / 1000)
         return Trace(trace_id, self.collector.spans())
 
+    def ask_unhedged(self, *request):
+        """Sends a request like `ask`, and returns the response and the trace. Repeats the request while a busy machine
+        delays a replica so much that a further one is asked, because the trace then has more spans."""
+        for _ in range(HEDGED_TRIES):
+            response, trace_id = self.ask(*request)
+            trace = self.trace(trace_id)
+            if not any(event["name"] == "hedged" for span in trace.spans for event in span["events"]):
+                break
+        return response, trace
+
     def expect_tree(self, trace, what, status, names):
         checks = self.checks
         roots = [span for span in trace.spans if span["parent_span_id"] == CALLER]
@@ -109,9 +120,9 @@ class Tracing:
     def _check_trees(self):
         _, warm = self.ask(1, "PUT", item_target(TABLE, "k", "strong"), b'{"n":0}')
         self.trace(warm)
-        response, trace_id = self.ask(1, "PUT", item_target(TABLE, "k", "strong"), b'{"n":1}')
-        trace = self.trace(trace_id)
-        self.checks.expect(response.header("X-Trace-ID") == trace_id, "the response has the caller's trace id")
+        response, trace = self.ask_unhedged(1, "PUT", item_target(TABLE, "k", "strong"), b'{"n":1}')
+        self.checks.expect(response.header("X-Trace-ID") == trace.spans[0]["trace_id"],
+                           "the response has the caller's trace id")
         self.expect_tree(trace, "strong put", 200, [
             ("coordinator.route_put", INTERNAL, 1), ("replicate put", CLIENT, 2), ("replicate version", CLIENT, 1),
             ("replicate", SERVER, 3), ("storage.put", INTERNAL, 3), ("storage.fsync", INTERNAL, 3),
@@ -121,11 +132,11 @@ class Tracing:
         events = [event["name"] for span in trace.named("coordinator.route_put") for event in span["events"]]
         self.checks.expect(events == ["versions.known", "quorum.reached"], "strong put: the events of the "
                            f"coordinator are {events}")
-        response, trace_id = self.ask(2, "GET", item_target(TABLE, "k", "strong"))
-        self.expect_tree(self.trace(trace_id), "strong get", 200, [
+        _, trace = self.ask_unhedged(2, "GET", item_target(TABLE, "k", "strong"))
+        self.expect_tree(trace, "strong get", 200, [
             ("coordinator.route_get", INTERNAL, 1), ("replicate", SERVER, 1), ("storage.get", INTERNAL, 2)])
-        response, trace_id = self.ask(2, "GET", item_target(TABLE, "k", "eventual"))
-        self.expect_tree(self.trace(trace_id), "eventual get", 200, [
+        _, trace = self.ask_unhedged(2, "GET", item_target(TABLE, "k", "eventual"))
+        self.expect_tree(trace, "eventual get", 200, [
             ("coordinator.route_get", INTERNAL, 1), ("replicate", SERVER, 0), ("storage.get", INTERNAL, 1)])
         response, trace_id = self.ask(3, "DELETE", item_target(TABLE, "k", "strong"))
         self.expect_tree(self.trace(trace_id), "strong delete", 200, [
