@@ -191,6 +191,21 @@ import Testing
         #expect(group.values == ["ab", "ab", "ab"])
     }
 
+    @Test("[A coordinator whose clock is an hour ahead leaves a fence behind] One attempt settles it")
+    func fenceOfTheFuture() {
+        _ = group.put("a")
+        let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
+        let future = HybridTimestamp(milliseconds: group.nodes[0].clock.wallMilliseconds + 3_600_000)
+        for node in group.nodes {
+            node.store.submit(fence: Version(clock: future, writeID: 1), at: place) { _ in }
+            node.store.settle()
+        }
+        group.nodes[0].coordinator.settle(place) {}
+        group.settle()
+        #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
+        #expect(group.values == ["a", "a", "a"])
+    }
+
     @Test("[A coordinator dies between fence and write] The fence is settled after ten seconds")
     func deadCoordinator() throws {
         _ = group.put("a")

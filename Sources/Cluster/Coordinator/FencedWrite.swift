@@ -326,7 +326,7 @@ extension FencedWrite {
     /// item, so it must read the list before newer writes push the attempt out.
     private func startOver(after version: Version) {
         room.take()?.leaveAll()
-        guard goal.kind != .settle else { return fail(.contended) }
+        guard goal.kind != .settle else { return settleAgainOrFail() }
         context.note(.fenced(by: highest))
         startsOver += 1
         let doublings = sent.isEmpty ? min(startsOver, FenceLimits.doublings) : 0
@@ -339,6 +339,18 @@ extension FencedWrite {
         context.scheduler.resume(afterMilliseconds: pause) { [self] in
             if isPausing { look() }
         }
+    }
+
+    /// Handles a refused attempt to decide an unfinished write. Normally another coordinator is at work on the key, so
+    /// this one gives up. But if the refusing version lies in the future, it tries once more with a higher version.
+    /// [Otherwise: a coordinator whose clock is a year ahead leaves a promise behind. For a year, every attempt has a
+    /// lower version and is refused, and recoveries and changes of the members wait for it.]
+    private func settleAgainOrFail() {
+        startsOver += 1
+        guard startsOver == 1, highest.clock.milliseconds > context.services.time.milliseconds else {
+            return fail(.contended)
+        }
+        fence(knowing: nil)
     }
 }
 
