@@ -235,6 +235,8 @@ extension BulkWrite {
         for answer in answers where answer.member != context.roster.selfIndex && !answer.missing.isEmpty {
             let result: SendResult = answer.result == nil ? .nodeDown : .failure
             for index in answer.missing.sorted() {
+                // A replica that knows the table to be deleted has missed nothing.
+                if case .success(let answers)? = answer.result, answers[index] == .tableDeleted { continue }
                 let write = writes[index]
                 if answers.contains(where: { !$0.missing.contains(index) }) {
                     let replicas = ReplicaSet(table: replicas.table, key: write.key, in: context.roster)
