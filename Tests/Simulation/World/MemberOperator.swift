@@ -9,6 +9,10 @@ final class MemberOperator {
     private let nodes: [SimulatedNode]
     private let scenario: Scenario
     private var toRemove: [NodeID] = []
+    /// For each node to be removed, the latest epoch in which the operator has seen it as a member.
+    private var lastEpochs: [NodeID: UInt64] = [:]
+    /// The nodes whose removal the operator has seen completed.
+    private var removed: Set<NodeID> = []
     private var mayCancel = true
 
     init(_ world: World, _ nodes: [SimulatedNode], _ scenario: Scenario) {
@@ -36,9 +40,28 @@ final class MemberOperator {
         return Set(record.nodeIDs) == Set(nodes.map(\.id)).subtracting(toRemove)
     }
 
+    /// Whether `node` was removed and has lost its disk, so that it cannot know that it was a member.
+    func isRemovedWithoutDisk(_ node: SimulatedNode) -> Bool {
+        guard let member = node.member else { return false }
+        return removed.contains(node.id) && member.record == nil && !member.hasLeft
+    }
+
+    private func noteRemovals(in record: ClusterRecord) {
+        let epoch = UInt64(record.epoch)
+        for id in toRemove {
+            if record.nodeIDs.contains(id) {
+                lastEpochs[id] = max(epoch, lastEpochs[id] ?? 0)
+            } else if let last = lastEpochs[id], last < epoch {
+                removed.insert(id)
+            }
+        }
+    }
+
     private func act() {
         // The simulated operator gives a node whose joining was cancelled an empty disk, so that it can join again.
-        for node in nodes where node.member?.hasLeft == true && !toRemove.contains(node.id) { node.startAnew() }
+        for node in nodes where node.member?.hasLeft == true && !toRemove.contains(node.id) {
+            node.startAnew(among: nodes)
+        }
         let node = world.random.pick(nodes)
         if let process = node.process, let member = node.member {
             process.enqueue { [self] in
@@ -69,9 +92,11 @@ final class MemberOperator {
     }
 
     private func nextChange(_ record: ClusterRecord) -> MemberChange? {
+        noteRemovals(in: record)
         guard record.next == nil else { return mayCancel && world.random.chance(5) ? .cancel : nil }
         let isNew = { (node: SimulatedNode) in
             !record.nodeIDs.contains(node.id) && node.member?.hasLeft == false && !self.hasBeenRemoved(node, record)
+                && !self.isRemovedWithoutDisk(node)
         }
         let leaving = toRemove.first { record.nodeIDs.contains($0) }
         if let new = nodes.first(where: isNew) {

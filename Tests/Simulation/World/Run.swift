@@ -187,6 +187,8 @@ extension Run {
         waitUntil("replicas do not converge after all faults ended") { self.agreesWithReplicas($0) }
         waitUntil("purge marks do not converge after all faults ended") { self.agreesOnPurgeMarks($0) }
         waitUntil("a node keeps rows of partitions that it no longer holds") { self.holdsOnlyOwnPartitions($0) }
+        // The operation that has settled the last fence may still be waiting for an answer.
+        waitUntil("operations are left over") { $0.member?.operationsRunning == 0 }
         for node in members where checker.failure == nil { checkBounds(of: node) }
     }
 
@@ -231,7 +233,9 @@ extension Run {
     }
 
     /// The nodes that are members of the cluster, or will be: all but those that were removed.
-    private var members: [SimulatedNode] { nodes.filter { $0.member?.hasLeft != true } }
+    private var members: [SimulatedNode] {
+        nodes.filter { $0.member?.hasLeft != true && !memberOperator.isRemovedWithoutDisk($0) }
+    }
 
     private func agreesOnPurgeMarks(_ node: SimulatedNode) -> Bool {
         guard let member = node.member, let record = member.record else { return false }
@@ -243,12 +247,11 @@ extension Run {
         }
     }
 
-    /// Checks a node at the end of a run: it has no unfinished operations or spans and no queued messages, and its
+    /// Checks a node at the end of a run: it has no unfinished spans and no queued messages, and its
     /// counters are consistent.
     private func checkBounds(of node: SimulatedNode) {
         guard let member = node.member, let store = node.store else { return checker.fail("\(node.id) is not running") }
         let id = node.id
-        if member.operationsRunning > 0 { checker.fail("\(id) has \(member.operationsRunning) operations left over") }
         if let open = node.spanChecker?.unfinished.first { checker.fail("a span never ended on \(id): \(open)") }
         if member.waitingBytes > 0 { checker.fail("\(id) has \(member.waitingBytes) bytes left in its send queues") }
         for (target, totals) in node.disk.hintTotals {

@@ -15,7 +15,7 @@ final class SimulatedNode {
     /// Checks that the node's running process ends every span that it begins; nil while no process runs.
     private(set) var spanChecker: SpanChecker?
     private var address: String
-    private let settings: MemberSettings
+    private var settings: MemberSettings
     private let world: World
     private let network: SimulatedNetwork
     private let checker: InvariantChecker
@@ -140,9 +140,10 @@ final class SimulatedNode {
     }
 
     /// Starts the node again with an empty disk, as an operator does with a node that has left the cluster and shall
-    /// join it again.
-    func startAnew() {
+    /// join it again. Its seed addresses are updated, because the empty disk does not tell where `nodes` have moved.
+    func startAnew(among nodes: [SimulatedNode]) {
         kill()
+        settings.seeds = settings.seeds.map { seed in nodes.first { Self.address($0.index) == seed }?.address ?? seed }
         disk = SimulatedDisk(storeID: StoreID(using: &world.random))
         diskCopy = nil
         start()
