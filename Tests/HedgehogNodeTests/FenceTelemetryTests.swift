@@ -36,6 +36,26 @@ import Testing
         }
     }
 
+    @Test("A large batch has spans for its first operations, and says how many have none", arguments: [
+        (#""op":"put","item":{},"if_none_match":"*""#, "coordinator.route_conditional"),
+        (#""op":"put","item":{}"#, "coordinator.route_put"), (#""op":"get""#, "coordinator.route_get"),
+    ])
+    func largeBatch(members: String, name: String) throws {
+        let cluster = try TestCluster(of: 1, [.sync: "always"])
+        let client = cluster.client(0)
+        client.makeTable("t")
+        let operations = (1...100).map { #"{"key":"k\#($0)",\#(members)}"# }.joined(separator: ",")
+        let trace = "0af7651916cd43dd8448eb211c80319c"
+        let answer = client.ask(
+            "POST", "/api/v1/tables/t/batch", ["traceparent: 00-\(trace)-b7ad6b7169203331-01"],
+            Array(#"{"operations":[\#(operations)]}"#.utf8))
+        #expect(answer?.status == 200)
+        let listing = client.get("/api/v1/debug/traces?trace_id=\(trace)")
+        let attributes = spans(in: listing, named: "http.request").first?["attributes"] as? [[String: Any]]
+        let unrecorded = attributes?.first { $0["key"] as? String == "hedgehog.steps.unrecorded" }
+        #expect(spans(in: listing, named: name).count == 8 && unrecorded?["value"] as? Int == 92)
+    }
+
     @Test("The steps of a disturbed conditional write are span events with their versions and decisions")
     func eventsOfDisturbedWrite() throws {
         let run = try ExportRun(nil, ["OTEL_TRACES_EXPORTER": "none"])

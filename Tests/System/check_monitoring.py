@@ -45,8 +45,7 @@ RATE_SECONDS = 20
 # The alert that fires always, which shows that alerting works.
 ALWAYS_FIRING = {"HedgehogWatchdog"}
 ENVIRONMENT = {"HEDGEHOG_METRICS_MAX_TABLES": str(TABLES_SHOWN), "HEDGEHOG_TRACE_MAX_PER_SECOND": "20",
-               "OTEL_BSP_SCHEDULE_DELAY": "500", "OTEL_BSP_EXPORT_TIMEOUT": "2000",
-               "OTEL_EXPORTER_OTLP_TIMEOUT": "1000"}
+               "OTEL_BSP_SCHEDULE_DELAY": "500", "OTEL_BSP_EXPORT_TIMEOUT": "5000"}
 FLAGS = ["--log-format", "json", "--access-log", "errors", "--slow-ms", "5", "--failure-timeout-ms", "2000",
          "--heartbeat-interval-ms", "300", "--anti-entropy-interval-ms", "2000", "--hint-budget", HINT_BUDGET,
          "--max-connections", str(CONNECTIONS)]
@@ -65,6 +64,7 @@ class AlertWatch:
         self.prometheus = prometheus
         self.fired = {}
         self.annotations = {}
+        self.first_summaries = {}
         self.is_stopped = threading.Event()
         self.thread = threading.Thread(target=self._run, daemon=True)
         self.thread.start()
@@ -83,6 +83,7 @@ class AlertWatch:
                 name = alert["labels"]["alertname"]
                 self.annotations[name] = alert["annotations"]
                 if alert["state"] == "firing":
+                    self.first_summaries.setdefault(name, alert["annotations"].get("summary"))
                     self.fired.setdefault(name, time.monotonic())
                     for about in ("node_id", "target_node", "slo", "op"):
                         if about in alert["labels"]:
@@ -206,7 +207,9 @@ class CheckMonitoring:
                 fired = self.watch.wait_for(name, ALERT_SECONDS)
                 after = f"after {self.watch.fired[name] - began:.1f} s" if fired else f"not within {ALERT_SECONDS} s"
                 is_new = name not in before
-                self.checks.expect(fired and is_new, f"{name} fires {after if is_new else 'before its fault'}")
+                if not is_new:
+                    after = f"before its fault: {self.watch.first_summaries[name.partition('@')[0]]}"
+                self.checks.expect(fired and is_new, f"{name} fires {after}")
                 fired_in_time += fired and is_new
             if "HedgehogNodeDown@node-3" in fault.alerts:
                 self._check_notifications()

@@ -55,7 +55,7 @@ extension API {
         let edit = ItemEdit(
             action: action, preconditions: conditions.preconditions,
             maximumItemBytes: node.configuration.maximumItemBytes, isRepeatable: conditions.idempotencyKey != nil)
-        self.edit(edit, request.table, request.key, identity, request.exchange) { [self] answer in
+        self.edit(edit, request.table, request.key, identity, request.exchange, trace: request.trace) { [self] answer in
             finish(request, edit, answer)
         }
     }
@@ -65,7 +65,7 @@ extension API {
     /// replaced the item.
     func edit(
         _ edit: ItemEdit, _ table: TableState, _ key: ItemKey, _ identity: OperationIdentity, _ exchange: Exchange,
-        completion: @escaping (Result<(version: Version, result: EditedItem?), Failure>) -> Void
+        trace: RequestTrace, completion: @escaping (Result<(version: Version, result: EditedItem?), Failure>) -> Void
     ) {
         let began = EventLoop.monotonicNanoseconds()
         // If another write changes the item meanwhile, the coordinator computes the conditional write again from the
@@ -81,7 +81,7 @@ extension API {
                 return .nothing
             }
         }
-        node.member.change(change, table: table, key: key, trace: exchange.context.requestTrace) { [self] answer in
+        node.member.change(change, table: table, key: key, trace: trace) { [self] answer in
             let metrics = node.recorder.coordinator
             metrics.countEdit(.init(edit.action), .init(answer))
             metrics.countRequest(

@@ -84,10 +84,10 @@ final class BatchRun {
     private func start(_ index: Int) {
         running += 1
         if let failure = failureBeforeStart(of: operations[index]) { return end(index, failure) }
+        let (member, key, trace) = (api.node.member, operations[index].key, exchange.context.beginStep())
         if let edit = operations[index].edit(maximumItemBytes: api.node.configuration.maximumItemBytes) {
-            return start(edit, index)
+            return start(edit, index, trace: trace)
         }
-        let (member, key, trace) = (api.node.member, operations[index].key, exchange.context.requestTrace)
         let began = EventLoop.monotonicNanoseconds()
         switch operations[index].kind {
         case .get:
@@ -107,8 +107,8 @@ final class BatchRun {
         }
     }
 
-    /// Passes the puts collected from a client's batch request to the coordinator as one group. The puts of a traced
-    /// request are not collected: each is started separately, so that it has spans of its own.
+    /// Passes the puts collected from a client's batch request to the coordinator as one group. A put that is
+    /// recorded in a trace is not collected, but started separately, so that it has spans of its own.
     private func startPuts() {
         guard !puts.isEmpty else { return }
         var indexes: [Int] = []
@@ -119,13 +119,13 @@ final class BatchRun {
         }
         let began = EventLoop.monotonicNanoseconds()
         api.node.member.put(
-            items, table: table, consistency: consistency, trace: exchange.context.requestTrace
+            items, table: table, consistency: consistency, trace: exchange.context.requestTrace.unrecorded
         ) { [self] in endWrite(indexes[$0], .put, $1, began: began) }
     }
 
-    private func start(_ edit: ItemEdit, _ index: Int) {
+    private func start(_ edit: ItemEdit, _ index: Int, trace: RequestTrace) {
         let identity = OperationIdentity(hash: api.random.next(), fingerprint: 0)
-        api.edit(edit, table, operations[index].key, identity, exchange) { [self] in
+        api.edit(edit, table, operations[index].key, identity, exchange, trace: trace) { [self] in
             switch $0 {
             case .success((let version, _)): end(index, .ok) { $0.member("version") { $0.plain(version.appendHex) } }
             case .failure(let failure): end(index, failure)

@@ -80,7 +80,7 @@ extension API {
             exchange, request, queue: scans, timeoutMilliseconds: node.configuration.operationTimeoutMilliseconds,
             failure: { [self] in failure($0, .read) }
         ) { [member = node.member] request, completion in
-            member.page(request, trace: exchange.context.requestTrace, completion: completion)
+            member.page(request, trace: exchange.context.beginStep(), completion: completion)
         }
         count.readPage()
     }

@@ -45,7 +45,7 @@ final class RangeDeletion {
                 end(.tooManyScans)
                 return false
             }
-            api.node.member.page(scan.round, trace: exchange.context.requestTrace) { [self] answer in
+            api.node.member.page(scan.round, trace: exchange.context.beginStep()) { [self] answer in
                 api.scans.endPage()
                 pageRead(answer)
             }

@@ -34,6 +34,12 @@ final class RequestContext {
     var shed: ShedReason?
     /// The worker threads that compress a large answer; nil if the event loop does it.
     var workers: WorkQueue?
+    /// How many steps this request has begun, if it consists of many: the operations of a batch, or pages of items.
+    private(set) var steps = 0
+
+    /// How many steps of one request have spans. [Otherwise: a batch of 1,000 conditional writes has 25,000 spans,
+    /// which overflow the export queues of all nodes and push all other traces out of their memory.]
+    static let recordedSteps = 8
 
     init(identity: RequestIdentity, method: RequestMethod, route: Route, operation: RequestOperation) {
         self.identity = identity
@@ -51,6 +57,13 @@ final class RequestContext {
         return RequestTrace(
             requestID: id, traceHigh: trace.traceID.high, traceLow: trace.traceID.low,
             spanID: (span?.spanID ?? trace.parent)?.rawValue ?? 0, traceFlags: flags.rawValue)
+    }
+
+    /// Counts a step of this request, and returns the trace context for its operations. Only the first steps of a
+    /// request are recorded as spans.
+    func beginStep() -> RequestTrace {
+        steps += 1
+        return steps <= Self.recordedSteps ? requestTrace : requestTrace.unrecorded
     }
 
     /// The name of the table in the request's path; empty if the path names no existing table.

@@ -299,7 +299,7 @@ extension API {
                 let ending = Unavailable(reason: .shuttingDown, acks: 0, required: 1, outcome: .notApplied)
                 return node.loop.enqueue { completion(.unavailable(ending)) }
             }
-            node.member.page(request, trace: context.requestTrace, completion: completion)
+            node.member.page(request, trace: context.beginStep(), completion: completion)
         }
         response.start()
     }

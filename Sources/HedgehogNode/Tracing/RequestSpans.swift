@@ -51,6 +51,8 @@ final class RequestSpans {
             RequestAttributes(
                 request, method: exchange.context.method, minorVersion: exchange.head.minorVersion,
                 isEncrypted: exchange.isEncrypted, headBytes: exchange.head.bytes.count, at: place))
+        let unrecorded = exchange.context.steps - RequestContext.recordedSteps
+        if unrecorded > 0 { span.set("hedgehog.steps.unrecorded", .integer(unrecorded)) }
         if exchange.outcome.wasCut {
             span.fail("cut", "the connection broke before the answer was complete")
         } else if request.status >= 500 {
