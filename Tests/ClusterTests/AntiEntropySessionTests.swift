@@ -196,6 +196,22 @@ import Testing
         #expect(answer.value?.failure == "the peer returned 10 roots, and the replicas share 16 partitions")
     }
 
+    @Test("While clients are served, only leaves that keep differing are listed", arguments: [1, 8])
+    func writesUnderWay(missing: Int) throws {
+        let rows = (0..<32).map { keys(ofLeaf: $0, count: 1)[0] }
+        for key in rows { group.plant("a", key, clock: 5, on: [1]) }
+        let answer = group.beginSession(0, with: 1, isBusy: true)
+        group.settle()
+        for arrived in [rows[16...], rows[missing..<16], []] {
+            for key in arrived { group.plant("a", key, clock: 5, on: [0]) }
+            group.advance(AntiEntropyLimits.sampleIntervalMilliseconds)
+            for session in group.sessions { session.tick() }
+            group.settle()
+        }
+        #expect(answer.value?.pulled == missing)
+        #expect(group.transcript.count { $0.contains("list") } == missing)
+    }
+
     @Test("The age of the oldest difference is measured by the local clock")
     func age() throws {
         let now = group.nodes[0].clock.wallMilliseconds

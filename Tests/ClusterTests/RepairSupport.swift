@@ -81,13 +81,13 @@ extension ReplicaGroup {
     }
 
     func beginSession(
-        _ node: MemberIndex, with peer: MemberIndex, takesAll: Bool = false
+        _ node: MemberIndex, with peer: MemberIndex, takesAll: Bool = false, isBusy: Bool = false
     ) -> Answer<AntiEntropySession.Outcome> {
         let answer = Answer<AntiEntropySession.Outcome>()
         let own = nodes[node]
         let session = AntiEntropySession(
             with: peer, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: takesAll ? .restore : .compare(isBusy: { false })
+            mode: takesAll ? .restore : .compare(isBusy: { isBusy })
         ) { answer.set($0) }
         sessions.append(session)
         session.start()

@@ -78,9 +78,9 @@ final class AntiEntropySession {
     /// The partitions whose Merkle trees have different roots on the two nodes, and whose leaves are still to be
     /// compared.
     private var differing: [PartitionID] = []
-    /// For each partition whose Merkle leaves are about to be compared a second time: the leaves that differed the
-    /// first time, and the time up to which the peer had then purged tombstones.
-    private var firstSample: [PartitionID: (leaves: [Int], purged: HybridTimestamp)] = [:]
+    /// For each partition whose Merkle leaves are about to be compared again: the leaves that have differed each time
+    /// so far, and the time up to which the peer had then purged tombstones.
+    private var samples: [PartitionID: (leaves: [Int], purged: HybridTimestamp)] = [:]
     private var leaves: [LeafComparison] = []
     private var comparing: [ObjectIdentifier: LeafComparison] = [:]
     /// The progress of each partition that is being compared with the peer: the digests of the peer's Merkle tree
@@ -195,30 +195,37 @@ final class AntiEntropySession {
             guard case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == chunk else {
                 return finish(answer.failureText)
             }
-            if firstSample.isEmpty, isBusy(), sampleAgainLater(theirs) { return }
+            if isBusy(), sampleAgainLater(theirs) { return }
             take(theirs[...])
         }
     }
 
     /// Notes which Merkle leaves differ from the peer's, and arranges for their digests to be compared once more after
-    /// a pause. Returns false if so few differ that their rows can be listed at once.
+    /// a pause. Returns false if their rows are to be listed now: only few differ, or the last comparison has ruled out
+    /// less than a quarter of them.
     ///
     /// Under load, most leaves differ only because a write has reached one replica and not yet the other. Such a leaf
-    /// is equal a moment later, while one that lacks a row differs both times.
+    /// is equal a moment later, while one that lacks a row differs each time.
     private func sampleAgainLater(_ theirs: [PartitionLeaves]) -> Bool {
         let different = theirs.map(differentLeaves)
-        guard different.joined().count > AntiEntropyLimits.leavesListedAtOnce else { return false }
+        let (count, before) = (different.joined().count, samples.values.reduce(0) { $0 + $1.leaves.count })
+        guard count > AntiEntropyLimits.leavesListedAtOnce, samples.isEmpty || count <= before * 3 / 4 else {
+            return false
+        }
         for (partition, leaves) in zip(theirs, different) {
-            firstSample[partition.partition] = (leaves, partition.purged)
+            samples[partition.partition] = (leaves, partition.purged)
             differing.append(partition.partition)
         }
-        pausedUntil = clock.monotonicMilliseconds + AntiEntropyLimits.secondSampleMilliseconds
+        pausedUntil = clock.monotonicMilliseconds + AntiEntropyLimits.sampleIntervalMilliseconds
         return true
     }
 
+    /// Returns the Merkle leaves of a partition that differ from the peer's now, and did so in all earlier samples.
     private func differentLeaves(_ theirs: PartitionLeaves) -> [Int] {
         let ours = store.leaves(of: theirs.partition)
-        return (0..<KeyPlace.leavesPerPartition).filter { ours[$0] != theirs.digests[$0] }
+        let different = (0..<KeyPlace.leavesPerPartition).filter { ours[$0] != theirs.digests[$0] }
+        guard let sample = samples[theirs.partition], sample.purged == theirs.purged else { return different }
+        return different.filter(sample.leaves.contains)
     }
 
     /// Compares the Merkle tree leaves of each partition with the peer's. If the peer has purged tombstones up to a
@@ -226,7 +233,7 @@ final class AntiEntropySession {
     /// it first copies missing rows from the peer, unless it rejects such rows already.
     private func take(_ theirs: ArraySlice<PartitionLeaves>) {
         guard let next = theirs.first else {
-            firstSample = [:]
+            samples = [:]
             return advance()
         }
         let rest = theirs.dropFirst()
@@ -247,10 +254,7 @@ final class AntiEntropySession {
             outcome.isPartial = true
             return
         }
-        var different = differentLeaves(theirs)
-        if let first = firstSample[theirs.partition], first.purged == theirs.purged {
-            different = different.filter(first.leaves.contains)
-        }
+        let different = differentLeaves(theirs)
         guard !different.isEmpty else { return completePartition(theirs) }
         open[theirs.partition] = (theirs, different.count, false)
         for leaf in different {

@@ -266,9 +266,9 @@ enum AntiEntropyLimits {
     static let busyPauseMilliseconds: UInt64 = 20
     static let rowsPerList = 512
     /// If more Merkle leaves than this differ from a peer's while clients are served, anti-entropy compares their
-    /// digests again after `secondSampleMilliseconds`, and reads the rows of only those leaves that still differ.
+    /// digests again after `sampleIntervalMilliseconds`, and reads the rows of only those leaves that still differ.
     static let leavesListedAtOnce = 4
-    static let secondSampleMilliseconds: UInt64 = 200
+    static let sampleIntervalMilliseconds: UInt64 = 200
     /// The maximum number of repaired rows that anti-entropy lists in the trace span for one Merkle tree leaf.
     static let tracedRowsPerLeaf = 128
     static let repairsInFlightPerLeaf = 16
