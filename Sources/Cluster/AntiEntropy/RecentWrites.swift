@@ -22,6 +22,11 @@ final class RecentWrites {
         times[slot(of: place)] = clock.monotonicMilliseconds + 1
     }
 
+    func note(_ writes: [ReplicaWrite]) {
+        let (time, all) = (clock.monotonicMilliseconds + 1, writes.span)
+        for index in all.indices { times[slot(of: all[index].place)] = time }
+    }
+
     func contains(_ place: RowPlace) -> Bool {
         let time = times[slot(of: place)]
         return time > 0 && clock.monotonicMilliseconds < time - 1 + AntiEntropyLimits.recentWriteMilliseconds

@@ -183,9 +183,10 @@ extension BulkWrite {
         // import runs at the pace of the fastest replica, writes to the others time out, and hints pile up.]
         if writes.isEmpty { room?.leaveAll() }
         let areAllAcknowledged = areAllAcknowledged && !writes.isEmpty
+        if areAllAcknowledged { context.services.acknowledgedWrites.note(writes) }
         let answers = (0..<max(items.count, writes.count)).map { index in
             if areAllAcknowledged || index < writes.count && isAcknowledged(index) {
-                context.services.acknowledgedWrites.note(writes[index].place)
+                if !areAllAcknowledged { context.services.acknowledgedWrites.note(writes[index].place) }
                 return Coordinator.WriteAnswer.done(writes[index].item.version)
             }
             return failure(of: index, reason)

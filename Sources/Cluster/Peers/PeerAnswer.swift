@@ -1,4 +1,6 @@
 /// The answer of a replica to one request from a coordinator, such as a read or a write of an item.
+///
+/// Rare cases with large contents are `indirect`, because the largest case decides how many bytes each answer copies.
 package enum PeerAnswer: Equatable, Sendable {
     /// The response to a request for a key's version: the version of the replica's item or tombstone, or nil if it has
     /// neither. A new write needs a timestamp above `floor`. The replica rejects all other writes, because it may have
@@ -25,10 +27,10 @@ package enum PeerAnswer: Equatable, Sendable {
     case fenced(by: Version)
     /// The answer to a `fence` call, which prepares a conditional write: from now on the replica refuses all writes of
     /// the key that are older than that write.
-    case granted(FenceGrant)
+    indirect case granted(FenceGrant)
     /// Answers `readTable`.
-    case table(TableState?)
-    case page(Page)
+    indirect case table(TableState?)
+    indirect case page(Page)
     /// The answer to a `sums` call: for each partition, in ascending order, the number of items, tombstones and bytes
     /// of one table, and the digest of its rows.
     case sums([PartitionSums])
@@ -43,15 +45,15 @@ package enum PeerAnswer: Equatable, Sendable {
     case rows(LeafList)
     /// The answer to a proposal of the next cluster record (the list of members): the called member has already
     /// accepted a different proposal, which it returns.
-    case accepted(ClusterRecord)
+    indirect case accepted(ClusterRecord)
     /// A Paxos promise: the member will reject proposals for the next cluster configuration whose ballot is lower than
     /// the one in the request. The value is the proposal that the member has already accepted; nil if there is none.
-    case promised(Acceptance?)
+    indirect case promised(Acceptance?)
     /// The member refuses a Paxos proposal for the next cluster configuration, because it has already promised the
     /// ballot `by`. The proposer can try again with a higher ballot.
     case outbid(by: Ballot)
     /// The answering member's progress in copying the partitions that a membership change assigns to it.
-    case progress(CopyProgress)
+    indirect case progress(CopyProgress)
 
     // Answers that report a failure. A member may give them to any kind of request from another node.
 

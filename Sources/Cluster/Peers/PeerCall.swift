@@ -1,6 +1,7 @@
 /// A request from one node to another. Every request is idempotent: a repeated write carries the same version, so it
 /// changes nothing.
 package struct PeerCall: Equatable, Sendable {
+    /// Rare cases with large contents are `indirect`, because the largest case decides how many bytes each call copies.
     package enum Operation: Equatable, Sendable {
         /// Asks a replica for the version that it holds of a key, without the value.
         case version(TableState, ItemKey)
@@ -10,7 +11,7 @@ package struct PeerCall: Equatable, Sendable {
         case put(TableState, ItemKey, StoredItem)
         case readTable(TableName)
         case writeTable(TableState)
-        case page(PageRequest)
+        indirect case page(PageRequest)
         /// Reads the item count, tombstone count, size and digest of each partition of a table. To prepare a
         /// delete-if-empty, the sender sets `isDeleted` in the argument. A replica that has no items of the table then
         /// refuses writes to the table for a while, so that the table stays empty.
@@ -26,7 +27,7 @@ package struct PeerCall: Equatable, Sendable {
         case compare(TreeDigest)
         /// Asks the replica for the digests of the Merkle tree leaves of the given partitions.
         case leaves([PartitionID])
-        case list(LeafRequest)
+        indirect case list(LeafRequest)
         /// Asks the replica to reject, from now on, client writes with versions up to the given timestamp, as all
         /// replicas must before they purge tombstones of that age.
         case promise(partition: PartitionID, HybridTimestamp)
@@ -34,7 +35,7 @@ package struct PeerCall: Equatable, Sendable {
         /// Requires: all replicas hold these tombstones.
         case purge(partition: PartitionID, HybridTimestamp)
         /// Asks a member to carry out one step of a membership change, such as accepting a proposed list of members.
-        case change(ChangeCall)
+        indirect case change(ChangeCall)
 
         /// The prepare phase of a conditional write. Asks the replica to return its copy of the item, and from now on
         /// to refuse writes of the key whose version is lower than the conditional write's.
@@ -48,7 +49,7 @@ package struct PeerCall: Equatable, Sendable {
     package let operation: Operation
     /// The milliseconds left until this request to another node times out, measured when it is sent. It is a duration
     /// and not a point in time, because the wall clocks of nodes differ.
-    package var remainingMilliseconds: UInt32
+    package let remainingMilliseconds: UInt32
     package let trace: RequestTrace
 
     package init(_ operation: Operation, remainingMilliseconds: UInt32, trace: RequestTrace) {

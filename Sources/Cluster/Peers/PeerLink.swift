@@ -7,8 +7,8 @@ final class PeerLink {
     fileprivate struct Waiting {
         enum Content {
             case one(PeerCall, (Result<PeerAnswer, PeerFailure>) -> Void)
-            /// Several requests that go to the peer in one message, and one callback that receives all their responses.
-            case several([PeerCall], (Result<[PeerAnswer], PeerFailure>) -> Void)
+            /// Puts that go to the peer in one message, and one callback that receives all their responses.
+            case puts([ReplicaWrite], TableState, RequestTrace, (Result<[PeerAnswer], PeerFailure>) -> Void)
         }
 
         let content: Content
@@ -55,15 +55,15 @@ final class PeerLink {
         enqueue(.one(call, completion), bytes: call.weightBytes, over: lane, timeoutMilliseconds)
     }
 
-    /// Sends several requests to the peer in one message and passes their answers to `completion` together. Requires:
-    /// at most `CoordinatorLimits.itemsPerBulkWrite` requests, because other queued requests may have to fit into the
-    /// same message.
-    func call(
-        _ calls: [PeerCall], over lane: PeerLane, timeoutMilliseconds: UInt64,
+    /// Sends several puts to the peer in one message and passes their answers to `completion` together. Requires: at
+    /// most `CoordinatorLimits.itemsPerBulkWrite` puts, because other queued requests may have to fit into the same
+    /// message.
+    func put(
+        _ writes: [ReplicaWrite], in table: TableState, trace: RequestTrace, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void
     ) {
-        let bytes = calls.reduce(0) { $0 + $1.weightBytes }
-        enqueue(.several(calls, completion), bytes: bytes, over: lane, timeoutMilliseconds)
+        let bytes = PeerCall.weightBytes(ofPuts: writes, in: table, trace: trace)
+        enqueue(.puts(writes, table, trace, completion), bytes: bytes, over: .writes, timeoutMilliseconds)
     }
 
     private func enqueue(
@@ -117,9 +117,13 @@ final class PeerLink {
 
     private func sendBatch(over lane: PeerLane) {
         var batch: [Waiting] = []
-        var calls: [PeerCall] = []
+        var calls = CallBatchWriter(reserving: min(lanes[lane.rawValue].waitingBytes, LinkLimits.bytesPerBatch))
+        var spans: [UInt64] = []
         var outdated: [Waiting] = []
         var bytes = 0
+        // The requests in one message to a peer share one timeout: the longest time that any of them has left. A
+        // request with an earlier deadline may therefore time out late.
+        var timeout: UInt32 = 1
         let now = links.nowMilliseconds
         defer { for waiting in outdated { waiting.fail(Self.membersChanged) } }
         while calls.count < LinkLimits.callsPerBatch, bytes < LinkLimits.bytesPerBatch,
@@ -130,16 +134,21 @@ final class PeerLink {
                 continue
             }
             bytes += waiting.bytes
-            if case .one(let call, _) = waiting.content { bytes += call.answerBytes }
-            waiting.append(to: &calls, nowMilliseconds: now)
+            let remaining = UInt32(clamping: waiting.deadlineMilliseconds.subtractingToZero(now))
+            timeout = max(timeout, remaining)
+            switch waiting.content {
+            case .one(let call, _):
+                calls.append(call, remainingMilliseconds: remaining)
+                bytes += call.answerBytes
+                if call.trace.isRecorded { spans.append(call.trace.spanID) }
+            case .puts(let writes, let table, let trace, _):
+                calls.append(puts: writes, in: table, trace: trace, remainingMilliseconds: remaining)
+            }
             batch.append(waiting)
         }
-        guard !calls.isEmpty else { return }
+        guard !batch.isEmpty else { return }
         lanes[lane.rawValue].batchesInFlight += 1
-        // The requests in one message to a peer share one timeout: the longest time that any of them has left. A
-        // request with an earlier deadline may therefore time out late.
-        let timeout = max(UInt64(calls.map(\.remainingMilliseconds).max() ?? 0), 1)
-        send(calls, over: lane, timeoutMilliseconds: timeout) { [self] result in
+        send(calls, withSpans: spans, over: lane, timeoutMilliseconds: UInt64(timeout)) { [self] result in
             lanes[lane.rawValue].batchesInFlight -= 1
             if !lanes[lane.rawValue].waiting.isEmpty { links.list(self) }
             complete(batch, over: lane, result)
@@ -165,24 +174,14 @@ final class PeerLink {
 }
 
 extension PeerLink.Waiting {
-    func append(to calls: inout [PeerCall], nowMilliseconds now: UInt64) {
-        let start = calls.count
-        switch content {
-        case .one(let call, _): calls.append(call)
-        case .several(let several, _): calls += several
-        }
-        let remaining = UInt32(clamping: deadlineMilliseconds.subtractingToZero(now))
-        for index in start..<calls.count { calls[index].remainingMilliseconds = remaining }
-    }
-
     /// Passes the peer's answers to the completion handler of these queued requests. Takes one answer per request from
     /// the front of `answers`, and leaves the rest for the other requests of the same message.
     func complete(with answers: inout ArraySlice<PeerAnswer>) {
         switch content {
         case .one(_, let completion): completion(.success(answers.removeFirst()))
-        case .several(let calls, let completion):
-            let own = Array(answers.prefix(calls.count))
-            answers.removeFirst(calls.count)
+        case .puts(let writes, _, _, let completion):
+            let own = Array(answers.prefix(writes.count))
+            answers.removeFirst(writes.count)
             completion(.success(own))
         }
     }
@@ -190,7 +189,7 @@ extension PeerLink.Waiting {
     func fail(_ failure: PeerFailure) {
         switch content {
         case .one(_, let completion): completion(.failure(failure))
-        case .several(_, let completion): completion(.failure(failure))
+        case .puts(_, _, _, let completion): completion(.failure(failure))
         }
     }
 }
@@ -200,18 +199,15 @@ extension PeerLink {
     /// Sends a batch of requests to the peer. `completion` receives the answers, or nil if the peer executed none of
     /// the requests because its cluster configuration differs from this node's.
     private func send(
-        _ calls: [PeerCall], over lane: PeerLane, timeoutMilliseconds: UInt64,
+        _ calls: CallBatchWriter, withSpans spans: [UInt64], over lane: PeerLane, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<[PeerAnswer]?, PeerFailure>) -> Void
     ) {
         let roster = links.roster
         guard let address = roster.address(of: member) else {
             return links.enqueue { completion(.failure(.unreachable("its address is not known yet"))) }
         }
-        let message = CallBatch(roster.envelope(to: member), calls: calls).encoded
+        let message = calls.message(with: roster.envelope(to: member))
         let (hash, count) = (roster.recordHash, calls.count)
-        var spans: [UInt64] = []
-        let all = calls.span
-        for index in all.indices where all[index].trace.isRecorded { spans.append(all[index].trace.spanID) }
         links.transport.send(
             message, withCallsOf: spans, over: lane, to: address, timeoutMilliseconds: timeoutMilliseconds
         ) { [self] result in

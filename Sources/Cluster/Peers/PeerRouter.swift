@@ -47,15 +47,8 @@ final class PeerRouter: PeerCalls {
         guard member != roster.selfIndex else {
             return scheduler.enqueue { [replica] in replica.put(writes, in: table) { completion(.success($0)) } }
         }
-        // These writes all belong to one client request. The peer uses the request id to tell client writes from
-        // background work. One id per batch is enough for that, so only the first write carries it.
-        var trace = trace.unrecorded
-        let calls = writes.map { write in
-            defer { trace = .none }
-            return PeerCall(
-                .put(table, write.key, write.item), remainingMilliseconds: UInt32(clamping: timeoutMilliseconds),
-                trace: trace)
-        }
-        links[member].call(calls, over: .writes, timeoutMilliseconds: timeoutMilliseconds, completion: completion)
+        links[member].put(
+            writes, in: table, trace: trace.unrecorded, timeoutMilliseconds: timeoutMilliseconds,
+            completion: completion)
     }
 }

@@ -140,12 +140,17 @@ final class Replica {
     /// traces of the requests do not show these writes as spans of their own.
     func put(_ writes: [ReplicaWrite], in table: TableState, completion: @escaping ([PeerAnswer]) -> Void) {
         let answerAll = { completion(Array(repeating: $0, count: writes.count)) }
-        guard writes.allSatisfy(takes) else { return answerAll(.recovering) }
+        guard policy.takesWrites, handover == nil || writes.allSatisfy(takes) else { return answerAll(.recovering) }
         guard !catalog.isSealed(table.id) else { return answerAll(.sealed) }
         require(table, otherwise: answerAll) { [self] in
             store.submit(writes) { [self] results in
-                for (write, result) in zip(writes, results) where result == .committed { noteStored(write) }
-                completion(zip(results, writes).map { answer($0, to: $1) })
+                // Usually all writes are stored. They then have the same answer, which saves most of the work.
+                guard handover == nil, results.allSatisfy(\.isCommitted) else {
+                    for (write, result) in zip(writes, results) where result == .committed { noteStored(write) }
+                    return completion(zip(results, writes).map { answer($0, to: $1) })
+                }
+                recentWrites?.note(writes)
+                answerAll(answer(.committed, to: writes[0]))
             }
             for write in writes { fences.holdOff.ended(write.item.version, at: write.place) }
         }
@@ -252,4 +257,8 @@ final class Replica {
             completion(result == .committed ? .sums(sums) : PeerAnswer(result))
         }
     }
+}
+
+extension WriteResult {
+    fileprivate var isCommitted: Bool { if case .committed = self { true } else { false } }
 }

@@ -25,6 +25,8 @@ struct BatchTables {
         return UInt16(last)
     }
 
+    var wireBytes: Int { states.reduce(2) { $0 + $1.wireBytes } }
+
     func append(to bytes: inout [UInt8]) {
         bytes.appendBigEndian(UInt16(states.count))
         for state in states { state.append(to: &bytes) }

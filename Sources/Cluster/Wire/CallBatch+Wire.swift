@@ -6,23 +6,9 @@ extension CallBatch {
     /// This batch of requests, encoded as one message to another node. Requires: the batch is within a message's limits
     /// on the number of requests and on bytes.
     package var encoded: [UInt8] {
-        precondition(calls.count <= WireLimits.callsPerBatch, "a batch has more calls than the wire format allows")
-        var tables = BatchTables()
-        var weight = Envelope.maximumWireBytes + 4
-        // Swift's `Span` reads the elements of `calls` without copying them. A loop over the array itself would copy
-        // each element.
-        let all = calls.span
-        for index in all.indices {
-            weight += all[index].weightBytes
-            if let table = all[index].operation.table { tables.index(of: table) }
-        }
-        return WireFormat.message(.calls, reserving: weight) { bytes in
-            envelope.append(to: &bytes)
-            tables.append(to: &bytes)
-            bytes.appendBigEndian(UInt16(calls.count))
-            let all = calls.span
-            for index in all.indices { all[index].append(to: &bytes, tables: &tables) }
-        }
+        var writer = CallBatchWriter(reserving: calls.reduce(0) { $0 + $1.weightBytes })
+        for call in calls { writer.append(call, remainingMilliseconds: call.remainingMilliseconds) }
+        return writer.message(with: envelope)
     }
 
     /// Decodes a message with a batch of requests from another node. One malformed request makes the whole message
@@ -39,5 +25,50 @@ extension CallBatch {
         try tables.finish(reader)
         try reader.finish()
         self.init(envelope, calls: calls)
+    }
+}
+
+/// Encodes requests to another node one after another, and then completes them to a message of the type `CallBatch`.
+struct CallBatchWriter {
+    private var tables = BatchTables()
+    private var calls: [UInt8] = []
+    private(set) var count = 0
+
+    init(reserving bytes: Int) { calls.reserveCapacity(bytes) }
+
+    mutating func append(_ call: borrowing PeerCall, remainingMilliseconds: UInt32) {
+        call.append(to: &calls, remainingMilliseconds: remainingMilliseconds, tables: &tables)
+        count += 1
+    }
+
+    /// Appends a put for each write. Only the first put has the `trace`: the peer uses its request id to tell the
+    /// writes of clients from background work, and one id for each message is enough for that.
+    mutating func append(
+        puts writes: [ReplicaWrite], in table: TableState, trace: RequestTrace, remainingMilliseconds: UInt32
+    ) {
+        var head: [UInt8] = []
+        let all = writes.span
+        for index in all.indices {
+            if index < 2 {
+                head.removeAll(keepingCapacity: true)
+                PeerCall.appendHead(.put, remainingMilliseconds, index == 0 ? trace : .none, to: &head)
+                head.appendBigEndian(tables.index(of: table))
+            }
+            calls.append(head.span)
+            calls.appendKey(all[index].key)
+            all[index].item.append(to: &calls)
+        }
+        count += writes.count
+    }
+
+    /// Returns the message. Requires: the requests are within a message's limits on their number and their bytes.
+    func message(with envelope: Envelope) -> [UInt8] {
+        precondition(count <= WireLimits.callsPerBatch, "a batch has more calls than the wire format allows")
+        return WireFormat.message(.calls, reserving: Envelope.maximumWireBytes + tables.wireBytes + 2 + calls.count) {
+            envelope.append(to: &$0)
+            tables.append(to: &$0)
+            $0.appendBigEndian(UInt16(count))
+            $0.append(calls.span)
+        }
     }
 }

@@ -35,10 +35,24 @@ extension PeerCall {
         Self.minimumWireBytes + trace.requestID.count + operation.weightBytes
     }
 
-    func append(to bytes: inout [UInt8], tables: inout BatchTables) {
-        bytes.append(operation.code.rawValue)
+    /// The bytes that the puts of several items in one table count towards the size limits of send queues and messages.
+    static func weightBytes(ofPuts writes: [ReplicaWrite], in table: TableState, trace: RequestTrace) -> Int {
+        var bytes = trace.requestID.count + table.wireBytes + writes.count * (minimumWireBytes + 4)
+        let all = writes.span
+        for index in all.indices { bytes += all[index].key.bytes.count + all[index].item.wireBytes }
+        return bytes
+    }
+
+    static func appendHead(
+        _ code: CallCode, _ remainingMilliseconds: UInt32, _ trace: RequestTrace, to bytes: inout [UInt8]
+    ) {
+        bytes.append(code.rawValue)
         bytes.appendBigEndian(remainingMilliseconds)
         trace.append(to: &bytes)
+    }
+
+    func append(to bytes: inout [UInt8], remainingMilliseconds: UInt32, tables: inout BatchTables) {
+        Self.appendHead(operation.code, remainingMilliseconds, trace, to: &bytes)
         if let table = operation.table { bytes.appendBigEndian(tables.index(of: table)) }
         switch operation {
         case .version(_, let key), .get(_, let key): bytes.appendKey(key)
