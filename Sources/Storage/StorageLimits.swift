@@ -25,7 +25,7 @@ enum StorageLimits {
     static let leafJournalBytes = 8 << 20
     static let leafRecordsPerBatch = 64
 
-    // The size of the cache of recently written versions: at most 32,768 keys of at most 128 bytes each, about 8 MiB.
+    // The size of the cache of recently written versions: at most 32,768 keys of at most 128 bytes each, about 7 MiB.
     // The cache saves most RocksDB lookups that check whether a write is newer than the stored item.
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128

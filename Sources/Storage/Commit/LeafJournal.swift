@@ -31,7 +31,7 @@ struct LeafJournal: Sendable {
     /// The Merkle tree leaves that have changed since the last checkpoint began. On disk, their new item counts and
     /// digests are so far only in this journal. The next checkpoint writes these values to each leaf's own RocksDB row,
     /// so that the journal can be trimmed.
-    private var dirty: Set<LeafAddress> = []
+    private var dirty = LeafSet()
     private var checkpoint: Checkpoint?
     private let limitBytes: Int
 
@@ -47,7 +47,7 @@ struct LeafJournal: Sendable {
         precondition(number >= next, "journal entries were added out of order")
         next = number + 1
         self.bytes += bytes
-        dirty.formUnion(changed)
+        for address in changed { dirty.insert(address) }
     }
 
     /// Adds the new counts and digests of the Merkle tree leaves in `changed` to a RocksDB write batch. They go into
@@ -78,13 +78,13 @@ struct LeafJournal: Sendable {
     /// Discards the pending changes of a deleted table's Merkle tree leaves, so that writing them later does not
     /// recreate rows of that table.
     mutating func drop(_ table: TableID) {
-        dirty = dirty.filter { $0.table != table }
+        dirty.remove(table)
         checkpoint?.pending.removeAll { $0.table == table }
     }
 
     private mutating func beginCheckpoint() {
-        checkpoint = Checkpoint(pending: Array(dirty), firstKept: next)
-        dirty.removeAll(keepingCapacity: true)
+        checkpoint = Checkpoint(pending: dirty.addresses.reversed(), firstKept: next)
+        dirty = LeafSet()
         bytes = 0
     }
 
@@ -105,5 +105,36 @@ struct LeafJournal: Sendable {
         batch.deleteRange(
             database.handle(.meta), start: MetaRow.journalKey(oldest), end: MetaRow.journalKey(running.firstKept))
         oldest = running.firstKept
+    }
+}
+
+/// A set of Merkle tree leaves, with one bit for each leaf of a table.
+private struct LeafSet: Sendable {
+    /// For each table, one word for each partition, up to the last partition that has a leaf in the set.
+    private var tables: [TableID: [UInt64]] = [:]
+
+    mutating func insert(_ address: LeafAddress) {
+        Self.insert(address.place, into: &tables[address.table, default: []])
+    }
+
+    private static func insert(_ place: KeyPlace, into words: inout [UInt64]) {
+        while words.count <= place.partition.index { words.append(0) }
+        words[place.partition] |= 1 << place.leaf
+    }
+
+    mutating func remove(_ table: TableID) { tables[table] = nil }
+
+    /// The leaves of the set. Those of one table are in the order of their rows, in which RocksDB inserts fastest.
+    var addresses: [LeafAddress] {
+        var addresses: [LeafAddress] = []
+        for (table, words) in tables {
+            for (partition, word) in words.enumerated() where word != 0 {
+                for leaf in 0..<UInt8(KeyPlace.leavesPerPartition) where word & 1 << leaf != 0 {
+                    let place = KeyPlace(partition: PartitionID(rawValue: UInt16(partition)), leaf: leaf)
+                    addresses.append(LeafAddress(table: table, place: place))
+                }
+            }
+        }
+        return addresses
     }
 }

@@ -18,7 +18,7 @@ struct LeafTable: Sendable {
     }
 
     func sums(of address: LeafAddress) -> EntrySums {
-        tables[address.table]?.leaves[address.place] ?? EntrySums()
+        tables[address.table]?.sums(of: address.place) ?? EntrySums()
     }
 
     /// Whether the partition number in the address of a Merkle tree leaf is in range. An address read from a damaged
@@ -61,7 +61,7 @@ extension LeafTable {
         for table in tables.values where !table.partitions[partition].isEmpty {
             for leaf in digests.indices {
                 let place = KeyPlace(partition: partition, leaf: UInt8(leaf))
-                digests[leaf] ^= table.leaves[place]?.digest ?? 0
+                digests[leaf] ^= table.sums(of: place).digest
             }
         }
         return digests
@@ -70,29 +70,54 @@ extension LeafTable {
     /// Returns the tables that have an item or a tombstone in the given Merkle tree leaf, in ascending order. A listing
     /// of the leaf's keys can skip all other tables.
     func tables(at place: KeyPlace) -> [TableID] {
-        tables.filter { $0.value.leaves[place]?.isEmpty == false }.keys.sorted()
+        tables.filter { !$0.value.sums(of: place).isEmpty }.keys.sorted()
     }
 }
 
+/// The Merkle tree leaves of one table.
 private struct TableLeaves: Sendable {
-    private(set) var leaves: [KeyPlace: EntrySums] = [:]
+    private var leaves: [UsedLeaves]
     private(set) var partitions: [EntrySums]
     private(set) var total = EntrySums()
 
     init(partitions: Int) {
         self.partitions = Array(repeating: EntrySums(), count: partitions)
+        leaves = Array(repeating: UsedLeaves(), count: partitions)
     }
+
+    func sums(of place: KeyPlace) -> EntrySums { leaves[place.partition][place.leaf] }
 
     /// Sets the counts and the digest of one Merkle tree leaf, and adjusts the totals of its partition and of its
     /// table. Returns the values that the leaf had before.
     mutating func set(_ sums: EntrySums, of place: KeyPlace) -> EntrySums {
         precondition(place.partition.index < partitions.count, "a leaf lies in a partition that does not exist")
         let partition = place.partition
-        let before = leaves.updateValue(sums, forKey: place) ?? EntrySums()
+        let before = leaves[partition][place.leaf]
+        leaves[partition][place.leaf] = sums
         partitions[partition].remove(before)
         partitions[partition].add(sums)
         total.remove(before)
         total.add(sums)
         return before
     }
+}
+
+/// The counts and digests of the 64 Merkle tree leaves of one table in one partition. Only leaves that were written to
+/// take memory, because most leaves of a small table are empty. Finding a leaf needs no hashing (Bagwell, "Ideal Hash
+/// Trees", 2001).
+private struct UsedLeaves: Sendable {
+    /// Bit n is set if `sums` has an element for leaf n.
+    private var used: UInt64 = 0
+    private var sums: [EntrySums] = []
+
+    subscript(leaf: UInt8) -> EntrySums {
+        get { used & 1 << leaf == 0 ? EntrySums() : sums[position(of: leaf)] }
+        set {
+            guard used & 1 << leaf == 0 else { return sums[position(of: leaf)] = newValue }
+            sums.insert(newValue, at: position(of: leaf))
+            used |= 1 << leaf
+        }
+    }
+
+    private func position(of leaf: UInt8) -> Int { (used & (1 << leaf - 1)).nonzeroBitCount }
 }

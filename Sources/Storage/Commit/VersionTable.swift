@@ -3,40 +3,46 @@ internal import Cluster
 
 /// A cache of the current versions of recently written keys, so that the store can usually tell without a RocksDB
 /// lookup whether a write is newer than the stored item. The cache is four-way set-associative; a new key replaces the
-/// oldest of its set. Long keys are not cached. A cached version always matches the disk or the batch being committed.
-/// Only the commit thread uses the cache.
+/// least recently written of its set. Long keys are not cached. A cached version always matches the disk or the batch
+/// being committed. Only the commit thread uses the cache.
 struct VersionTable {
     typealias Entry = (address: ItemAddress, header: EntryHeader)
 
+    /// The numbers by which a lookup rules out a slot, and an insertion chooses one. The tags of a set are adjacent, so
+    /// that a key that is not cached costs one read of memory.
+    private struct Tag {
+        /// The hash of the row key in the slot.
+        var hash: UInt64 = 0
+        /// The number of the batch of writes that last updated the slot; 0 if the slot is empty. A version from the
+        /// current batch is not on the disk yet, so it cannot simply be discarded to free its slot.
+        var batch: UInt64 = 0
+    }
+
     private struct Slot {
-        let address: ItemAddress
-        var header: EntryHeader
+        var table = TableID(rawValue: 0)
+        var keyBytes = 0
+        var header = EntryHeader(version: .zero, isTombstone: false, checksum: 0, valueBytes: 0)
     }
 
     private static let ways = 4
-    private var slots: [Slot?]
-    /// The hash of the row key in each slot of this cache of versions. Hashes are compared first, because comparing row
-    /// keys takes longer.
-    private var hashes: [UInt64]
-    /// For each slot of this cache of item versions, the sequence number of the batch of writes that last updated the
-    /// slot. A version from the current batch is not on the disk yet, so it cannot simply be discarded to free its
-    /// slot.
-    private var batches: [UInt64]
-    private var nextVictim: [UInt8]
+    private var tags: [Tag]
+    private var slots: [Slot]
+    /// The keys of the slots, at equal distances. They are copies, because releasing the key of an evicted slot, which
+    /// another thread has allocated, is slow.
+    private var keys: [UInt8]
     private let sets: Int
-    private var batch: UInt64 = 0
+    private var batch: UInt64 = 1
 
     init(sets: Int = StorageLimits.versionTableSets) {
         precondition(sets > 0, "a version table needs at least one set")
         self.sets = sets
-        slots = Array(repeating: nil, count: sets * Self.ways)
-        hashes = Array(repeating: 0, count: sets * Self.ways)
-        batches = hashes
-        nextVictim = Array(repeating: 0, count: sets)
+        tags = Array(repeating: Tag(), count: sets * Self.ways)
+        slots = Array(repeating: Slot(), count: tags.count)
+        keys = Array(repeating: 0, count: tags.count * StorageLimits.versionTableKeyBytes)
     }
 
     func header(of address: ItemAddress, hash: UInt64) -> EntryHeader? {
-        slot(of: address, hash: hash).flatMap { slots[$0]?.header }
+        slot(of: address, hash: hash).map { slots[$0].header }
     }
 
     /// Tells this cache of item versions that a new commit batch begins. All versions cached so far are on the disk by
@@ -48,34 +54,49 @@ struct VersionTable {
     /// version is not on disk yet, so the caller must keep it until the batch is written.
     mutating func store(_ header: EntryHeader, of address: ItemAddress, hash: UInt64) -> Entry? {
         if let slot = slot(of: address, hash: hash) {
-            slots[slot]?.header = header
-            batches[slot] = batch
+            slots[slot].header = header
+            tags[slot].batch = batch
             return nil
         }
-        guard address.key.bytes.count <= StorageLimits.versionTableKeyBytes else { return (address, header) }
-        let set = set(of: hash)
-        let way = Int(nextVictim[set])
-        nextVictim[set] = UInt8((way + 1) % Self.ways)
-        let slot = set * Self.ways + way
-        let lost = batches[slot] == batch ? slots[slot].map { ($0.address, $0.header) } : nil
-        slots[slot] = Slot(address: address, header: header)
-        hashes[slot] = hash
-        batches[slot] = batch
+        let key = address.key.bytes
+        guard key.count <= StorageLimits.versionTableKeyBytes else { return (address, header) }
+        var slot = set(of: hash).lowerBound
+        for other in set(of: hash) where tags[other].batch < tags[slot].batch { slot = other }
+        let lost = tags[slot].batch == batch ? entry(in: slot) : nil
+        tags[slot] = Tag(hash: hash, batch: batch)
+        slots[slot] = Slot(table: address.table, keyBytes: key.count, header: header)
+        keys.withUnsafeMutableBufferPointer {
+            _ = $0[Self.keyRange(of: slot, bytes: key.count)].update(fromContentsOf: key)
+        }
         return lost
     }
 
     mutating func remove(_ address: ItemAddress, hash: UInt64) {
-        if let slot = slot(of: address, hash: hash) { slots[slot] = nil }
+        if let slot = slot(of: address, hash: hash) { tags[slot] = Tag() }
     }
 
-    mutating func removeAll() {
-        self = VersionTable(sets: sets)
+    mutating func removeAll() { tags = Array(repeating: Tag(), count: tags.count) }
+
+    private func set(of hash: UInt64) -> Range<Int> {
+        let first = Int(hash % UInt64(sets)) * Self.ways
+        return first..<(first + Self.ways)
     }
 
-    private func set(of hash: UInt64) -> Int { Int(hash % UInt64(sets)) }
+    private static func keyRange(of slot: Int, bytes: Int) -> Range<Int> {
+        let start = slot * StorageLimits.versionTableKeyBytes
+        return start..<(start + bytes)
+    }
+
+    private func key(in slot: Int) -> ArraySlice<UInt8> { keys[Self.keyRange(of: slot, bytes: slots[slot].keyBytes)] }
+
+    private func entry(in slot: Int) -> Entry {
+        (ItemAddress(table: slots[slot].table, key: ItemKey(stored: Array(key(in: slot)))), slots[slot].header)
+    }
 
     private func slot(of address: ItemAddress, hash: UInt64) -> Int? {
-        let first = set(of: hash) * Self.ways
-        return (first..<(first + Self.ways)).first { hashes[$0] == hash && slots[$0]?.address == address }
+        for slot in set(of: hash) where tags[slot].hash == hash && tags[slot].batch > 0 {
+            if slots[slot].table == address.table, key(in: slot) == address.key.bytes[...] { return slot }
+        }
+        return nil
     }
 }

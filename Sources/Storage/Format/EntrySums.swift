@@ -49,7 +49,12 @@ extension EntrySums {
     private static let maximumOfLeaf: UInt64 = 1 << 41
 
     func append(to bytes: inout [UInt8]) {
-        for field in [digest, live, tombstones, self.bytes] { bytes.appendBigEndian(field) }
+        bytes.write(atMost: Self.encodedBytes) {
+            $0.appendBigEndian(digest)
+            $0.appendBigEndian(live)
+            $0.appendBigEndian(tombstones)
+            $0.appendBigEndian(self.bytes)
+        }
     }
 
     init?(record: Span<UInt8>) {
