@@ -14,6 +14,8 @@ struct Call: Equatable {
     /// Whether the request changes the item once more when it is repeated, as an increment does. If such a request gets
     /// no answer, hedgehogctl advises the user to read the item before repeating the command.
     var addsUp = false
+    /// Whether the request only asks for a plan, so that it has changed nothing if it gets no answer.
+    private(set) var isPlan = false
     /// The cluster secret, with which a command that only an operator may give is signed.
     var secret: ClusterSecret?
     /// Whether the request is a command that changes one node and not the cluster's data. Such a command is refused if
@@ -182,22 +184,19 @@ extension Call {
     static var clusterStatus: Call { Call(.get, ["api", "v1", "cluster", "status"]) }
     static var clusterNodes: Call { Call(.get, ["api", "v1", "cluster", "nodes"]) }
 
-    private static let nodes = ["api", "v1", "cluster", "nodes"]
+    private static let changes = ["api", "v1", "cluster", "changes"]
 
-    /// The request to add a node to the cluster, in place of the member `replaced` if that is not nil.
-    static func addNode(_ node: String, replacing replaced: String?) -> Call {
-        var body = Array(#"{"node":"#.utf8)
-        body.appendJSONString(node)
-        if let replaced {
-            body += Array(#","replace":"#.utf8)
-            body.appendJSONString(replaced)
-        }
-        body.append(UInt8(ascii: "}"))
-        return Call(.post, nodes, body: body)
+    /// The request that asks what a change of the members would do, and changes nothing.
+    static func plan(_ move: MemberMove) -> Call {
+        var call = Call(.post, changes + ["plan"], body: move.json(epoch: nil))
+        call.isPlan = true
+        return call
     }
 
-    static func removeNode(_ node: String) -> Call { Call(.delete, nodes + [node]) }
-    static var cancelChange: Call { Call(.delete, ["api", "v1", "cluster", "changes", "current"]) }
+    /// The request that begins a change of the members, if the cluster is still at the epoch of the plan.
+    static func begin(_ move: MemberMove, epoch: UInt32) -> Call { Call(.post, changes, body: move.json(epoch: epoch)) }
+
+    static var cancelChange: Call { Call(.delete, changes + ["current"]) }
 
     static func replicaNodes(_ table: String, _ key: String) -> Call {
         var call = Call(.get, ["api", "v1", "debug", "replica-nodes"])

@@ -1,7 +1,52 @@
 internal import ArgumentParser
 
-struct AddNodeCommand: ShowingCommand {
-    typealias Answer = Confirmation
+struct PlanOptions: ParsableArguments {
+    @Flag(help: "Only show what the change would do.") var plan = false
+    @Option(help: "The epoch of a plan that was shown before. The change is refused if the members have changed since.")
+    var epoch: UInt32?
+
+    func validate() throws {
+        if plan, epoch != nil { throw ValidationError("--plan changes nothing; leave out --epoch") }
+    }
+}
+
+/// A command that shows the plan of a change of the members, and then begins that change.
+protocol PlanningCommand: CallingCommand {
+    var move: MemberMove { get }
+    var planning: PlanOptions { get }
+    var confirmation: ConfirmationOptions { get }
+    var admin: AdminOptions { get }
+    var server: ServerOptions { get }
+}
+
+extension PlanningCommand {
+    func call() throws -> Call { Call.plan(move).signed(with: try admin.secret()) }
+
+    func run() throws {
+        try server.run { session in
+            if planning.plan {
+                let body = try session.answer(to: call()).body
+                return try session.show(body) { try PlanAnswer(decodingJSON: body).text.utf8 }
+            }
+            let epoch = try planning.epoch ?? showPlan(session)
+            if let leaving = move.leave {
+                try confirmation.ask(for: leaving) { "this removes \(printable(leaving)) from the cluster" }
+            }
+            let body = try session.answer(to: Call.begin(move, epoch: epoch).signed(with: admin.secret())).body
+            try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
+        }
+    }
+
+    /// Prints the plan and returns its epoch. The plan goes to standard error, so that scripts find only the result of
+    /// the command on standard output.
+    private func showPlan(_ session: Session) throws -> UInt32 {
+        let plan = try PlanAnswer(decodingJSON: session.answer(to: call()).body)
+        Output.inform(plan.text + "\n")
+        return plan.epoch
+    }
+}
+
+struct AddNodeCommand: PlanningCommand {
     static let configuration = CommandConfiguration(
         commandName: "add-node", abstract: "Add a node to the running cluster.",
         discussion: """
@@ -13,22 +58,15 @@ struct AddNodeCommand: ShowingCommand {
 
     @OptionGroup var place: NodePlace
     @Option(help: "The id of a member that the new node replaces. It may have failed for good.") var replace: String?
+    @OptionGroup var planning: PlanOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() throws -> Call { Call.addNode(place.node, replacing: replace).signed(with: try admin.secret()) }
-
-    func run() throws {
-        try show { _ in
-            guard let replace else { return }
-            try confirmation.ask(for: replace) { "this removes \(printable(replace)) from the cluster" }
-        }
-    }
+    var move: MemberMove { MemberMove(join: place.node, leave: replace) }
 }
 
-struct RemoveNodeCommand: ShowingCommand {
-    typealias Answer = Confirmation
+struct RemoveNodeCommand: PlanningCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove-node", abstract: "Remove a member from the running cluster.",
         discussion: """
@@ -40,17 +78,12 @@ struct RemoveNodeCommand: ShowingCommand {
             """)
 
     @OptionGroup var place: NodePlace
+    @OptionGroup var planning: PlanOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() throws -> Call { Call.removeNode(place.node).signed(with: try admin.secret()) }
-
-    func run() throws {
-        try show { _ in
-            try confirmation.ask(for: place.node) { "this moves all items of \(printable(place.node)) to other nodes" }
-        }
-    }
+    var move: MemberMove { MemberMove(leave: place.node) }
 }
 
 struct CancelChangeCommand: ShowingCommand {

@@ -36,12 +36,15 @@ final class Output {
         buffer.removeAll(keepingCapacity: true)
     }
 
-    /// Writes one line to standard error, if possible in one system call. A failure is ignored: there is no other place
-    /// to report it.
-    static func complain(_ line: String) {
+    /// Writes one line with the name of the program to standard error.
+    static func complain(_ line: String) { inform("hedgehogctl: \(line)\n") }
+
+    /// Writes text to standard error, if possible in one system call. A failure is ignored: there is no other place to
+    /// report it.
+    static func inform(_ text: String) {
         try? { () throws(ControlFailure) in
             let output = Output(descriptor: STDERR_FILENO)
-            try output.write("hedgehogctl: \(line)\n")
+            try output.write(text)
             try output.flush()
         }()
     }

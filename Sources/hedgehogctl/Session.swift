@@ -207,7 +207,8 @@ final class Session {
         switch answer {
         case .success(let response): return response
         case .failure(let error):
-            throw ControlFailure.noAnswer(error, address: node, isWrite: call.method != .get, addsUp: call.addsUp)
+            let isWrite = call.method != .get && !call.isPlan
+            throw ControlFailure.noAnswer(error, address: node, isWrite: isWrite, addsUp: call.addsUp)
         case nil: preconditionFailure("the loop ended without an answer")
         }
     }

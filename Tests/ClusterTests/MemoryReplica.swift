@@ -154,7 +154,8 @@ final class MemoryReplica: ReplicaStore {
             sums[partition] = PartitionSums(
                 hash: before.hash ^ entry.checksum,
                 live: before.live + (item.isTombstone ? 0 : 1),
-                tombstones: before.tombstones + (item.isTombstone ? 1 : 0), bytes: before.bytes)
+                tombstones: before.tombstones + (item.isTombstone ? 1 : 0),
+                bytes: before.bytes + UInt64(place.key.bytes.count + item.value.count))
         }
         return sums
     }

@@ -97,6 +97,7 @@ enum WireSamples {
         .change(.request(.add("knoten-ü"))), .change(.request(.remove("node-2"))), .change(.request(.cancel)),
         .change(.request(.replace("node-2", with: "knoten-ü"))),
         .change(.prepare(changedRecord)), .change(.accept(Acceptance(ballot: .first, record: changedRecord))),
+        .change(.plan(.add("knoten-ü"))), .change(.requestAsPlanned(.replace("node-2", with: "node-4"), epoch: .max)),
         .change(.progress), .change(.promise(Ballot(rawValue: .max))), .change(.accept(acceptance)),
     ]
 
@@ -156,7 +157,7 @@ enum WireSamples {
         .leaves([]), .leaves([leaves(of: 0), leaves(of: 65_535, purged: version.clock, isRecovering: true)]),
         .rows(LeafList(rows: [], hasMore: false)), .rows(LeafList(rows: rows, hasMore: true)),
         .accepted(changedRecord), .promised(nil), .promised(acceptance), .outbid(by: Ballot(rawValue: 0x3_0002)),
-        .progress(CopyProgress()), .progress(progress),
+        .progress(CopyProgress()), .progress(progress), .planned(changedRecord),
         .tableDeleted, .recovering, .expired, .overloaded,
         .refused(""), .refused("the disk is full: 3 % left – für später"), .failed("the disk failed"),
     ]

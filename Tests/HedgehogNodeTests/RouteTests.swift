@@ -83,7 +83,7 @@ import Testing
             {"node_id":"node-1","bind_addr":"ADDRESS","formed":true,"cluster_id":"HEX","replication_n":1,\#
             "read_quorum":1,"write_quorum":1,"gc_grace_ms":86400000,\#
             "expected_nodes":1,"total_nodes":1,"ring_size":256,\#
-            "recovery":null,"damage":[],"purge_blocked":{"count":0},"change":null,\#
+            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
             "clock_offset_ms":0}]}
             GET /api/v1/cluster/nodes
@@ -216,6 +216,8 @@ import Testing
         ("/api/v1/cluster/status", "GET, HEAD, OPTIONS"),
         ("/api/v1/cluster/nodes", "GET, HEAD, POST, OPTIONS"),
         ("/api/v1/cluster/nodes/node-2", "DELETE, OPTIONS"),
+        ("/api/v1/cluster/changes", "POST, OPTIONS"),
+        ("/api/v1/cluster/changes/plan", "POST, OPTIONS"),
         ("/api/v1/cluster/changes/current", "DELETE, OPTIONS"),
         ("/api/v1/cluster/table-counts", "GET, HEAD, OPTIONS"),
         ("/api/v1/cluster/tables/t/items", "GET, HEAD, OPTIONS"),
@@ -254,6 +256,19 @@ import Testing
             DELETE /api/v1/cluster/nodes/node-9
             404 member_not_found
             {"error":"no member has the id \"node-9\"; the other members: node-1"}
+            POST /api/v1/cluster/changes/plan {}
+            400 invalid_body
+            {"error":"the body has no \"join\" or \"leave\" that is the id of a node"}
+            POST /api/v1/cluster/changes/plan {"leave":"node-1"}
+            409 wrong_state
+            {"error":"the members are not changed: node-1 is the only member"}
+            POST /api/v1/cluster/changes {"leave":"node-9","epoch":1}
+            404 member_not_found
+            {"error":"no member has the id \"node-9\"; the other members: node-1"}
+            POST /api/v1/cluster/changes {"leave":"node-9","epoch":7}
+            412 precondition_failed
+            {"error":"the members are not changed: the plan is for epoch 7, but the cluster is at epoch 1; make a new \#
+            plan"}
             DELETE /api/v1/cluster/changes/current
             409 wrong_state
             {"error":"the members are not changed: no change of the members is under way"}

@@ -127,6 +127,29 @@ private func text<Answer: ServerAnswer>(_ json: String, as type: Answer.Type) th
         #expect(text.contains(" b has copied 0 of 8 partitions, 0 MiB\n"))
     }
 
+    @Test("A plan shows the members and quorums afterwards, what each node copies, and the warnings")
+    func plan() throws {
+        let json = """
+            {"epoch":3,"members":["a","b"],"replication_n":2,"read_quorum":2,"write_quorum":2,"nodes":[
+            {"node":"a","partitions_before":256,"partitions_after":256,"partitions_to_copy":0},
+            {"node":"b","partitions_before":0,"partitions_after":256,"partitions_to_copy":256,
+            "bytes_to_copy":20971520}],"warnings":["add a third one soon"]}
+            """
+        #expect(
+            try text(json, as: PlanAnswer.self) == """
+                plan for epoch  3
+                members after   a, b
+                replicas after  2 per item; read quorum 2, write quorum 2
+
+                NODE  PARTITIONS NOW  AFTER  TO COPY  ESTIMATED SIZE
+                a                256    256        0         unknown
+                b                  0    256      256          20 MiB
+
+                warning: add a third one soon
+
+                """)
+    }
+
     @Test("A hint backlog is one line of counts for each member, and a list of hints if requested")
     func backlog() throws {
         let json = """

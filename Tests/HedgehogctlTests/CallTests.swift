@@ -71,6 +71,8 @@ import Testing
             "POST /internal/v1/admin/accept-data-loss {\"node\":\"node-2\"}"
         ),
         (["replay-hints", "node-2"], "POST /api/v1/debug/replay-hints/node-2 "),
+        (["add-node", "d", "--replace", "c"], "POST /api/v1/cluster/changes/plan {\"join\":\"d\",\"leave\":\"c\"}"),
+        (["remove-node", "c"], "POST /api/v1/cluster/changes/plan {\"leave\":\"c\"}"),
         (["abort-bootstrap"], "POST /internal/v1/admin/abandon-formation {}"),
         (["abandon-formation"], "POST /internal/v1/admin/abandon-formation {}"),
     ])
@@ -99,6 +101,7 @@ import Testing
         ["replica-nodes", "t", ""], ["nonsense"], ["delete", "t"], ["delete", "t", "k", "--prefix", "a"],
         ["delete", "t", "--prefix", ""], ["delete", "t", "--prefix", "a", "--if-match", "*"], ["bench", "scan"],
         ["export", "t", "--output", "json"], ["get", "t", "k", "--output", "xml"], ["remove-node", ""],
+        ["add-node", "d", "--plan", "--epoch", "1"],
         ["hints", "--limit", "many"], ["accept-data-loss"], ["accept-data-loss", "", "--yes"],
     ])
     func refused(arguments: [String]) {

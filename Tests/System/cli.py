@@ -44,8 +44,9 @@ READING = [
 # because it is given an unknown request id.
 FAILING = {"ready --all", "trace no-such-request"}
 WRONG = ["get notes nothing", "get nothing a", "put notes a junk", "patch notes nothing {}", "increment notes a /x",
-         "put notes a {} --if-match 00", "create-table notes", "delete-table nothing", "gett notes a"]
-DESTRUCTIVE = ["delete-table notes", "delete notes --prefix a", "remove-node node-3", "add-node new --replace node-3"]
+         "put notes a {} --if-match 00", "create-table notes", "delete-table nothing", "gett notes a",
+         "add-node new --replace node-3", "remove-node node-3 --epoch 7"]
+DESTRUCTIVE = ["delete-table notes", "delete notes --prefix a", "remove-node node-3"]
 HTTP_WORDS = re.compile(r"\b(?:GET|PUT|POST|PATCH|DELETE|HTTP|If-Match|Authorization)\b|/api/|/readyz")
 
 
@@ -103,6 +104,10 @@ class CommandLine:
             is_plain = errors.count("\n") == 1 and not HTTP_WORDS.search(errors)
             self.checks.expect(status in (1, 64) and is_plain, f"{arguments}: {errors.strip()}")
 
+    def plan_removal(self):
+        status, output, errors, _ = self.run("hedgehogctl remove-node node-3 --plan")
+        self.checks.expect(status == 0 and "warning: N shrinks from 3 to 2" in output, f"a plan: {errors or output!r}")
+
     def decline_questions(self):
         keyboard, terminal = pty.openpty()
         for arguments in DESTRUCTIVE:
@@ -139,6 +144,7 @@ def run(test):
     command_line.run("hedgehogctl put notes a '{\"n\":1}' --consistency strong")
     command_line.wait_for_all_replicas("notes")
     command_line.make_mistakes()
+    command_line.plan_removal()
     command_line.decline_questions()
     cluster.kill(1)
     cluster.node(2).pause()

@@ -32,7 +32,7 @@ final class ChangeAgreement {
     /// configuration does not need the failed member's acceptance.
     private var absent: MemberIndex?
     /// An operator's request to change the members, which waits until this member's calls to the others have ended.
-    private var postponed: (change: MemberChange, completion: (PeerAnswer) -> Void)?
+    private var postponed: (change: MemberChange, epoch: UInt32?, completion: (PeerAnswer) -> Void)?
     private var isAsking = false
     private var nextAt: UInt64 = 0
     /// Why the change of the members does not go on, as text for operators; nil if nothing is known to hold it up.
@@ -97,7 +97,9 @@ final class ChangeAgreement {
     func tick() {
         let now = clock.monotonicMilliseconds
         guard !isAsking, !isStoring else { return }
-        if let (change, completion) = postponed.take() { return begin(change, completion: completion) }
+        if let (change, epoch, completion) = postponed.take() {
+            return begin(change, at: epoch, completion: completion)
+        }
         guard now >= nextAt else { return }
         nextAt = now + ChangeLimits.againMilliseconds
         let noteProblem = { [self] (answer: PeerAnswer) in
@@ -116,7 +118,9 @@ final class ChangeAgreement {
 
     func answer(_ call: ChangeCall, of sender: MemberIndex, completion: @escaping (PeerAnswer) -> Void) {
         switch call {
-        case .request(let change): begin(change, completion: completion)
+        case .request(let change): begin(change, at: nil, completion: completion)
+        case .requestAsPlanned(let change, let epoch): begin(change, at: epoch, completion: completion)
+        case .plan(let change): completion(plan(change))
         case .prepare(let next): completion(readiness(for: next))
         case .progress: completion(.progress(progress()))
         case .promise(let ballot):
@@ -195,22 +199,42 @@ extension ChangeAgreement {
 
 // Requests of operators.
 extension ChangeAgreement {
+    /// Answers with the cluster record that would begin the change. Other members are not asked, and a running step is
+    /// no reason to refuse. [Otherwise: a step waits for a dead member. The plan of its removal is refused, so that
+    /// hedgehogctl never sends the request that lets the step go on.]
+    private func plan(_ change: MemberChange) -> PeerAnswer {
+        do throws(Refusal) {
+            return .planned(try next(after: change, failed: roster.failedMember(removedBy: change)))
+        } catch {
+            return .refused(error.reason)
+        }
+    }
+
     /// Begins to add or remove a member, or cancels such a change. `completion` receives success (`.stored`) once the
-    /// change or the cancellation is certain to take place, even if this node restarts.
-    private func begin(_ change: MemberChange, completion: @escaping (PeerAnswer) -> Void) {
+    /// change or the cancellation is certain to take place, even if this node restarts. If `epoch` is not nil, the
+    /// request is refused unless the present cluster record has that epoch.
+    private func begin(_ change: MemberChange, at epoch: UInt32?, completion: @escaping (PeerAnswer) -> Void) {
+        if let epoch, epoch != record.epoch {
+            let running = record.change.map { " (\($0.summary))" } ?? ""
+            return completion(
+                .refused(
+                    "the plan is for epoch \(epoch), but the cluster is at epoch \(record.epoch)\(running); make a new "
+                        + "plan"))
+        }
         let failed = roster.failedMember(removedBy: change)
         guard roster.selfIndex == record.proposer(without: failed) else {
             return completion(.refused("the members are just changing; try again"))
         }
         guard !isAsking, !isStoring, !isCollecting else {
-            if !isCollecting, postponed == nil { return postponed = (change, completion) }
+            if !isCollecting, postponed == nil { return postponed = (change, epoch, completion) }
             // This node is collecting votes for a new cluster configuration, so every member has already reported that
             // it is ready for it. Only in this phase may the vote go on without a member that has failed. [Otherwise: a
             // member is never asked whether it is ready, and later serves partitions that it has not copied.]
             if isCollecting, let failed, (try? requireEnoughOthers(without: record.members[failed].nodeID)) != nil {
                 absent = absent ?? failed
             }
-            return completion(.refused("another step of a change of the members is under way; try again"))
+            let running = (pending?.change ?? record.change).map { " (\($0.summary))" } ?? ""
+            return completion(.refused("another step of a change of the members is under way\(running); try again"))
         }
         do throws(Refusal) {
             let next = try next(after: change, failed: failed)

@@ -28,11 +28,13 @@ package enum MemberChange: Equatable, Sendable {
 }
 
 /// The reason why a change of the members has not begun.
-package struct ChangeRefusal: Equatable, Sendable {
+package struct ChangeRefusal: Error, Equatable, Sendable {
     package let reason: String
     /// Whether nodes that the change needs did not answer or could not store it, so that the same request may succeed
     /// later. If false, the change does not fit the state of the cluster.
     package let isUnavailable: Bool
+    /// Whether the request names the epoch of a plan, and the cluster record has another epoch now.
+    package var isStale = false
 }
 
 extension ClusterRecord.Change {

@@ -198,22 +198,57 @@ extension ActiveMember {
     var changeProblem: String? { agreement.problem ?? catchUp?.problem }
 
     /// Sends a request for a membership change to the one member that coordinates such changes. `completion` receives
-    /// nil if the change has begun, and otherwise the reason.
-    func request(_ change: MemberChange, completion: @escaping (ChangeRefusal?) -> Void) {
-        let proposer = record.proposer(without: roster.failedMember(removedBy: change))
-        let name = record.members[proposer].nodeID
-        router.call(
-            proposer, .change(.request(change)), over: .bulk, trace: .none,
-            timeoutMilliseconds: dependencies.settings.operationTimeoutMilliseconds
-        ) { answer in
+    /// nil if the change has begun, and otherwise the reason. `epoch` is that of the operator's plan, if there is one.
+    func request(_ change: MemberChange, at epoch: UInt32?, completion: @escaping (ChangeRefusal?) -> Void) {
+        let call = epoch.map { ChangeCall.requestAsPlanned(change, epoch: $0) } ?? .request(change)
+        askProposer(call, about: change) { [self] answer in
             switch answer {
             case .success(.stored): completion(nil)
-            case .success(.failed(let reason)): completion(ChangeRefusal(reason: reason, isUnavailable: true))
-            case .success(let answer): completion(ChangeRefusal(reason: answer.explanation, isUnavailable: false))
+            case .success(let answer):
+                // An answer arrives only while both nodes have the same record, so this is the proposer's epoch.
+                let isStale = epoch != nil && epoch != record.epoch
+                completion(ChangeRefusal(reason: answer.explanation, isUnavailable: false, isStale: isStale))
+            case .failure(let refusal): completion(refusal)
+            }
+        }
+    }
+
+    /// Finds out what a membership change would do, and changes nothing.
+    func plan(_ change: MemberChange, completion: @escaping (Result<ChangePlan, ChangeRefusal>) -> Void) {
+        askProposer(.plan(change), about: change) { [self] answer in
+            completion(
+                answer.flatMap { answer -> Result<ChangePlan, ChangeRefusal> in
+                    guard case .planned(let next) = answer,
+                        let plan = plan(beginning: next, tables: dependencies.tables.catalog.liveTables)
+                    else { return .failure(ChangeRefusal(reason: answer.explanation, isUnavailable: false)) }
+                    return .success(plan)
+                })
+        }
+    }
+
+    /// Sends a call to the member that would propose `change`. The result is a failure if that member, or a node that
+    /// it needs, is unavailable.
+    private func askProposer(
+        _ call: ChangeCall, about change: MemberChange,
+        completion: @escaping (Result<PeerAnswer, ChangeRefusal>) -> Void
+    ) {
+        let proposer = record.proposer(without: roster.failedMember(removedBy: change))
+        let (name, epoch) = (record.members[proposer].nodeID, record.epoch)
+        router.call(
+            proposer, .change(call), over: .bulk, trace: .none,
+            timeoutMilliseconds: dependencies.settings.operationTimeoutMilliseconds
+        ) { [self] answer in
+            switch answer {
+            // A call fails if this node gets a newer cluster record meanwhile. It is repeated under that record, unless
+            // it is a request without an epoch, which could take effect twice.
+            case .failure where record.epoch != epoch && call != .request(change):
+                askProposer(call, about: change, completion: completion)
+            case .success(.failed(let reason)): completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
+            case .success(let answer): completion(.success(answer))
             case .failure(let failure):
                 let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): start it "
                     + "again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
-                completion(ChangeRefusal(reason: reason, isUnavailable: true))
+                completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
             }
         }
     }

@@ -393,10 +393,19 @@ extension ClusterNode {
     /// Asks the cluster to add or remove a member, or to cancel such a change. The cluster must be bootstrapped.
     /// `completion` is called after this method has returned, with the reason for a refusal, or with nil if the request
     /// is accepted. An accepted change continues in the background. The cluster configuration in the property `record`
-    /// shows whether it has finished.
-    package func request(_ change: MemberChange, completion: @escaping (ChangeRefusal?) -> Void) {
+    /// shows whether it has finished. If `epoch` is not nil, the request is refused unless the record has that epoch.
+    package func request(
+        _ change: MemberChange, plannedAt epoch: UInt32? = nil, completion: @escaping (ChangeRefusal?) -> Void
+    ) {
         guard let active else { preconditionFailure("the members were changed before the cluster was bootstrapped") }
-        active.request(change, completion: completion)
+        active.request(change, at: epoch, completion: completion)
+    }
+
+    /// Finds out what a change of the members would do, and changes nothing. The cluster must be bootstrapped.
+    /// `completion` is called after this method has returned.
+    package func plan(_ change: MemberChange, completion: @escaping (Result<ChangePlan, ChangeRefusal>) -> Void) {
+        guard let active else { preconditionFailure("a change was planned before the cluster was bootstrapped") }
+        active.plan(change, completion: completion)
     }
 
     /// Makes this node start over with forming a new cluster: durably discards the initial cluster configuration that

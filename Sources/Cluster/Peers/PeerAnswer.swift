@@ -54,6 +54,8 @@ package enum PeerAnswer: Equatable, Sendable {
     case outbid(by: Ballot)
     /// The answering member's progress in copying the partitions that a membership change assigns to it.
     indirect case progress(CopyProgress)
+    /// The answer to a request for a plan: the cluster record that would begin the membership change.
+    indirect case planned(ClusterRecord)
 
     // Answers that report a failure. A member may give them to any kind of request from another node.
 
@@ -78,7 +80,7 @@ extension PeerAnswer {
         switch self {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
-            .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress,
+            .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
             .failed:
             true
         }
@@ -98,7 +100,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress:
+            .progress, .planned:
             "unexpected answer"
         }
     }
@@ -106,7 +108,7 @@ extension PeerAnswer {
     var isSuccess: Bool {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
-            .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress:
+            .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed: false
         }

@@ -67,6 +67,10 @@ package struct PeerCall: Equatable, Sendable {
 package enum ChangeCall: Equatable, Sendable {
     /// Asks the member that acts as the Paxos proposer to begin or cancel a membership change, such as adding a node.
     case request(MemberChange)
+    /// The same request, which the proposer refuses unless its cluster record still has the epoch of the plan.
+    case requestAsPlanned(MemberChange, epoch: UInt32)
+    /// Asks the proposer for the cluster record with which it would begin a membership change. It changes nothing.
+    case plan(MemberChange)
     /// Asks a member whether it is ready to switch to the proposed cluster configuration. The request changes nothing
     /// on that member.
     case prepare(ClusterRecord)

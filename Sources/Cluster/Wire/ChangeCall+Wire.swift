@@ -7,6 +7,8 @@ internal import Base
 // - 4 (prepare), 5 (accept): a length (4), then the proposed cluster configuration in its storage format.
 // - 6 (promise): a Paxos ballot (8).
 // - 7 (accept under a ballot above the first): a Paxos ballot (8), then the arguments of kind 5.
+// - 10 (plan): a request of kind 1, 2, 3 or 8, with its kind.
+// - 11 (request as planned): an epoch (4), then the arguments of kind 10.
 extension ChangeCall {
     private enum Kind: UInt8 {
         case add = 1
@@ -18,6 +20,8 @@ extension ChangeCall {
         case acceptUnderBallot = 7
         case replace = 8
         case progress = 9
+        case plan = 10
+        case requestAsPlanned = 11
     }
 
     var wireBytes: Int {
@@ -27,6 +31,8 @@ extension ChangeCall {
         case .request(.cancel), .progress: 1
         case .prepare(let record): 5 + record.encoded.count
         case .promise: 9
+        case .plan(let change): 1 + Self.request(change).wireBytes
+        case .requestAsPlanned(let change, _): 5 + Self.request(change).wireBytes
         case .accept(let acceptance): 13 + acceptance.record.encoded.count
         }
     }
@@ -48,6 +54,13 @@ extension ChangeCall {
             bytes.append(Kind.prepare.rawValue)
             bytes.appendRecord(record)
         case .progress: bytes.append(Kind.progress.rawValue)
+        case .plan(let change):
+            bytes.append(Kind.plan.rawValue)
+            Self.request(change).append(to: &bytes)
+        case .requestAsPlanned(let change, let epoch):
+            bytes.append(Kind.requestAsPlanned.rawValue)
+            bytes.appendBigEndian(epoch)
+            Self.request(change).append(to: &bytes)
         case .promise(let ballot):
             bytes.append(Kind.promise.rawValue)
             bytes.appendBigEndian(ballot.rawValue)
@@ -67,10 +80,11 @@ extension ChangeCall {
             throw .invalid(.operation, offset: start)
         }
         switch kind {
-        case .add: self = .request(.add(try reader.nodeID()))
-        case .remove: self = .request(.remove(try reader.nodeID()))
-        case .replace: self = .request(.replace(try reader.nodeID(), with: try reader.nodeID()))
-        case .cancel: self = .request(.cancel)
+        case .add, .remove, .replace, .cancel: self = .request(try Self.change(kind, reading: &reader, at: start))
+        case .plan: self = .plan(try Self.change(reading: &reader))
+        case .requestAsPlanned:
+            let epoch = try reader.integer(UInt32.self, .number)
+            self = .requestAsPlanned(try Self.change(reading: &reader), epoch: epoch)
         case .progress: self = .progress
         case .prepare: self = .prepare(try reader.record())
         case .accept: self = .accept(Acceptance(ballot: .first, record: try reader.record()))
@@ -80,6 +94,24 @@ extension ChangeCall {
                 throw .invalid(.record, offset: start)
             }
             self = .accept(acceptance)
+        }
+    }
+
+    private static func change(reading reader: inout WireReader) throws(WireError) -> MemberChange {
+        let start = reader.offset
+        let kind = Kind(rawValue: try reader.integer(UInt8.self, .operation))
+        return try change(kind, reading: &reader, at: start)
+    }
+
+    private static func change(
+        _ kind: Kind?, reading reader: inout WireReader, at start: Int
+    ) throws(WireError) -> MemberChange {
+        switch kind {
+        case .add: return .add(try reader.nodeID())
+        case .remove: return .remove(try reader.nodeID())
+        case .replace: return .replace(try reader.nodeID(), with: try reader.nodeID())
+        case .cancel: return .cancel
+        default: throw .invalid(.operation, offset: start)
         }
     }
 }

@@ -26,6 +26,7 @@ enum AnswerCode: UInt8 {
     case promised = 23
     case outbid = 24
     case progress = 25
+    case planned = 26
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -52,7 +53,7 @@ extension PeerAnswer {
         case .roots(let roots): 5 + 8 * (roots?.count ?? 0)
         case .leaves(let leaves): 3 + PartitionLeaves.wireBytes * leaves.count
         case .rows(let list): 1 + list.wireBytes
-        case .accepted(let record): 5 + record.encoded.count
+        case .accepted(let record), .planned(let record): 5 + record.encoded.count
         case .promised(let acceptance): 13 + (acceptance?.record.encoded.count ?? 0)
         case .outbid: 9
         case .progress: 1 + CopyProgress.wireBytes
@@ -87,6 +88,7 @@ extension PeerAnswer {
         case .promised: .promised
         case .outbid: .outbid
         case .progress: .progress
+        case .planned: .planned
         case .tableDeleted: .tableDeleted
         case .recovering: .recovering
         case .expired: .expired
@@ -114,7 +116,7 @@ extension PeerAnswer {
         case .roots(let roots): if let roots { bytes.appendRoots(roots) }
         case .leaves(let leaves): bytes.appendLeaves(leaves)
         case .rows(let list): list.append(to: &bytes)
-        case .accepted(let record): bytes.appendRecord(record)
+        case .accepted(let record), .planned(let record): bytes.appendRecord(record)
         case .promised(let acceptance):
             bytes.appendBigEndian(acceptance?.ballot.rawValue ?? 0)
             bytes.appendRecord(acceptance?.record)
@@ -176,6 +178,7 @@ extension PeerAnswer {
         case .promised: self = .promised(try reader.optionalAcceptance())
         case .outbid: self = .outbid(by: try reader.ballot())
         case .progress: self = .progress(try CopyProgress(reading: &reader))
+        case .planned: self = .planned(try reader.record())
         case .tableDeleted: self = .tableDeleted
         case .recovering: self = .recovering
         case .expired: self = .expired

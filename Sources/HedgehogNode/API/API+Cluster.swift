@@ -38,6 +38,7 @@ extension API {
             $0.member("recovery") { $0.recovery(node.member.recovery) }
             $0.array("damage", node.store.damagedPlaces) { $0.damagedPlace($1) }
             $0.member("purge_blocked") { $0.blockedPurges(node.member.blockedPurges) }
+            if let record { $0.member("epoch", Int(record.epoch)) }
             $0.member("change") { $0.memberChange(node.member.changeStatus) }
             $0.member("nodes") { $0.members(of: node.member) }
         }

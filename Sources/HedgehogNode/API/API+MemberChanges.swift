@@ -12,26 +12,67 @@ extension API {
         let replace: String?
     }
 
+    private struct ChangeBody: Decodable {
+        static let required = #""join" or "leave" that is the id of a node, or its "epoch" is not that of a plan"#
+
+        let join: String?
+        let leave: String?
+        /// The epoch of the plan that the operator has seen; nil if the change may begin at any epoch.
+        let epoch: UInt32?
+    }
+
     func addNode(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
         try requireMembership()
         let body = try AddNodeBody(jsonBody: takeBody(exchange), required: #""node" that is the id of the new node"#)
-        let nodeID = try Self.nodeID(body.node, among: nil)
-        guard let replaced = body.replace else { return request(.add(nodeID), "\(nodeID) is joining", exchange) }
-        let leaving = try Self.nodeID(replaced, among: node.member.record?.nodeIDs ?? [])
-        request(.replace(leaving, with: nodeID), "\(nodeID) is joining in place of \(leaving)", exchange)
+        request(try change(join: body.node, leave: body.replace, among: node.member.record?.nodeIDs), exchange)
     }
 
     func removeNode(_ exchange: Exchange, _ segment: Range<Int>) throws(Failure) {
         try requireOperator(exchange)
         let name = try decode(segment, exchange.head, "node id", .invalidParameter)
-        let nodeID = try Self.nodeID(String(repairing: name.span), among: node.member.record?.nodeIDs ?? [])
-        request(.remove(nodeID), "\(nodeID) is leaving", exchange)
+        let leaving = String(repairing: name.span)
+        request(try change(join: nil, leave: leaving, among: node.member.record?.nodeIDs), exchange)
     }
 
     func cancelChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
-        request(.cancel, "the change is being undone", exchange)
+        request(.cancel, exchange)
+    }
+
+    func beginChange(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
+        let body = try ChangeBody(jsonBody: takeBody(exchange), required: ChangeBody.required)
+        // A stale plan may name a member that has left since. The proposer then refuses it for its epoch.
+        let isStale = body.epoch != nil && body.epoch != node.member.record?.epoch
+        let members = isStale ? nil : node.member.record?.nodeIDs
+        request(try change(join: body.join, leave: body.leave, among: members), plannedAt: body.epoch, exchange)
+    }
+
+    func planChange(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
+        let body = try ChangeBody(jsonBody: takeBody(exchange), required: ChangeBody.required)
+        let change = try change(join: body.join, leave: body.leave, among: node.member.record?.nodeIDs)
+        node.member.plan(change) { result in
+            guard exchange.isOpen else { return }
+            switch result {
+            case .success(let plan): exchange.answer(.ok, JSONWriter.line { $0.members(of: plan) })
+            case .failure(let refusal): exchange.fail(.changeRefused(refusal))
+            }
+        }
+    }
+
+    /// Returns the change in which one node joins, one leaves, or both. Throws if the leaving node is not one of
+    /// `members`; nil allows every node.
+    private func change(join: String?, leave: String?, among members: [NodeID]?) throws(Failure) -> MemberChange {
+        switch (join, leave) {
+        case (let new?, nil): return .add(try Self.nodeID(new, among: nil))
+        case (nil, let old?): return .remove(try Self.nodeID(old, among: members))
+        case (let new?, let old?):
+            let joining = try Self.nodeID(new, among: nil)
+            return .replace(try Self.nodeID(old, among: members), with: joining)
+        case (nil, nil): throw .missingInBody(#""join" or "leave" that is the id of a node"#)
+        }
     }
 
     /// Parses a node id. Throws if the text is no valid node id, or if the node is not one of `members`; nil allows
@@ -41,8 +82,15 @@ extension API {
         throw .noSuchMember(text, others: members ?? [])
     }
 
-    private func request(_ change: MemberChange, _ effect: String, _ exchange: Exchange) {
-        node.member.request(change) { refusal in
+    private func request(_ change: MemberChange, plannedAt epoch: UInt32? = nil, _ exchange: Exchange) {
+        let effect =
+            switch change {
+            case .add(let new): "\(new) is joining"
+            case .remove(let old): "\(old) is leaving"
+            case .replace(let old, with: let new): "\(new) is joining in place of \(old)"
+            case .cancel: "the change is being undone"
+            }
+        node.member.request(change, plannedAt: epoch) { refusal in
             guard exchange.isOpen else { return }
             if let refusal { return exchange.fail(.changeRefused(refusal)) }
             let message = "\(effect); GET /api/v1/cluster/status shows the progress under \"change\""
@@ -58,12 +106,37 @@ extension JSONWriter {
     mutating func memberChange(_ status: ChangeStatus?) {
         guard let status else { return null() }
         object {
-            $0.array("joining", status.change.joining) { $0.text($1.description) }
-            $0.array("leaving", status.change.leaving) { $0.text($1.description) }
-            if let failed = status.change.failed { $0.member("failed", failed.description) }
+            $0.members(of: status.change)
             $0.member("age_seconds", status.ageMilliseconds / 1_000)
             $0.array("copying", status.copies) { $0.progress($1.progress, of: $1.nodeID) }
             $0.member("waiting_for", status.problem ?? "")
+        }
+    }
+
+    private mutating func members(of change: ClusterRecord.Change) {
+        array("joining", change.joining) { $0.text($1.description) }
+        array("leaving", change.leaving) { $0.text($1.description) }
+        if let failed = change.failed { member("failed", failed.description) }
+    }
+
+    fileprivate mutating func members(of plan: ChangePlan) {
+        member("epoch", Int(plan.epoch))
+        members(of: plan.change)
+        array("members", plan.members) { $0.text($1.description) }
+        member("replication_n", plan.quorums.replicas)
+        member("read_quorum", plan.quorums.read)
+        member("write_quorum", plan.quorums.write)
+        array("nodes", plan.shares) { $0.share($1) }
+        array("warnings", plan.warnings) { $0.text($1) }
+    }
+
+    private mutating func share(_ share: ChangePlan.Share) {
+        object {
+            $0.member("node", share.member.nodeID.description)
+            $0.member("partitions_before", share.before)
+            $0.member("partitions_after", share.after)
+            $0.member("partitions_to_copy", share.gained)
+            if let bytes = share.gainedBytes { $0.member("bytes_to_copy", bytes) }
         }
     }
 

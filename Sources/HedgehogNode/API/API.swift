@@ -147,6 +147,8 @@ final class API: RequestHandler {
         case .metrics: try handleMetrics(exchange, context, scrapes)
         case .clusterNodes where exchange.head.method == .post: try addNode(exchange)
         case .clusterNode(let node): try removeNode(exchange, node)
+        case .memberChanges: try beginChange(exchange)
+        case .changePlan: try planChange(exchange)
         case .memberChange: try cancelChange(exchange)
         case .serviceDiscovery, .clusterStatus, .clusterNodes, .clusterTableCounts, .replicaNodes:
             try handleCluster(exchange, context)

@@ -26,6 +26,7 @@ extension Route {
         case .memberView(_, let view): view.route.requirement(method)
         case .replicate, .gossip: .member
         case .abortBootstrap, .acceptDataLoss, .backUp, .restore, .replayHints, .clusterNode, .memberChange: .operator
+        case .memberChanges, .changePlan: .operator
         case .clusterNodes where method == .post: .operator
         default: .role(method == .get || method == .head ? .read : .write)
         }

@@ -511,8 +511,8 @@ extension Failure {
     }
 
     static func changeRefused(_ refusal: ChangeRefusal) -> Failure {
-        Failure(
-            refusal.isUnavailable ? .memberUnavailable : .wrongState, "the members are not changed: \(refusal.reason)")
+        let code: ErrorCode = refusal.isUnavailable ? .memberUnavailable : .wrongState
+        return Failure(refusal.isStale ? .preconditionFailed : code, "the members are not changed: \(refusal.reason)")
     }
 
     static func notRecovering(_ nodeID: NodeID) -> Failure {

@@ -45,7 +45,7 @@ extension Route {
             .tableCount(any), .items(any), .item(table: any, key: any),
             .increment(table: any, key: any), .batch(table: any), .importItems(table: any), .exportItems(table: any),
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
-            .clusterItems(any),
+            .memberChanges, .changePlan, .clusterItems(any),
             .replicaNodes, .replicationBacklog, .replayHints(node: any), .traces, .console, .consoleFile(any),
         ] + MemberView.allCases.map { .memberView(node: any, $0) }
     }()
@@ -63,6 +63,8 @@ extension Route {
         case .tables where method == .post, .table where method == .delete, .clusterNode, .memberChange:
             failures.append(.conflict)
         case .clusterNodes where method == .post: failures += [.notFound, .conflict, .serviceUnavailable]
+        case .memberChanges: failures += [.notFound, .conflict, .preconditionFailed]
+        case .changePlan: failures += [.notFound, .conflict]
         default: break
         }
         if [.put, .post, .patch].contains(method) { failures += [.contentTooLarge, .unsupportedMediaType] }
@@ -148,6 +150,8 @@ extension Route {
         case .clusterTableCounts: ("How many items of each table each node holds", .tableCounts, nil)
         case .clusterNodes where method == .post: ("Add a node that waits to join", .object, .newNode)
         case .clusterNode: ("Remove a member; its data moves to the others first", .object, nil)
+        case .memberChanges: ("Begin a change of the members", .object, .memberChange)
+        case .changePlan: ("Show what a change of the members would do; nothing is changed", .plan, .memberChange)
         case .memberChange: ("Undo the change of the members that is under way", .object, nil)
         case .clusterStatus, .clusterNodes: ("The cluster as this node sees it", .cluster, nil)
         case .openAPI: ("This document", .object, nil)

@@ -15,6 +15,8 @@ enum OpenAPISchema: String, CaseIterable {
     case deletedItems = "DeletedItems"
     case newTable = "NewTable"
     case newNode = "NewNode"
+    case memberChange = "MemberChange"
+    case plan = "ChangePlan"
     case change = "TableChange"
     case table = "Table"
     case tables = "Tables"
@@ -56,6 +58,13 @@ enum OpenAPISchema: String, CaseIterable {
         case .deletedItems: #"{"deleted":2}"#
         case .newTable: #"{"name":"users"}"#
         case .newNode: #"{"node":"node-4"}"#
+        case .memberChange: #"{"join":"node-4","epoch":1}"#
+        case .plan:
+            """
+            {"epoch":1,"joining":["node-2"],"leaving":[],"members":["node-1","node-2"],"replication_n":2,\
+            "read_quorum":2,"write_quorum":2,"nodes":[{"node":"node-2","partitions_before":0,"partitions_after":256,\
+            "partitions_to_copy":256,"bytes_to_copy":1048576}],"warnings":[]}
+            """
         case .change: #"{"name":"users","message":"table created"}"#
         case .table: #"{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}"#
         case .tables: #"{"tables":[{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}]}"#
@@ -131,6 +140,22 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["node"],"properties":{"node":{"type":"string","maxLength":64},\
             "replace":{"type":"string","maxLength":64}}}
             """
+        case .memberChange:
+            """
+            {"type":"object","properties":{"join":{"type":"string","maxLength":64},\
+            "leave":{"type":"string","maxLength":64},"epoch":{"type":"integer","minimum":0,"maximum":4294967295}}}
+            """
+        case .plan:
+            """
+            {"type":"object","required":["epoch","members","nodes","warnings"],"properties":{\
+            "epoch":{"type":"integer"},"joining":{"type":"array","items":{"type":"string"}},\
+            "leaving":{"type":"array","items":{"type":"string"}},"failed":{"type":"string"},\
+            "members":{"type":"array","items":{"type":"string"}},"replication_n":{"type":"integer"},\
+            "read_quorum":{"type":"integer"},"write_quorum":{"type":"integer"},"nodes":{"type":"array","items":{\
+            "type":"object","properties":{"node":{"type":"string"},"partitions_before":{"type":"integer"},\
+            "partitions_after":{"type":"integer"},"partitions_to_copy":{"type":"integer"},\
+            "bytes_to_copy":{"type":"integer"}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
+            """
         case .change:
             """
             {"type":"object","required":["name"],\
@@ -169,7 +194,8 @@ enum OpenAPISchema: String, CaseIterable {
         case .cluster:
             """
             {"type":"object","required":["nodes"],"properties":{"node_id":{"type":"string"},\
-            "formed":{"type":"boolean"},"replication_n":{"type":"integer"},"read_quorum":{"type":"integer"},\
+            "formed":{"type":"boolean"},"epoch":{"type":"integer"},\
+            "replication_n":{"type":"integer"},"read_quorum":{"type":"integer"},\
             "write_quorum":{"type":"integer"},"recovery":{"type":["object","null"]},\
             "change":{"type":["object","null"]},"damage":{"type":"array"},"nodes":{"type":"array","items":{\
             "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\

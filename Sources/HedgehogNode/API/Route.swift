@@ -35,6 +35,8 @@ enum Route {
     case clusterNode(node: Range<Int>)
     /// The route with which an operator cancels a change of the members that is under way.
     case memberChange
+    /// The routes with which an operator begins a change of the members, and asks beforehand what it would do.
+    case memberChanges, changePlan
     /// No such path.
     case unknown
 
@@ -65,7 +67,7 @@ enum Route {
         case .table: [.get, .head, .delete]
         case .item: [.get, .head, .put, .patch, .delete]
         case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
-            .restore:
+            .restore, .memberChanges, .changePlan:
             [.post]
         case .clusterNode, .memberChange: [.delete]
         }
@@ -117,7 +119,7 @@ enum Route {
         case .importItems: .importItems
         case .exportItems: .exportItems
         case .clusterStatus, .clusterNodes, .clusterTableCounts, .memberView, .clusterNode, .memberChange,
-            .abortBootstrap, .acceptDataLoss, .backUp, .restore:
+            .memberChanges, .changePlan, .abortBootstrap, .acceptDataLoss, .backUp, .restore:
             .cluster
         case .replicate: .replicate
         case .gossip: .gossip
@@ -153,6 +155,8 @@ enum Route {
         case .clusterNodes: "/api/v1/cluster/nodes"
         case .clusterNode: "/api/v1/cluster/nodes/{node}"
         case .memberChange: "/api/v1/cluster/changes/current"
+        case .memberChanges: "/api/v1/cluster/changes"
+        case .changePlan: "/api/v1/cluster/changes/plan"
         case .clusterTableCounts: "/api/v1/cluster/table-counts"
         case .memberView(_, let view): "/api/v1/cluster/nodes/{node}/\(view.name)"
         case .replicaNodes: "/api/v1/debug/replica-nodes"
@@ -174,7 +178,7 @@ enum Route {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
             .clusterTableCounts, .clusterNode, .memberChange, .replicaNodes, .replicationBacklog, .replayHints, .backUp,
-            .restore:
+            .restore, .memberChanges, .changePlan:
             true
         default: false
         }
@@ -303,6 +307,8 @@ private struct Path {
         case 4 where matches(3, "status"): return .clusterStatus
         case 4 where matches(3, "nodes"): return .clusterNodes
         case 5 where matches(3, "nodes"): return .clusterNode(node: segments[4])
+        case 4 where matches(3, "changes"): return .memberChanges
+        case 5 where matches(3, "changes") && matches(4, "plan"): return .changePlan
         case 5 where matches(3, "changes") && matches(4, "current"): return .memberChange
         case 6 where matches(3, "nodes") && !segments.hasTrailingSlash:
             return MemberView.allCases.first { matches(5, $0.name) }.map { .memberView(node: segments[4], $0) }

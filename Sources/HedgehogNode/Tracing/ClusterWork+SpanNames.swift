@@ -74,7 +74,7 @@ extension PeerAnswer {
     var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress:
+            .progress, .planned:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"

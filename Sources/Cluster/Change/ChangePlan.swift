@@ -1,0 +1,96 @@
+/// Describes what a change of the members would do, so that an operator can judge it before it begins.
+package struct ChangePlan: Sendable {
+    /// The partitions that one node holds before and after the change.
+    package struct Share: Sendable {
+        package let member: ClusterRecord.Member
+        package var before = 0
+        package var after = 0
+        /// The number of partitions that the node has to copy from others.
+        package var gained = 0
+        /// The estimated size of the keys and values in the gained partitions; nil if there is no basis for an
+        /// estimate.
+        package var gainedBytes: UInt64?
+    }
+
+    /// The epoch of the cluster record for which the plan was made.
+    package let epoch: UInt32
+    package let change: ClusterRecord.Change
+    /// The members after the change, and their N, R and W.
+    package let members: [NodeID]
+    package let quorums: Quorums
+    /// One entry for each node that is a member before or after the change.
+    package let shares: [Share]
+    /// The risks of the change, one sentence each.
+    package internal(set) var warnings: [String] = []
+
+    /// Makes the plan of the change that `record` would begin; nil if that record begins none. `sizes` has the bytes of
+    /// some partitions. The others are taken to have the mean size, because keys are spread by their hash.
+    init?(beginning record: ClusterRecord, sizes: [PartitionID: UInt64]) {
+        guard let next = record.next, let change = record.change else { return nil }
+        let (old, new) = (PreferenceLists(record: record), PreferenceLists(record: record, on: next))
+        let mean = sizes.isEmpty ? nil : sizes.values.reduce(0, +) / UInt64(sizes.count)
+        var shares = record.members.map { Share(member: $0, gainedBytes: mean == nil ? nil : 0) }
+        for partition in record.partitionIDs {
+            let holders = old.preferenceList(partition: partition)
+            for member in holders { shares[member].before += 1 }
+            for member in new.preferenceList(partition: partition) {
+                shares[member].after += 1
+                guard !holders.contains(member) else { continue }
+                shares[member].gained += 1
+                shares[member].gainedBytes? += sizes[partition] ?? mean ?? 0
+            }
+        }
+        epoch = record.epoch - 1
+        self.change = change
+        members = next.members.map { record.members[$0].nodeID }
+        quorums = next.quorums
+        self.shares = record.memberIndexes.map { shares[$0] }
+        warnings = replicaWarnings(before: record.quorums)
+    }
+
+    private func replicaWarnings(before: Quorums) -> [String] {
+        var warnings: [String] = []
+        if let failed = change.failed {
+            warnings.append("\(failed) is dead: eventual writes that only it has stored are lost, strong ones are not")
+        }
+        if quorums.replicas < before.replicas {
+            warnings.append(
+                "N shrinks from \(before.replicas) to \(quorums.replicas): "
+                    + (quorums.replicas == 1 ? "the loss of one disk loses all items" : "each item has fewer copies"))
+        }
+        if members.count == 2, quorums.replicas == 2 {
+            warnings.append(
+                "with two members strong operations need both, and a dead one cannot be removed: add a third one soon")
+        }
+        return warnings
+    }
+}
+
+extension ActiveMember {
+    /// Makes the plan of the change that `next` would begin, with this node's knowledge of sizes and of the members.
+    func plan(beginning next: ClusterRecord, tables: [TableState]) -> ChangePlan? {
+        guard var plan = ChangePlan(beginning: next, sizes: partitionSizes(of: tables)) else { return nil }
+        if let running = record.change {
+            plan.warnings.append("the change that is under way (\(running.summary)) is given up")
+        }
+        for member in record.current.members where member != next.failedMember {
+            let liveness = roster.liveness(of: member)
+            guard liveness != .alive else { continue }
+            let state = liveness == .recovering ? "is recovering a lost disk" : "does not answer"
+            plan.warnings.append("\(roster.nodeID(of: member)) \(state): the change is refused while that lasts")
+        }
+        return plan
+    }
+
+    /// Returns the bytes of the keys and values in each partition of which this node is a complete replica.
+    private func partitionSizes(of tables: [TableState]) -> [PartitionID: UInt64] {
+        guard let own = roster.selfIndex, roster.liveness(of: own) == .alive else { return [:] }
+        let held = record.partitionIDs.filter { roster.preferenceList(partition: $0).contains(own) }
+        var sizes = [UInt64](repeating: 0, count: held.count)
+        for table in tables {
+            let sums = replica.store.sums(table.id)
+            for (position, partition) in held.enumerated() { sizes[position] += sums[partition].bytes }
+        }
+        return Dictionary(uniqueKeysWithValues: zip(held, sizes))
+    }
+}
