@@ -198,6 +198,17 @@ extension Call {
 
     static var cancelChange: Call { Call(.delete, changes + ["current"]) }
 
+    static func pauseChange(_ isPaused: Bool) -> Call {
+        Call(.put, changes + ["current"], body: Array(#"{"paused":\#(isPaused)}"#.utf8))
+    }
+
+    static func setCopyRate(_ rate: String) -> Call {
+        var body = Array(#"{"copy_rate":"#.utf8)
+        body.appendJSONString(rate)
+        body.append(UInt8(ascii: "}"))
+        return Call(.put, changes + ["current"], body: body)
+    }
+
     static func replicaNodes(_ table: String, _ key: String) -> Call {
         var call = Call(.get, ["api", "v1", "debug", "replica-nodes"])
         call.addParameter("table", table)

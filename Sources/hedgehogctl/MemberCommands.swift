@@ -100,3 +100,42 @@ struct CancelChangeCommand: ShowingCommand {
 
     func call() throws -> Call { Call.cancelChange.signed(with: try admin.secret()) }
 }
+
+struct PauseChangeCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration = CommandConfiguration(
+        commandName: "pause-change", abstract: "Pause the copying of the change of the members that is under way.",
+        discussion: """
+            Clients are served as before. No tombstones are purged until the change has ended, so do not leave it \
+            paused for days. The pause ends with `hedgehogctl resume-change`, or when all members are down at once.
+            """)
+
+    @OptionGroup var admin: AdminOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() throws -> Call { Call.pauseChange(true).signed(with: try admin.secret()) }
+}
+
+struct ResumeChangeCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration = CommandConfiguration(
+        commandName: "resume-change", abstract: "Continue a change of the members that is paused.")
+
+    @OptionGroup var admin: AdminOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() throws -> Call { Call.pauseChange(false).signed(with: try admin.secret()) }
+}
+
+struct SetCopyRateCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration = CommandConfiguration(
+        commandName: "set-copy-rate", abstract: "Set the speed of the change of the members that is under way.",
+        discussion: "The rate replaces --copy-rate on all members until this change has ended.")
+
+    @Argument(help: "Bytes per second that each member copies at most, such as 64MiB; 0: no limit.") var rate: String
+    @OptionGroup var admin: AdminOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() throws -> Call { Call.setCopyRate(rate).signed(with: try admin.secret()) }
+}

@@ -169,6 +169,9 @@ struct ClusterStatus: ServerAnswer {
         let failed: String?
         let copying: [CopyingMember]?
         let waitingFor: String
+        let paused: Bool?
+        /// The copy rate that an operator has set for this change; 0 for no limit.
+        let bytesPerSecond: Int?
     }
 
     struct CopyingMember: Decodable {
@@ -223,9 +226,13 @@ struct ClusterStatus: ServerAnswer {
         if let change {
             let parts = change.joining.map { "\($0) joins" }
                 + change.leaving.map { $0 == change.failed ? "\($0) has failed and leaves" : "\($0) leaves" }
+            let state = change.paused == true ? " (paused)" : ""
             let reason = change.waitingFor.isEmpty ? "" : ": " + change.waitingFor
-            facts.append("change       \(parts.joined(separator: ", "))\(reason)")
+            facts.append("change       \(parts.joined(separator: ", "))\(state)\(reason)")
             facts += (change.copying ?? []).map { "             \($0.text)" }
+            if let rate = change.bytesPerSecond {
+                facts.append("copy rate    " + (rate == 0 ? "no limit" : "\(sizeText(rate)) per second and member"))
+            }
         }
         if let clusterId { facts.insert("cluster      \(clusterId)", at: 1) }
         return facts.map { printable($0) + "\n" }.joined() + "\n" + NodeList(nodes: nodes).text

@@ -98,6 +98,7 @@ enum WireSamples {
         .change(.request(.replace("node-2", with: "knoten-ü"))),
         .change(.prepare(changedRecord)), .change(.accept(Acceptance(ballot: .first, record: changedRecord))),
         .change(.plan(.add("knoten-ü"))), .change(.requestAsPlanned(.replace("node-2", with: "node-4"), epoch: .max)),
+        .change(.pace(CopyPace(epoch: 2))), .change(.pace(pace)),
         .change(.progress), .change(.promise(Ballot(rawValue: .max))), .change(.accept(acceptance)),
     ]
 
@@ -108,6 +109,13 @@ enum WireSamples {
     }
 
     static var acceptance: Acceptance { Acceptance(ballot: Ballot(rawValue: 0x2_0001), record: changedRecord) }
+
+    static var pace: CopyPace {
+        var pace = CopyPace(epoch: .max)
+        pace.set(isPaused: true, bytesPerSecond: nil, nowMilliseconds: 7)
+        pace.set(isPaused: nil, bytesPerSecond: CopyPace.maximumBytesPerSecond, nowMilliseconds: .max)
+        return pace
+    }
 
     static var progress: CopyProgress {
         var progress = CopyProgress()

@@ -218,7 +218,7 @@ import Testing
         ("/api/v1/cluster/nodes/node-2", "DELETE, OPTIONS"),
         ("/api/v1/cluster/changes", "POST, OPTIONS"),
         ("/api/v1/cluster/changes/plan", "POST, OPTIONS"),
-        ("/api/v1/cluster/changes/current", "DELETE, OPTIONS"),
+        ("/api/v1/cluster/changes/current", "PUT, DELETE, OPTIONS"),
         ("/api/v1/cluster/table-counts", "GET, HEAD, OPTIONS"),
         ("/api/v1/cluster/tables/t/items", "GET, HEAD, OPTIONS"),
         ("/api/v1/debug/replica-nodes", "GET, HEAD, OPTIONS"),
@@ -269,6 +269,17 @@ import Testing
             412 precondition_failed
             {"error":"the members are not changed: the plan is for epoch 7, but the cluster is at epoch 1; make a new \#
             plan"}
+            PUT /api/v1/cluster/changes/current {"pause":true}
+            400 invalid_body
+            {"error":"the body has no \"paused\" that is true or false, or \"copy_rate\" that is a text such as \#
+            \"64MiB\""}
+            PUT /api/v1/cluster/changes/current {"copy_rate":"fast"}
+            400 invalid_body
+            {"error":"the copy rate \"fast\" was given; a size such as 65536, 64KiB, 64MiB or 1GiB up to 1024GiB is \#
+            allowed, or 0 for no limit"}
+            PUT /api/v1/cluster/changes/current {"paused":true}
+            409 wrong_state
+            {"error":"no change of the members is under way; a pause or a copy rate applies to one change only"}
             DELETE /api/v1/cluster/changes/current
             409 wrong_state
             {"error":"the members are not changed: no change of the members is under way"}

@@ -125,6 +125,9 @@ private func text<Answer: ServerAnswer>(_ json: String, as type: Answer.Type) th
         #expect(text.contains("change       d joins, c has failed and leaves: d: 16 of 64 partitions are copied\n"))
         #expect(text.contains(" d has copied 16 of 64 partitions, 3 MiB; about 9 MiB and 30 s are left\n"))
         #expect(text.contains(" b has copied 0 of 8 partitions, 0 MiB\n"))
+        let paced = json.replacing(#""age_seconds":9"#, with: #""paused":true,"bytes_per_second":67108864"#)
+        let pacedText = try ClusterStatus(decodingJSON: Array(paced.utf8)).text
+        #expect(pacedText.contains("leaves (paused): ") && pacedText.contains("copy rate    64 MiB per second"))
     }
 
     @Test("A plan shows the members and quorums afterwards, what each node copies, and the warnings")

@@ -23,7 +23,8 @@ import Testing
     }
 
     @Test("Commands of operators are signed with the cluster secret", arguments: [
-        ["add-node", "n"], ["remove-node", "n"], ["cancel-change"], ["replay-hints", "n"],
+        ["add-node", "n"], ["remove-node", "n"], ["cancel-change"], ["replay-hints", "n"], ["pause-change"],
+        ["resume-change"], ["set-copy-rate", "0"],
     ])
     func signed(arguments: [String]) throws {
         let path = NSTemporaryDirectory() + "secret-" + UUID().uuidString
@@ -73,6 +74,9 @@ import Testing
         (["replay-hints", "node-2"], "POST /api/v1/debug/replay-hints/node-2 "),
         (["add-node", "d", "--replace", "c"], "POST /api/v1/cluster/changes/plan {\"join\":\"d\",\"leave\":\"c\"}"),
         (["remove-node", "c"], "POST /api/v1/cluster/changes/plan {\"leave\":\"c\"}"),
+        (["pause-change"], "PUT /api/v1/cluster/changes/current {\"paused\":true}"),
+        (["resume-change"], "PUT /api/v1/cluster/changes/current {\"paused\":false}"),
+        (["set-copy-rate", "1MiB"], "PUT /api/v1/cluster/changes/current {\"copy_rate\":\"1MiB\"}"),
         (["abort-bootstrap"], "POST /internal/v1/admin/abandon-formation {}"),
         (["abandon-formation"], "POST /internal/v1/admin/abandon-formation {}"),
     ])

@@ -329,7 +329,7 @@ groups:
           summary: "The change of the cluster's members makes no progress"
           description: >-
             It began {{ $value | humanizeDuration }} ago, and no member has copied anything for 10 minutes. hedgehogctl
-            cluster-status names what it is waiting for.
+            cluster-status names what it is waiting for. If it is paused, hedgehogctl resume-change continues it.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogchangestuck"
       - alert: HedgehogMemberRefused
         expr: |

@@ -60,7 +60,9 @@ final class AntiEntropySession {
     private var pausedUntil: UInt64 = 0
     private var rowsSincePause = 0
     /// The most bytes per second that this anti-entropy session copies from the peer; 0 if there is no limit.
-    private let copiedBytesPerSecond: Int
+    private var copiedBytesPerSecond: Int
+    /// Whether an operator has paused the copying. The comparisons of Merkle leaves that have begun still end.
+    private var isHeld = false
     /// The time at which all bytes copied so far would have arrived if the peer had sent them at the allowed rate. The
     /// anti-entropy session pauses until then. In microseconds of the monotonic clock.
     private var copiedUntil: UInt64 = 0
@@ -164,7 +166,17 @@ final class AntiEntropySession {
     }
 
     /// Whether this anti-entropy session is pausing to leave time for clients.
-    var isPaused: Bool { pausedUntil > 0 }
+    var isPaused: Bool { pausedUntil > 0 && !isHeld }
+
+    /// Holds or releases a session that copies partitions, and changes its rate. A wait that the former rate has caused
+    /// ends with the next tick.
+    func pace(isHeld: Bool, bytesPerSecond: Int) {
+        self.isHeld = isHeld
+        guard bytesPerSecond != copiedBytesPerSecond else { return }
+        copiedBytesPerSecond = bytesPerSecond
+        copiedUntil = 0
+        pausedUntil = min(pausedUntil, 1)
+    }
 
     /// Resumes this anti-entropy session if it has paused to leave time for client requests and the pause is over.
     func tick() {
@@ -180,6 +192,8 @@ final class AntiEntropySession {
     /// Continues anti-entropy: compares the rows of the Merkle tree leaves that differ from the peer's, a limited
     /// number of leaves at a time. When all are done, requests the leaf hashes of the next partitions that differ.
     private func advance() {
+        // A held session counts as one whose pause is over, so that the first tick after its release continues it.
+        if isHeld { return pausedUntil = max(pausedUntil, 1) }
         if clock.monotonicMilliseconds < pausedUntil { return }
         pausedUntil = 0
         let allowed = leavesAllowed

@@ -26,6 +26,12 @@ final class CatchUp {
     private let newPartitions: [PartitionID]
     private var copied = CopyProgress()
     private var beganAt: UInt64?
+    /// The most bytes per second that this node copies now; 0 if there is no limit.
+    private var bytesPerSecond: Int
+    /// When an operator paused the copying, or nil if it is not paused, and how long earlier pauses have lasted. Pauses
+    /// are left out of the time from which the remaining time is estimated.
+    private var heldSince: UInt64?
+    private var heldMilliseconds: UInt64 = 0
     private var lastPeer: MemberIndex = -1
     private var isAdoptingMarks = false
     private var isSettling = false
@@ -43,6 +49,7 @@ final class CatchUp {
         self.dependencies = dependencies
         self.allHaveRecord = allHaveRecord
         clock = dependencies.clock
+        bytesPerSecond = dependencies.settings.copiedBytesPerSecond
         let roster = calls.roster
         partitions = roster.record.partitionIDs.filter { partition in
             guard let own = roster.selfIndex else { return false }
@@ -80,12 +87,18 @@ final class CatchUp {
         progress.copiedPartitions = newPartitions.count { compared[$0] != nil || running?.inSync[$0] != nil }
         progress.items += UInt64(running?.pulled ?? 0)
         progress.bytes += UInt64(running?.pulledBytes ?? 0)
-        progress.milliseconds = beganAt.map { clock.monotonicMilliseconds.subtractingToZero($0) } ?? 0
+        let end = heldSince ?? clock.monotonicMilliseconds
+        progress.milliseconds = beganAt.map { end.subtractingToZero($0 + heldMilliseconds) } ?? 0
         return progress
     }
 
-    func tick() {
+    func tick(at pace: CopyPace) {
         let now = clock.monotonicMilliseconds
+        if let heldSince, !pace.isPaused, beganAt != nil { heldMilliseconds += now - heldSince }
+        heldSince = pace.isPaused ? heldSince ?? now : nil
+        bytesPerSecond = pace.bytesPerSecond ?? dependencies.settings.copiedBytesPerSecond
+        session?.pace(isHeld: pace.isPaused, bytesPerSecond: bytesPerSecond)
+        guard !pace.isPaused else { return }
         session?.tick()
         guard problem != nil, now >= nextAt, session == nil, !isAdoptingMarks, !isSettling, replica.policy.votes
         else { return }
@@ -134,7 +147,7 @@ final class CatchUp {
     private func compare(with peer: MemberIndex) {
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
-            mode: .copy(bytesPerSecond: dependencies.settings.copiedBytesPerSecond)
+            mode: .copy(bytesPerSecond: bytesPerSecond)
         ) { [self] in ended($0, with: peer) }
         session.passesFences = fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
         self.session = session

@@ -43,6 +43,8 @@ final class ChangeAgreement {
     /// Returns this member's progress (partitions, items and bytes) in copying the partitions that the running
     /// membership change assigns to it.
     var progress: () -> CopyProgress = { CopyProgress() }
+    /// Called with the pause and the copy rate that another member reports for the running membership change.
+    var onPace: (CopyPace) -> Void = { _ in }
     /// Returns the address and identity of a node that waits to join this cluster; nil if that node has not contacted
     /// this one recently.
     var candidate: (NodeID) -> NodeDescription? = { _ in nil }
@@ -123,6 +125,9 @@ final class ChangeAgreement {
         case .plan(let change): completion(plan(change))
         case .prepare(let next): completion(readiness(for: next))
         case .progress: completion(.progress(progress()))
+        case .pace(let pace):
+            onPace(pace)
+            completion(.stored)
         case .promise(let ballot):
             guard sender == ballot.member else { return completion(.refused("the ballot is of another member")) }
             promise(ballot, completion: completion)

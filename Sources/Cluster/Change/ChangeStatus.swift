@@ -10,4 +10,5 @@ package struct ChangeStatus: Sendable {
     package let isReady: Bool
     /// The members that gain partitions in this membership change, each with its progress in copying their data.
     package let copies: [(nodeID: NodeID, progress: CopyProgress)]
+    package let pace: CopyPace
 }

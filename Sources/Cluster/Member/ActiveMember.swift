@@ -21,6 +21,7 @@ final class ActiveMember {
     /// Polls the other members for how far they have copied their new partitions during a membership change; nil while
     /// no change is under way.
     private(set) var progressPoll: CopyProgressPoll?
+    let paceGossip: PaceGossip
     private let release: PartitionRelease
     /// The last reported reason why a change of the members is not finished. It is kept so that the same reason is not
     /// reported twice in a row.
@@ -74,6 +75,7 @@ final class ActiveMember {
         timeouts = OperationTimeouts(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
+        paceGossip = PaceGossip(calls: router, dependencies: dependencies)
         agreement = ChangeAgreement(
             accepted: accepted, roster: roster, calls: router, membership: membership, dependencies: dependencies)
         self.roster = roster
@@ -82,6 +84,7 @@ final class ActiveMember {
             self.catchUp?.problem ?? self.coordinator.services.fenceSupport.missingReport
         }
         agreement.progress = { [unowned self] in self.copyProgress }
+        agreement.onPace = { [paceGossip] in paceGossip.merge($0) }
         replica.agreement = agreement
         replica.onFenced = { dependencies.observer.noted(.fencing(.refused($0))) }
         useRecord()
@@ -108,7 +111,8 @@ extension ActiveMember {
         agreement.tick()
         progressPoll?.tick()
         release.tick()
-        if !release.isWorking { catchUp?.tick() }
+        if catchUp != nil { paceGossip.tick() }
+        if !release.isWorking { catchUp?.tick(at: paceGossip.pace) }
         if let problem = changeProblem, problem != notedProblem {
             notedProblem = problem
             dependencies.observer.noted(.changeWaits(problem))
@@ -195,7 +199,10 @@ extension ActiveMember {
 
     /// Why the change of the members that is under way is not finished, as text for operators; nil if nothing is known
     /// to hold it up.
-    var changeProblem: String? { agreement.problem ?? catchUp?.problem }
+    var changeProblem: String? {
+        if paceGossip.pace.isPaused { return "an operator has paused the copying: `hedgehogctl resume-change`" }
+        return agreement.problem ?? catchUp?.problem
+    }
 
     /// Sends a request for a membership change to the one member that coordinates such changes. `completion` receives
     /// nil if the change has begun, and otherwise the reason. `epoch` is that of the operator's plan, if there is one.

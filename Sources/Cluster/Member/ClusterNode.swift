@@ -387,7 +387,8 @@ extension ClusterNode {
             change: change, ageMilliseconds: poll.ageMilliseconds, problem: active.changeProblem,
             ownProgress: active.copyProgress, isReady: active.isReadyForChange,
             copies: progress.filter { $0.value.partitions > 0 }.sorted { $0.key < $1.key }
-                .map { (record.members[$0.key].nodeID, $0.value) })
+                .map { (record.members[$0.key].nodeID, $0.value) },
+            pace: active.paceGossip.pace)
     }
 
     /// Asks the cluster to add or remove a member, or to cancel such a change. The cluster must be bootstrapped.
@@ -406,6 +407,17 @@ extension ClusterNode {
     package func plan(_ change: MemberChange, completion: @escaping (Result<ChangePlan, ChangeRefusal>) -> Void) {
         guard let active else { preconditionFailure("a change was planned before the cluster was bootstrapped") }
         active.plan(change, completion: completion)
+    }
+
+    /// Pauses or resumes the copying of the change of the members that is under way, or sets its rate, on all members;
+    /// nil leaves a setting as it is. Returns false, and never calls `completion`, if no change is under way. Otherwise
+    /// `completion` later receives the members that have not confirmed the command; they get it when they answer again.
+    package func paceChange(
+        isPaused: Bool? = nil, bytesPerSecond: Int? = nil, completion: @escaping ([NodeID]) -> Void
+    ) -> Bool {
+        guard record?.next != nil, let active else { return false }
+        active.paceGossip.set(isPaused: isPaused, bytesPerSecond: bytesPerSecond, completion: completion)
+        return true
     }
 
     /// Makes this node start over with forming a new cluster: durably discards the initial cluster configuration that

@@ -82,6 +82,8 @@ package enum ChangeCall: Equatable, Sendable {
     /// Asks a member how far it has copied the partitions that it gets by a change of the members, to show operators
     /// the progress.
     case progress
+    /// Tells a member whether operators have paused the copying of the running change, and which rate they have set.
+    case pace(CopyPace)
 }
 
 /// Requests one page of a table from one member. A scan merges the pages of all members.

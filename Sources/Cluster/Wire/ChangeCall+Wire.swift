@@ -9,6 +9,7 @@ internal import Base
 // - 7 (accept under a ballot above the first): a Paxos ballot (8), then the arguments of kind 5.
 // - 10 (plan): a request of kind 1, 2, 3 or 8, with its kind.
 // - 11 (request as planned): an epoch (4), then the arguments of kind 10.
+// - 12 (pace): an epoch (4), paused (1), when that was set (8), bytes per second (8), when they were set (8).
 extension ChangeCall {
     private enum Kind: UInt8 {
         case add = 1
@@ -22,6 +23,7 @@ extension ChangeCall {
         case progress = 9
         case plan = 10
         case requestAsPlanned = 11
+        case pace = 12
     }
 
     var wireBytes: Int {
@@ -31,6 +33,7 @@ extension ChangeCall {
         case .request(.cancel), .progress: 1
         case .prepare(let record): 5 + record.encoded.count
         case .promise: 9
+        case .pace: 1 + CopyPace.wireBytes
         case .plan(let change): 1 + Self.request(change).wireBytes
         case .requestAsPlanned(let change, _): 5 + Self.request(change).wireBytes
         case .accept(let acceptance): 13 + acceptance.record.encoded.count
@@ -61,6 +64,9 @@ extension ChangeCall {
             bytes.append(Kind.requestAsPlanned.rawValue)
             bytes.appendBigEndian(epoch)
             Self.request(change).append(to: &bytes)
+        case .pace(let pace):
+            bytes.append(Kind.pace.rawValue)
+            pace.append(to: &bytes)
         case .promise(let ballot):
             bytes.append(Kind.promise.rawValue)
             bytes.appendBigEndian(ballot.rawValue)
@@ -86,6 +92,7 @@ extension ChangeCall {
             let epoch = try reader.integer(UInt32.self, .number)
             self = .requestAsPlanned(try Self.change(reading: &reader), epoch: epoch)
         case .progress: self = .progress
+        case .pace: self = .pace(try CopyPace(reading: &reader))
         case .prepare: self = .prepare(try reader.record())
         case .accept: self = .accept(Acceptance(ballot: .first, record: try reader.record()))
         case .promise: self = .promise(try reader.ballot())
@@ -138,6 +145,26 @@ extension CopyProgress {
         items = try reader.integer(UInt64.self, .number)
         bytes = try reader.integer(UInt64.self, .number)
         milliseconds = try reader.integer(UInt64.self, .number)
+    }
+}
+
+extension CopyPace {
+    fileprivate static let wireBytes = 29
+
+    fileprivate func append(to bytes: inout [UInt8]) {
+        bytes.appendBigEndian(epoch)
+        bytes.append(isPaused ? 1 : 0)
+        for number in [pauseSetAt, UInt64(rate), rateSetAt] { bytes.appendBigEndian(number) }
+    }
+
+    fileprivate init(reading reader: inout WireReader) throws(WireError) {
+        self.init(epoch: try reader.integer(UInt32.self, .number))
+        isPaused = try reader.flags(known: 1) != 0
+        pauseSetAt = try reader.integer(UInt64.self, .number)
+        let start = reader.offset
+        rate = Int(clamping: try reader.integer(UInt64.self, .number))
+        guard rate <= Self.maximumBytesPerSecond else { throw .invalid(.number, offset: start) }
+        rateSetAt = try reader.integer(UInt64.self, .number)
     }
 }
 

@@ -21,6 +21,18 @@ extension API {
         let epoch: UInt32?
     }
 
+    private struct PaceBody: Decodable {
+        static let required = #""paused" that is true or false, or "copy_rate" that is a text such as "64MiB""#
+
+        enum CodingKeys: String, CodingKey {
+            case paused
+            case copyRate = "copy_rate"
+        }
+
+        let paused: Bool?
+        let copyRate: String?
+    }
+
     func addNode(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
         try requireMembership()
@@ -60,6 +72,27 @@ extension API {
             case .failure(let refusal): exchange.fail(.changeRefused(refusal))
             }
         }
+    }
+
+    func paceChange(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
+        let body = try PaceBody(jsonBody: takeBody(exchange), required: PaceBody.required)
+        var effects = body.paused.map { [$0 ? "the copying is paused" : "the copying goes on"] } ?? []
+        var rate: Int?
+        if let text = body.copyRate {
+            guard let bytes = ByteSize(text)?.bytes, bytes <= CopyPace.maximumBytesPerSecond else {
+                throw .badCopyRate(text)
+            }
+            rate = bytes
+            effects.append(bytes == 0 ? "the copy rate has no limit" : "each member copies at most \(text) per second")
+        }
+        guard !effects.isEmpty else { throw .missingInBody(PaceBody.required) }
+        let isUnderWay = node.member.paceChange(isPaused: body.paused, bytesPerSecond: rate) { [effects] missing in
+            guard exchange.isOpen else { return }
+            let late = missing.map { "\($0) has not confirmed this, and gets it when it answers again" }
+            exchange.answer(.ok, JSONWriter.line { $0.member("message", (effects + late).joined(separator: "; ")) })
+        }
+        guard isUnderWay else { throw .noChangeToPace }
     }
 
     /// Returns the change in which one node joins, one leaves, or both. Throws if the leaving node is not one of
@@ -108,6 +141,8 @@ extension JSONWriter {
         object {
             $0.members(of: status.change)
             $0.member("age_seconds", status.ageMilliseconds / 1_000)
+            $0.member("paused", status.pace.isPaused)
+            if let rate = status.pace.bytesPerSecond { $0.member("bytes_per_second", rate) }
             $0.array("copying", status.copies) { $0.progress($1.progress, of: $1.nodeID) }
             $0.member("waiting_for", status.problem ?? "")
         }

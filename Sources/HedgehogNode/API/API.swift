@@ -149,6 +149,7 @@ final class API: RequestHandler {
         case .clusterNode(let node): try removeNode(exchange, node)
         case .memberChanges: try beginChange(exchange)
         case .changePlan: try planChange(exchange)
+        case .memberChange where exchange.head.method == .put: try paceChange(exchange)
         case .memberChange: try cancelChange(exchange)
         case .serviceDiscovery, .clusterStatus, .clusterNodes, .clusterTableCounts, .replicaNodes:
             try handleCluster(exchange, context)

@@ -7,8 +7,9 @@ internal import Observability
 
 /// An error answer of the API: a code and more fields for programs, and a sentence for people.
 ///
-/// All error answers are defined in this file, except those to conditional writes, which are in Failure+Edits.swift.
-/// The sentence says what failed, with the values, and then what to do.
+/// All error answers are defined in this file, except those to conditional writes and to changes of the members, which
+/// are in Failure+Edits.swift and Failure+MemberChanges.swift. The sentence says what failed, with the values, and then
+/// what to do.
 struct Failure: Error {
     let code: ErrorCode
     let message: String
@@ -508,11 +509,6 @@ extension Failure {
     static func otherNode(_ name: String, own: NodeID, address: String?) -> Failure {
         let place = address.map { "\(name) at \($0)" } ?? name
         return Failure(.invalidBody, "this node is \(own), not \(name); send this command to \(place)")
-    }
-
-    static func changeRefused(_ refusal: ChangeRefusal) -> Failure {
-        let code: ErrorCode = refusal.isUnavailable ? .memberUnavailable : .wrongState
-        return Failure(refusal.isStale ? .preconditionFailed : code, "the members are not changed: \(refusal.reason)")
     }
 
     static func notRecovering(_ nodeID: NodeID) -> Failure {

@@ -152,6 +152,8 @@ extension Route {
         case .clusterNode: ("Remove a member; its data moves to the others first", .object, nil)
         case .memberChanges: ("Begin a change of the members", .object, .memberChange)
         case .changePlan: ("Show what a change of the members would do; nothing is changed", .plan, .memberChange)
+        case .memberChange where method == .put:
+            ("Pause or resume the change of the members that is under way, or set its copy rate", .object, .pace)
         case .memberChange: ("Undo the change of the members that is under way", .object, nil)
         case .clusterStatus, .clusterNodes: ("The cluster as this node sees it", .cluster, nil)
         case .openAPI: ("This document", .object, nil)

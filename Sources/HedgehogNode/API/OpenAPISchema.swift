@@ -17,6 +17,7 @@ enum OpenAPISchema: String, CaseIterable {
     case newNode = "NewNode"
     case memberChange = "MemberChange"
     case plan = "ChangePlan"
+    case pace = "ChangePace"
     case change = "TableChange"
     case table = "Table"
     case tables = "Tables"
@@ -65,6 +66,7 @@ enum OpenAPISchema: String, CaseIterable {
             "read_quorum":2,"write_quorum":2,"nodes":[{"node":"node-2","partitions_before":0,"partitions_after":256,\
             "partitions_to_copy":256,"bytes_to_copy":1048576}],"warnings":[]}
             """
+        case .pace: #"{"paused":false,"copy_rate":"64MiB"}"#
         case .change: #"{"name":"users","message":"table created"}"#
         case .table: #"{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}"#
         case .tables: #"{"tables":[{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}]}"#
@@ -156,6 +158,7 @@ enum OpenAPISchema: String, CaseIterable {
             "partitions_after":{"type":"integer"},"partitions_to_copy":{"type":"integer"},\
             "bytes_to_copy":{"type":"integer"}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
             """
+        case .pace: #"{"type":"object","properties":{"paused":{"type":"boolean"},"copy_rate":{"type":"string"}}}"#
         case .change:
             """
             {"type":"object","required":["name"],\

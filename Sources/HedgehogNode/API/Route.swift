@@ -33,7 +33,7 @@ enum Route {
     case abortBootstrap, acceptDataLoss, backUp, restore
     /// The route `DELETE /api/v1/cluster/nodes/{node}`, which removes a member from the cluster.
     case clusterNode(node: Range<Int>)
-    /// The route with which an operator cancels a change of the members that is under way.
+    /// The route with which an operator cancels, pauses or slows a change of the members that is under way.
     case memberChange
     /// The routes with which an operator begins a change of the members, and asks beforehand what it would do.
     case memberChanges, changePlan
@@ -69,7 +69,8 @@ enum Route {
         case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
             .restore, .memberChanges, .changePlan:
             [.post]
-        case .clusterNode, .memberChange: [.delete]
+        case .clusterNode: [.delete]
+        case .memberChange: [.put, .delete]
         }
     }
 

@@ -98,7 +98,8 @@ package struct NodeConfiguration: Sendable {
         itemCacheBytes = try Self.size(.itemCache, default: 16 << 20, in: 0...(1 << 40), sources)
         hintBudgetBytes = try Self.size(.hintBudget, default: 1 << 30, in: 0...(1 << 40), sources)
         scrubBytesPerSecond = try Self.size(.scrubRate, default: 4 << 20, in: 0...(1 << 30), sources)
-        copiedBytesPerSecond = try Self.size(.copyRate, default: 16 << 20, in: 0...(1 << 40), sources)
+        copiedBytesPerSecond = try Self.size(
+            .copyRate, default: 16 << 20, in: 0...CopyPace.maximumBytesPerSecond, sources)
         sync = try sources.value(.sync, default: .always, allowed: "always or interval") {
             ["always": .always, "interval": .interval][$0]
         }
