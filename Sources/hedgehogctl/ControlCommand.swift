@@ -34,7 +34,7 @@ struct ControlCommand: ParsableCommand {
                     StatusCommand.self, ReadyCommand.self, ClusterStatusCommand.self, ClusterNodesCommand.self,
                     ReplicaNodesCommand.self, HintsCommand.self, ReplayHintsCommand.self, TraceCommand.self,
                     BenchCommand.self, AddNodeCommand.self, RemoveNodeCommand.self, CancelChangeCommand.self,
-                    PauseChangeCommand.self, ResumeChangeCommand.self, SetCopyRateCommand.self,
+                    WatchChangeCommand.self, PauseChangeCommand.self, ResumeChangeCommand.self, SetCopyRateCommand.self,
                     AcceptDataLossCommand.self, AbortBootstrapCommand.self, AbandonFormationCommand.self,
                 ]),
             CommandGroup(

@@ -14,6 +14,10 @@ enum ControlFailure: Error, Equatable {
     case severalAddresses
     /// The user was asked to confirm a command that deletes data, and did not type the requested word.
     case notConfirmed
+    /// A change of the members for which the command has waited was cancelled, or gave way to another one.
+    case changeUndone
+    /// The node that was asked about a change of the members is no member, or is too old to report its epoch.
+    case noMember(String)
     case refused(ServerRefusal)
     /// The node's answer does not have the form that HedgehogDB's API has.
     case invalidAnswer(String)
@@ -63,6 +67,9 @@ extension ControlFailure: CustomStringConvertible {
         case .membersNotReady(let nodes): "not ready: \(printable(nodes.joined(separator: ", ")))"
         case .severalAddresses: "this command is for one node; name only its address with --url"
         case .notConfirmed: "nothing was changed"
+        case .changeUndone: "the change was undone; `hedgehogctl cluster-status` shows the members"
+        case .noMember(let node):
+            "\(printable(node)) is no member of a cluster, or is older than hedgehogctl; name another node with --url"
         case .refused(let refusal): refusal.description
         case .invalidAnswer(let what):
             "the answer is not a HedgehogDB answer: \(what); check that --url or \(ServerAddress.variable) names a node"

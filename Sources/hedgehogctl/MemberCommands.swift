@@ -4,9 +4,10 @@ struct PlanOptions: ParsableArguments {
     @Flag(help: "Only show what the change would do.") var plan = false
     @Option(help: "The epoch of a plan that was shown before. The change is refused if the members have changed since.")
     var epoch: UInt32?
+    @Flag(help: "Wait until the change has ended, with a progress bar on a terminal.") var wait = false
 
     func validate() throws {
-        if plan, epoch != nil { throw ValidationError("--plan changes nothing; leave out --epoch") }
+        if plan, epoch != nil || wait { throw ValidationError("--plan changes nothing; leave out --epoch and --wait") }
     }
 }
 
@@ -34,6 +35,11 @@ extension PlanningCommand {
             }
             let body = try session.answer(to: Call.begin(move, epoch: epoch).signed(with: admin.secret())).body
             try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
+            guard planning.wait else { return }
+            try session.output.flush()
+            let (joining, leaving) = ([move.join].compactMap(\.self), [move.leave].compactMap(\.self))
+            try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving).wait(session)
+            Output.inform("the change is complete\n")
         }
     }
 
@@ -84,6 +90,29 @@ struct RemoveNodeCommand: PlanningCommand {
     @OptionGroup var server: ServerOptions
 
     var move: MemberMove { MemberMove(leave: place.node) }
+}
+
+struct WatchChangeCommand: CallingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "watch-change", abstract: "Show a progress bar until the change of the members has ended.",
+        discussion: """
+            The exit code is 1 if the change is undone. A change that was requested a moment ago may not have reached \
+            the node yet, so scripts use --wait of add-node and remove-node instead.
+            """)
+
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { .clusterStatus }
+
+    func run() throws {
+        try server.run { session in
+            let status = try ClusterStatus(decodingJSON: session.answer(to: call()).body)
+            guard let epoch = status.epoch else { throw ControlFailure.noMember(status.nodeId) }
+            guard let change = status.change else { return Output.inform("no change of the members is under way\n") }
+            try ChangeWatch(epoch: epoch, joining: change.joining, leaving: change.leaving).wait(session)
+            Output.inform("the change is complete\n")
+        }
+    }
 }
 
 struct CancelChangeCommand: ShowingCommand {

@@ -205,6 +205,8 @@ struct ClusterStatus: ServerAnswer {
     let recovery: RecoveryProgress?
     let damage: [DamageReport]?
     let purgeBlocked: PurgeBlocked?
+    /// The epoch of the cluster record; nil if the node is no member.
+    let epoch: UInt32?
     let change: MemberChange?
     let nodes: [NodeList.Entry]
 

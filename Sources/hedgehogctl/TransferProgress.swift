@@ -21,12 +21,17 @@ final class TransferProgress {
     /// Updates the progress line on the terminal. `count` is the number of items or requests processed so far. `share`
     /// is the finished fraction of the work, from 0 to 1, or nil if the total is unknown.
     func show(_ count: Int, share: Double?) {
+        show(Self.text(count, unit, share: share, afterSeconds: time(nil) - began))
+    }
+
+    /// Replaces the progress line on the terminal by `text`, which must be shorter than the terminal is wide.
+    func show(_ text: @autoclosure () -> String) {
         let now = time(nil)
         guard isShown, now != shownAt else { return }
         shownAt = now
         isLineOpen = true
         // The escape sequence at the end deletes the rest of the previous progress text, if that was longer.
-        write("\r" + Self.text(count, unit, share: share, afterSeconds: now - began) + "\u{1B}[K")
+        write("\r" + text() + "\u{1B}[K")
     }
 
     /// Ends the line that shows the progress, so that other text begins on a line of its own.
@@ -39,11 +44,17 @@ final class TransferProgress {
         let rate = "\(count) \(unit), \(count / max(1, seconds)) per second"
         guard let share, share > 0 else { return rate }
         let part = min(share, 1)
-        let filled = Int(part * Double(barWidth))
-        let bar = String(repeating: "#", count: filled) + String(repeating: ".", count: barWidth - filled)
-        let left = Int(Double(seconds) * (1 - part) / part)
-        return "[\(bar)] \(Int(part * 100)) %  \(rate), \(left / 60) min \(left % 60) s left"
+        return "\(bar(part))  \(rate), \(timeLeft(seconds: Int(Double(seconds) * (1 - part) / part)))"
     }
+
+    /// Returns a bar and a percentage for the finished fraction of the work, which is from 0 to 1.
+    static func bar(_ share: Double) -> String {
+        let filled = Int(share * Double(barWidth))
+        let bar = String(repeating: "#", count: filled) + String(repeating: ".", count: barWidth - filled)
+        return "[\(bar)] \(Int(share * 100)) %"
+    }
+
+    static func timeLeft(seconds: Int) -> String { "\(seconds / 60) min \(seconds % 60) s left" }
 
     private func write(_ text: String) {
         let output = Output(descriptor: STDERR_FILENO)

@@ -6,6 +6,7 @@
     which is its own time limit. A command that writes succeeds, too.
   - Errors speak of commands, not of HTTP.
   - On a terminal, commands that delete data or remove a member ask first.
+  - A change of the members is planned, paused, given another rate, resumed and awaited.
 """
 
 import os
@@ -15,8 +16,10 @@ import signal
 import subprocess
 import time
 
+from faults.network import Host
 from harness.checks import wait_until
 from harness.cluster import Cluster
+from harness.member_changes import wait_for_membership
 from harness.node import BINARY, ROOT
 from harness.node_queries import count_of
 
@@ -108,6 +111,29 @@ class CommandLine:
         status, output, errors, _ = self.run("hedgehogctl remove-node node-3 --plan")
         self.checks.expect(status == 0 and "warning: N shrinks from 3 to 2" in output, f"a plan: {errors or output!r}")
 
+    def add_and_remove(self, cluster):
+        """Adds a node that copies one byte per second, so that the change ends only if the commands reach it."""
+        def succeeds(arguments):
+            return self.run(f"timeout 120 hedgehogctl {arguments} --url {self.nodes[0].url}")[0] == 0
+
+        cluster.make_table("moved")
+        for key in "abcd":
+            wait_until(lambda: succeeds(f"put moved {key} '{{}}' --consistency strong"), "an item is stored")
+        cluster.flags = ["--copy-rate", "1"]
+        node = cluster.start_candidate(Host(4))
+        wait_until(lambda: succeeds("add-node node-4") or succeeds("pause-change"), "node-4 is joining")
+        wait_until(lambda: succeeds("pause-change"), "the change is paused")
+        wait_until(lambda: "(paused)" in self.run(f"hedgehogctl cluster-status --url {node.url}")[1],
+                   "node-4 shows the pause")
+        self.checks.expect(all(map(succeeds, ["set-copy-rate 0", "resume-change", "watch-change"])),
+                           "the change ends at the new rate")
+        wait_for_membership(cluster.nodes, node, True)
+        wait_until(lambda: succeeds("remove-node node-4 --wait"), "node-4 is removed", seconds=120)
+        output = self.run(f"hedgehogctl cluster-nodes --url {self.nodes[0].url}")[1]
+        self.checks.expect("node-3" in output and "node-4" not in output, "--wait returns when node-4 has left")
+        wait_for_membership(cluster.nodes[:3], node, False)
+        cluster.discard_last()
+
     def decline_questions(self):
         keyboard, terminal = pty.openpty()
         for arguments in DESTRUCTIVE:
@@ -146,6 +172,7 @@ def run(test):
     command_line.make_mistakes()
     command_line.plan_removal()
     command_line.decline_questions()
+    command_line.add_and_remove(cluster)
     cluster.kill(1)
     cluster.node(2).pause()
     test.at_end(cluster.node(2).resume)

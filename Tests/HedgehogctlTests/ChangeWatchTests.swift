@@ -1,0 +1,42 @@
+import Testing
+
+@testable import hedgehogctl
+
+/// Tests how hedgehogctl follows a change in which the node d replaces the member c.
+@Suite struct ChangeWatchTests {
+    private let watch = ChangeWatch(epoch: 4, joining: ["d"], leaving: ["c"])
+
+    private func state(
+        epoch: Int?, members: [String] = [], change: String = "null", of node: String = "a"
+    ) throws -> ChangeWatch.State {
+        let nodes = members.map { #"{"id":"\#($0)","addr":"h:1","status":0}"# }.joined(separator: ",")
+        let known = epoch.map { #""epoch":\#($0),"# } ?? ""
+        let json = """
+            {"node_id":"\(node)","bind_addr":"h:1","replication_n":3,"read_quorum":2,"write_quorum":2,"total_nodes":3,
+            "ring_size":256,\(known)"change":\(change),"nodes":[\(nodes)]}
+            """
+        return try watch.state(in: ClusterStatus(decodingJSON: Array(json.utf8)))
+    }
+
+    @Test("A change has ended only at a later epoch, and is done only with the expected members")
+    func end() throws {
+        #expect(try state(epoch: 3, members: ["a", "b", "c"]) == .running("waiting for the change to begin"))
+        #expect(try state(epoch: 5, members: ["a", "b", "d"]) == .done)
+        #expect(try state(epoch: 5, members: ["a", "b", "c"]) == .undone)
+        #expect(try state(epoch: nil, of: "c") == .done)
+        #expect(throws: ControlFailure.noMember("d")) { try state(epoch: nil, of: "d") }
+    }
+
+    @Test("The bar counts the partitions of all members, and the time is that of the slowest", arguments: [
+        (false, "1 min 10 s left"), (true, "paused"),
+    ])
+    func bar(isPaused: Bool, ending: String) throws {
+        let change = """
+            {"joining":["d"],"leaving":["c"],"waiting_for":"","paused":\(isPaused),"copying":[
+            {"node":"d","partitions":60,"copied_partitions":10,"copied_bytes":10485760,"seconds_left":70},
+            {"node":"b","partitions":20,"copied_partitions":10,"copied_bytes":10485760,"seconds_left":5}]}
+            """
+        let line = "[#####...............] 25 %  20/80 partitions, 20 MiB, \(ending)"
+        #expect(try state(epoch: 4, change: change) == .running(line))
+    }
+}
