@@ -6,6 +6,7 @@ struct PlanAnswer: ServerAnswer {
         let partitionsAfter: Int
         let partitionsToCopy: Int
         let bytesToCopy: Int?
+        let zone: String?
     }
 
     let epoch: UInt32
@@ -26,7 +27,8 @@ struct PlanAnswer: ServerAnswer {
         var grid = Grid([Grid.Column(title: "NODE")] + numbers.map { Grid.Column(title: $0, alignment: .right) })
         for share in nodes {
             let counts = [share.partitionsBefore, share.partitionsAfter, share.partitionsToCopy].map { "\($0)" }
-            grid.add([share.node] + counts + [share.bytesToCopy.map(sizeText) ?? "unknown"])
+            let name = share.node + (share.zone.map { " (zone \($0))" } ?? "")
+            grid.add([name] + counts + [share.bytesToCopy.map(sizeText) ?? "unknown"])
         }
         let risks = warnings.map { "warning: \(printable($0))\n" }.joined()
         return facts.map { printable($0) + "\n" }.joined() + "\n" + grid.text + (risks.isEmpty ? "" : "\n" + risks)

@@ -104,6 +104,7 @@ struct NodeList: ServerAnswer {
         let clockOffsetMs: Int?
         let hintsPending: Int?
         let divergentKeys: Int?
+        let zone: String?
 
         /// The name of a member's state, such as `alive`. The earlier HedgehogDB server written in Go sends only a
         /// number, from which the name is derived.
@@ -132,6 +133,7 @@ struct NodeList: ServerAnswer {
         // Optional columns of the list of members. Not every server version sends their values, so a column is shown
         // only if at least one member has a value.
         let more: [(title: String, cell: (Entry) -> String, isShown: Bool)] = [
+            ("ZONE", { $0.zone ?? "-" }, nodes.contains { $0.zone != nil }),
             ("CLOCK", \.clock, nodes.contains { $0.clockOffsetMs != nil }),
             ("HINTS", { Self.number($0.hintsPending) }, nodes.contains { $0.hintsPending != nil }),
             ("DIVERGENT", { Self.number($0.divergentKeys) }, nodes.contains { $0.divergentKeys != nil }),

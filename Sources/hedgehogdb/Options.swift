@@ -33,6 +33,8 @@ struct ClusterOptions: ParsableArguments {
     var seedNodes: String?
     @Option(help: "Number of nodes that create the cluster; 0 to join the running cluster of the seed nodes (1).")
     var bootstrapExpect: String?
+    @Option(help: "Rack or site of this node, fixed when it becomes a member; replicas are spread over zones (none).")
+    var zone: String?
     @Option(name: .customLong("replication-n"), help: "Replicas of each item (N); at most the number of members (3).")
     var replicas: String?
     @Option(help: "Replicas that must answer a strong read, R (a majority of N).") var readQuorum: String?
@@ -60,7 +62,7 @@ struct ClusterOptions: ParsableArguments {
 
     var settings: [Setting: String] {
         compact([
-            .seedNodes: seedNodes, .bootstrapExpect: bootstrapExpect, .replicas: replicas,
+            .seedNodes: seedNodes, .bootstrapExpect: bootstrapExpect, .zone: zone, .replicas: replicas,
             .readQuorum: readQuorum, .writeQuorum: writeQuorum, .partitions: partitions, .hintWindow: hintWindow,
             .hintBudget: hintBudget, .antiEntropyInterval: antiEntropyIntervalMs, .gcGrace: gcGrace,
             .maximumClockSkew: maxClockSkewMs, .replicaTimeout: replicaTimeoutMs,

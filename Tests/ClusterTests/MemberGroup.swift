@@ -14,6 +14,8 @@ final class MemberGroup {
         let tracer: RecordingTracer
         fileprivate(set) var member: ClusterNode?
         var isUp = true
+        /// The `--zone` of the next start.
+        var zone: Zone?
         let transport: Transport
         var contradiction: (ClusterRecord) -> String? = { _ in nil }
 
@@ -112,7 +114,7 @@ final class MemberGroup {
         node.description = NodeDescription(
             nodeID: old.nodeID, address: address ?? old.address, storeID: node.store.state.storeID,
             bootCounter: node.store.state.bootCounter, bootNonce: old.bootNonce + 1,
-            durableSequence: node.store.durableSequence)
+            durableSequence: node.store.durableSequence, zone: node.zone)
         node.transport.address = node.description.address
         node.isUp = true
         node.member = try ClusterNode(

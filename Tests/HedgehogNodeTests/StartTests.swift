@@ -14,6 +14,17 @@ import Testing
         #expect(node.client().get("/api/v1/cluster/status")?.json["ring_size"] as? Int == 64)
     }
 
+    @Test("A node keeps the zone of its first start, and refuses another or an invalid one")
+    func zone() throws {
+        let directory = TestDirectory()
+        try TestNode(in: directory, [.zone: "east"]).stop()
+        let other = TestNode.refusal(in: directory, [.zone: "west"])
+        #expect(other?.hasPrefix("--zone is west, but node-1 is a member in zone east") == true)
+        #expect(TestNode.refusal(in: directory, [.zone: "süd"])?.contains("printable ASCII") == true)
+        let node = try TestNode(in: directory)
+        #expect(node.client().get("/api/v1/cluster/nodes")?.text.contains(#""zone":"east""#) == true)
+    }
+
     @Test("A setting that contradicts the cluster record is refused with both values", arguments: [
         (.partitions, "128", "--partitions is 128, but the cluster's bootstrap fixed it at 64"),
         (.hintWindow, "2h", "--hint-window is 7200000ms, but the cluster's bootstrap fixed it at 3600000ms"),

@@ -234,7 +234,7 @@ extension Bootstrap {
         }
         let record = ClusterRecord(
             clusterID: ClusterID(using: &random), epoch: 1,
-            members: nodes.map { .init(nodeID: $0.nodeID, storeID: $0.storeID) }, quorums: quorums,
+            members: nodes.map { .init(nodeID: $0.nodeID, storeID: $0.storeID, zone: $0.zone) }, quorums: quorums,
             partitions: settings.partitions, gcGraceMilliseconds: settings.gcGraceMilliseconds,
             hintWindowMilliseconds: settings.hintWindowMilliseconds)
         acceptedBy = []

@@ -320,7 +320,7 @@ extension ChangeAgreement {
                 "\(nodeID) has not been in touch; start it with an empty data directory, --bootstrap-expect 0 and "
                     + "--seed-nodes, and try again")
         }
-        return ClusterRecord.Member(nodeID: nodeID, storeID: node.storeID)
+        return ClusterRecord.Member(nodeID: nodeID, storeID: node.storeID, zone: node.zone)
     }
 
     /// Throws the reason why the other members cannot remove a member that is dead, if there is one.

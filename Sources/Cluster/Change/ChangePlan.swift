@@ -46,6 +46,34 @@ package struct ChangePlan: Sendable {
         quorums = next.quorums
         self.shares = record.memberIndexes.map { shares[$0] }
         warnings = replicaWarnings(before: record.quorums)
+        let zones = record.partitionIDs.map { new.preferenceList(partition: $0).compactMap { record.members[$0].zone } }
+        if zones.contains(where: { !$0.isEmpty }) { warnings += zoneWarnings(zonesOfReplicas: zones) }
+    }
+
+    /// `zonesOfReplicas` has, for each partition, the zones of those replicas that have one after the change.
+    private func zoneWarnings(zonesOfReplicas: [[Zone]]) -> [String] {
+        var warnings: [String] = []
+        let staying = shares.filter { members.contains($0.member.nodeID) }
+        let unknown = staying.filter { $0.member.zone == nil }.map(\.member.nodeID.description)
+        if !unknown.isEmpty {
+            warnings.append("members without --zone count as a zone each: \(unknown.joined(separator: ", "))")
+        }
+        let mostInOneZone = zonesOfReplicas.map { zones in zones.map { zone in zones.count { $0 == zone } }.max() ?? 0 }
+        let shared = mostInOneZone.count { $0 > 1 }
+        if shared > 0 {
+            let losesQuorum = mostInOneZone.contains { quorums.replicas - $0 < max(quorums.read, quorums.write) }
+            warnings.append(
+                "\(shared) of \(zonesOfReplicas.count) partitions have several copies in one zone"
+                    + (losesQuorum ? ", so the failure of one zone can stop strong operations" : "")
+                    + ": use at least \(quorums.replicas) zones")
+        }
+        let mean = zonesOfReplicas.count * quorums.replicas / members.count
+        if let busiest = staying.max(by: { $0.after < $1.after }), 2 * busiest.after > 3 * (mean + 1) {
+            warnings.append(
+                "\(busiest.member.nodeID) holds \(busiest.after) partitions, and the mean is \(mean): give the zones "
+                    + "equal numbers of members")
+        }
+        return warnings
     }
 
     private func replicaWarnings(before: Quorums) -> [String] {

@@ -92,7 +92,8 @@ extension ClusterRecord {
         var all = members.indices.map { position in
             let (index, old) = (MemberIndex(position), members[position])
             guard current.members.contains(index) else { return Member.former(index) }
-            return Member(nodeID: old.nodeID, storeID: old.storeID, hasFailed: hasFailed && index == member)
+            return Member(
+                nodeID: old.nodeID, storeID: old.storeID, hasFailed: hasFailed && index == member, zone: old.zone)
         }
         var staying = current.members.filter { $0 != member }
         if let new {
@@ -110,7 +111,7 @@ extension ClusterRecord {
         let left = cancelled ? current : next
         let all = members.indices.map { index in
             left.members.contains(MemberIndex(index))
-                ? Member(nodeID: members[index].nodeID, storeID: members[index].storeID)
+                ? Member(nodeID: members[index].nodeID, storeID: members[index].storeID, zone: members[index].zone)
                 : Member.former(MemberIndex(index))
         }
         return following(members: all, current: left, next: nil, replicas: wantedReplicas, stores: stores)
@@ -140,7 +141,7 @@ extension ClusterRecord {
                 && !PlantedFault.storeOfFailedMemberListed.isPlanted
             return Member(
                 nodeID: member.nodeID, storeID: keepsStore ? member.storeID : stores(member),
-                hasFailed: member.hasFailed)
+                hasFailed: member.hasFailed, zone: member.zone)
         }
         return ClusterRecord(
             clusterID: clusterID, epoch: epoch + 1, members: listed,

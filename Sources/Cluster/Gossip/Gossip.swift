@@ -184,7 +184,7 @@ final class Gossip {
             sender: NodeDescription(
                 nodeID: own.nodeID, address: own.address, storeID: own.storeID, bootCounter: own.bootCounter,
                 bootNonce: own.bootNonce, durableSequence: store.durableSequence,
-                openedAtSequence: own.openedAtSequence, isRecovering: own.isRecovering),
+                openedAtSequence: own.openedAtSequence, isRecovering: own.isRecovering, zone: own.zone),
             wallMilliseconds: clock.wallMilliseconds, target: target, seen: seen, known: membership.answering,
             bootstrap: bootstrap.view, catalogDigest: tables.catalog.digest,
             catalog: tableStates(for: target))

@@ -57,10 +57,12 @@ package struct NodeDescription: Hashable, Sendable {
     package let openedAtSequence: UInt64
     /// Whether the node reports that it is recovering from a lost or rolled-back disk.
     package let isRecovering: Bool
+    /// The node's `--zone`. It is copied into the cluster record when the node becomes a member.
+    package let zone: Zone?
 
     package init(
         nodeID: NodeID, address: String, storeID: StoreID, bootCounter: UInt64, bootNonce: UInt64,
-        durableSequence: UInt64, openedAtSequence: UInt64? = nil, isRecovering: Bool = false
+        durableSequence: UInt64, openedAtSequence: UInt64? = nil, isRecovering: Bool = false, zone: Zone? = nil
     ) {
         self.nodeID = nodeID
         self.address = address
@@ -70,6 +72,7 @@ package struct NodeDescription: Hashable, Sendable {
         self.durableSequence = durableSequence
         self.openedAtSequence = openedAtSequence ?? durableSequence
         self.isRecovering = isRecovering
+        self.zone = zone
     }
 }
 

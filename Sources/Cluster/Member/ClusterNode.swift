@@ -31,8 +31,11 @@ package final class ClusterNode {
     /// error message if they differ. Throws if the configuration on the disk is unreadable or fails this check.
     package init(
         _ dependencies: MemberDependencies, description: NodeDescription, rows: [ClusterRow: [UInt8]],
-        contradiction: @escaping (ClusterRecord) -> String? = { _ in nil }
+        contradiction ofSettings: @escaping (ClusterRecord) -> String? = { _ in nil }
     ) throws(MemberStartError) {
+        let contradiction = { (record: ClusterRecord) in
+            ofSettings(record) ?? record.zoneContradiction(of: description)
+        }
         let settings = dependencies.settings
         precondition(settings.nodeID == description.nodeID, "a node describes itself under another id")
         self.dependencies = dependencies

@@ -143,7 +143,7 @@ extension Membership {
         own = NodeDescription(
             nodeID: own.nodeID, address: own.address, storeID: storeID ?? own.storeID, bootCounter: own.bootCounter,
             bootNonce: own.bootNonce, durableSequence: own.durableSequence, openedAtSequence: own.openedAtSequence,
-            isRecovering: isRecovering)
+            isRecovering: isRecovering, zone: own.zone)
         changes += 1
     }
 

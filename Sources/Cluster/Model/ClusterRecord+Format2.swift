@@ -14,8 +14,9 @@ internal import Base
 // Bit 0 of a member's flags marks the one that is being removed because it has failed for good.
 //
 // The level names the rules by which the members work together; a node refuses a record with another level than its
-// own. The record's flags, change id, operation timeout and zone are 0 or empty so far, and a member's seat, by whose
-// name its partitions are placed, is its node id.
+// own. The record's flags, change id and operation timeout are 0 so far, and a member's seat, by whose name its
+// partitions are placed, is its node id. The zone is empty for a member without one. Program versions that do not place
+// partitions by zone refuse any other.
 extension ClusterRecord {
     static let formatAfterChange: UInt8 = 2
     private static let level: UInt8 = 3
@@ -46,7 +47,7 @@ extension ClusterRecord {
                 bytes.append(UInt8(name.utf8.count))
                 bytes.append(contentsOf: name.utf8)
             }
-            bytes.append(0)
+            bytes.appendZone(member.zone)
             member.storeID.append(to: &bytes)
         }
         current.append(to: &bytes)
@@ -98,13 +99,14 @@ extension ClusterRecord {
         var all = (0..<Int(nextFree)).map { Member.former(MemberIndex($0)) }
         var listed: [MemberIndex] = []
         for _ in 0..<count {
+            var zone: Zone?
             guard let index = reader.integer(UInt16.self), index < nextFree, listed.last?.rawValue ?? -1 < Int(index),
                 let flags = reader.integer(UInt8.self), flags <= 1, let seat = reader.nodeID(),
-                let nodeID = reader.nodeID(), seat == nodeID, reader.integer(UInt8.self) == 0,
+                let nodeID = reader.nodeID(), seat == nodeID, reader.readZone(into: &zone),
                 let storeID = StoreID(reading: &reader)
             else { return nil }
             listed.append(MemberIndex(Int(index)))
-            all[Int(index)] = Member(nodeID: nodeID, storeID: storeID, hasFailed: flags == 1)
+            all[Int(index)] = Member(nodeID: nodeID, storeID: storeID, hasFailed: flags == 1, zone: zone)
         }
         return (all, listed)
     }

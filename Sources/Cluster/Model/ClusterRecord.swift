@@ -10,8 +10,12 @@ package struct ClusterRecord: Equatable, Sendable {
         /// Whether the member has failed permanently and is being removed. The other members then change the cluster
         /// configuration without waiting for this member to agree.
         package let hasFailed: Bool
+        /// The zone with which the node became a member; nil if it had none. It never changes, because the placement of
+        /// the partitions depends on it.
+        package let zone: Zone?
 
-        package init(nodeID: NodeID, storeID: StoreID, hasFailed: Bool = false) {
+        package init(nodeID: NodeID, storeID: StoreID, hasFailed: Bool = false, zone: Zone? = nil) {
+            self.zone = zone
             self.nodeID = nodeID
             self.storeID = storeID
             self.hasFailed = hasFailed
@@ -102,6 +106,15 @@ package struct ClusterRecord: Equatable, Sendable {
 
     /// The member with this node id; nil if the cluster has none.
     package func member(_ nodeID: NodeID) -> Member? { index(of: nodeID).map { members[$0] } }
+
+    /// Returns a sentence for operators if the node was started with another zone than this record lists for it. A node
+    /// that was started without a zone contradicts none.
+    func zoneContradiction(of node: NodeDescription) -> String? {
+        guard let given = node.zone, let listed = member(node.nodeID), listed.zone != given else { return nil }
+        let zone = listed.zone.map { "in zone \($0)" } ?? "without a zone"
+        return "--zone is \(given), but \(node.nodeID) is a member \(zone); remove the setting, or replace this member "
+            + "by a new node in zone \(given): `hedgehogctl add-node NEW --replace \(node.nodeID)`"
+    }
 }
 
 extension ClusterRecord {
@@ -159,15 +172,19 @@ package struct Quorums: Equatable, Sendable {
 // Layout of a cluster's initial configuration in the `meta` column family, field sizes in bytes: format (1), cluster id
 // (16), epoch (4), N (2), R (2), W (2), partitions (4), gc-grace ms (8), hint-window ms (8), member count (2), then per
 // member: node id length (2), node id, data directory id (16). Integers are big-endian. Configurations after a
-// membership change have another layout, format 2.
+// membership change have another layout, format 2. An initial configuration in which a member has a zone has format 4:
+// each member is followed by the length of its zone (1; 0 if it has none) and the zone. The number 3 is left out,
+// because `StoredRecord` uses it as a prefix.
 extension ClusterRecord {
     private static let format: UInt8 = 1
+    private static let formatWithZones: UInt8 = 4
     /// The number of partitions is limited because their ids have 16 bits.
     static let maximumPartitions = 1 << 16
 
     package var encoded: [UInt8] {
         guard previousHash == 0 else { return encodedAfterChange }
-        var bytes: [UInt8] = [Self.format]
+        let hasZones = members.contains { $0.zone != nil }
+        var bytes: [UInt8] = [hasZones ? Self.formatWithZones : Self.format]
         clusterID.append(to: &bytes)
         bytes.appendBigEndian(epoch)
         for count in [quorums.replicas, quorums.read, quorums.write] { bytes.appendBigEndian(UInt16(count)) }
@@ -179,6 +196,7 @@ extension ClusterRecord {
             bytes.appendBigEndian(UInt16(member.nodeID.utf8.count))
             bytes.append(contentsOf: member.nodeID.utf8)
             member.storeID.append(to: &bytes)
+            if hasZones { bytes.appendZone(member.zone) }
         }
         return bytes
     }
@@ -195,7 +213,8 @@ extension ClusterRecord {
             return
         }
         var reader = ByteReader(bytes)
-        guard reader.integer(UInt8.self) == Self.format,
+        let hasZones = bytes.first == Self.formatWithZones
+        guard reader.integer(UInt8.self) == (hasZones ? Self.formatWithZones : Self.format),
             let clusterID = ClusterID(reading: &reader), let epoch = reader.integer(UInt32.self),
             let replicas = reader.integer(UInt16.self), let read = reader.integer(UInt16.self),
             let write = reader.integer(UInt16.self), let partitions = reader.integer(UInt32.self),
@@ -205,10 +224,11 @@ extension ClusterRecord {
         var members: [Member] = []
         guard (1...MembershipLimits.nodes).contains(Int(memberCount)) else { return nil }
         for _ in 0..<memberCount {
-            guard let member = Member(reading: &reader) else { return nil }
+            guard let member = Member(reading: &reader, hasZone: hasZones) else { return nil }
             members.append(member)
         }
         guard reader.isAtEnd, replicas > 0, replicas <= memberCount,
+            members.contains(where: { $0.zone != nil }) == hasZones,
             (1...Self.maximumPartitions).contains(Int(partitions)),
             Set(members.map(\.nodeID)).count == members.count,
             let quorums = try? Quorums(
@@ -221,11 +241,27 @@ extension ClusterRecord {
 }
 
 extension ClusterRecord.Member {
-    fileprivate init?(reading reader: inout ByteReader) {
+    fileprivate init?(reading reader: inout ByteReader, hasZone: Bool) {
         guard let length = reader.integer(UInt16.self), (1...NodeID.maximumBytes).contains(Int(length)),
             let text = reader.take(Int(length)), let storeID = StoreID(reading: &reader),
             let text = String(validating: text, as: UTF8.self), let nodeID = NodeID(text)
         else { return nil }
-        self.init(nodeID: nodeID, storeID: storeID)
+        var zone: Zone?
+        guard !hasZone || reader.readZone(into: &zone) else { return nil }
+        self.init(nodeID: nodeID, storeID: storeID, zone: zone)
+    }
+}
+
+extension [UInt8] {
+    /// Appends the length of a zone in one byte, which is 0 for nil, and its text.
+    mutating func appendZone(_ zone: Zone?) { appendText(zone?.description ?? "", limit: Zone.maximumBytes) }
+}
+
+extension ByteReader {
+    /// Reads what `appendZone` has written. Returns false if the bytes are truncated or no valid zone.
+    mutating func readZone(into zone: inout Zone?) -> Bool {
+        guard let length = integer(UInt8.self), let bytes = take(Int(length)) else { return false }
+        zone = String(validating: bytes, as: UTF8.self).flatMap { Zone($0) }
+        return zone != nil || length == 0
     }
 }

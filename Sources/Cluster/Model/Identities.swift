@@ -27,6 +27,22 @@ extension NodeID: ExpressibleByStringInterpolation {
     }
 }
 
+/// The name of a group of nodes that may fail together, such as a rack or a site: 1 to 64 bytes of text that the
+/// operator chooses with `--zone`.
+package struct Zone: Hashable, Sendable, CustomStringConvertible {
+    package static let maximumBytes = 64
+
+    package let description: String
+
+    /// Creates a zone from text. Nil if the text is empty, too long, or not printable ASCII. Other text is refused
+    /// because its comparison depends on Unicode tables, and all nodes must compute the same placement.
+    package init?(_ text: String) {
+        guard (1...Self.maximumBytes).contains(text.utf8.count), text.utf8.allSatisfy({ $0 >= 0x20 && $0 <= 0x7E })
+        else { return nil }
+        description = text
+    }
+}
+
 /// The index of a member in the member list of the cluster configuration. It is the same on every node.
 package struct MemberIndex: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int

@@ -9,6 +9,9 @@ internal import Base
 /// primary for fewer than 1.15 times its even share of partitions. The ranking follows Thaler and Ravishankar, "Using
 /// Name-Based Mappings to Increase Hit Rates" (1998). The cap follows Mirrokni, Thorup and Zadimoghaddam, "Consistent
 /// Hashing with Bounded Loads" (2018).
+///
+/// Zones come before the cap: each replica goes to the first member in that order whose zone has the fewest replicas of
+/// the partition so far. A member without a zone counts as a zone of its own, so without zones the order alone decides.
 package struct PreferenceLists: Sendable {
     private let lists: [[MemberIndex]]
 
@@ -26,9 +29,12 @@ package struct PreferenceLists: Sendable {
         let leadsAtMost = Self.cap(shares: record.partitions, members: members.count)
         var held = Array(repeating: 0, count: names.count)
         var led = held
+        let zones = record.members.map(\.zone)
+        let hasZones = members.contains { zones[$0] != nil }
         lists = record.partitionIDs.map { partition in
             let ranking = Self.ranking(of: members, names, for: partition)
-            var list = Self.choose(replicas, from: ranking) { held[$0] < holdsAtMost }
+            var list = Self.choose(hasZones ? members.count : replicas, from: ranking) { held[$0] < holdsAtMost }
+            if hasZones { list = Self.spread(replicas, from: list, over: zones) }
             let primary = list.firstIndex { led[$0] < leadsAtMost } ?? 0
             list.insert(list.remove(at: primary), at: 0)
             for member in list { held[member] += 1 }
@@ -56,6 +62,18 @@ package struct PreferenceLists: Sendable {
         let below = ranking.filter(isBelowCap).prefix(count)
         guard below.count < count else { return Array(below) }
         return Array(below) + ranking.filter { !isBelowCap($0) }.prefix(count - below.count)
+    }
+
+    /// Returns `count` of the candidates, as evenly spread over their zones as possible. Earlier ones are preferred.
+    private static func spread(_ count: Int, from candidates: [MemberIndex], over zones: [Zone?]) -> [MemberIndex] {
+        var rest = candidates
+        var copies: [Zone: Int] = [:]
+        return (0..<count).map { _ in
+            let used = rest.map { member in zones[member].flatMap { copies[$0] } ?? 0 }
+            let member = rest.remove(at: used.firstIndex(of: used.min() ?? 0) ?? 0)
+            if let zone = zones[member] { copies[zone, default: 0] += 1 }
+            return member
+        }
     }
 
     /// Ranks the members for `partition` by rendezvous hashing: the member with the highest hash of partition id and

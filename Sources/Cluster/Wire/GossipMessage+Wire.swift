@@ -55,10 +55,11 @@ extension GossipMessage {
 // Wire layout of a node's description of itself (`NodeDescription`), field sizes in bytes: length of the node id (1),
 // node id, length of the address (1), address, id of the data directory (16), number of times that the directory was
 // opened (8), random id of this process (8), sequence number of the last durable write (8), the same number at process
-// start (8), flags (1, bit 0: recovering lost data).
+// start (8), flags (1, bit 0: recovering lost data, bit 1: a zone follows), length of the zone (1), zone.
 extension NodeDescription {
     static let minimumWireBytes = 2 + 1 + StoreID.byteCount + 32 + 1
     private static let recoveringFlag: UInt8 = 1
+    private static let zoneFlag: UInt8 = 2
 
     func append(to bytes: inout [UInt8]) {
         bytes.appendNodeID(nodeID)
@@ -68,16 +69,27 @@ extension NodeDescription {
         bytes.appendBigEndian(bootNonce)
         bytes.appendBigEndian(durableSequence)
         bytes.appendBigEndian(openedAtSequence)
-        bytes.append(isRecovering ? Self.recoveringFlag : 0)
+        bytes.append((isRecovering ? Self.recoveringFlag : 0) | (zone == nil ? 0 : Self.zoneFlag))
+        if let zone { bytes.appendZone(zone) }
     }
 
     init(reading reader: inout WireReader) throws(WireError) {
+        let (nodeID, address) = (try reader.nodeID(), try reader.text(.address, limit: WireLimits.addressBytes))
+        let storeID = try reader.storeID()
+        let bootCounter = try reader.integer(UInt64.self, .number)
+        let bootNonce = try reader.integer(UInt64.self, .number)
+        let durableSequence = try reader.integer(UInt64.self, .number)
+        let openedAtSequence = try reader.integer(UInt64.self, .number)
+        let flags = try reader.flags(known: Self.recoveringFlag | Self.zoneFlag)
+        var zone: Zone?
+        if flags & Self.zoneFlag != 0 {
+            let start = reader.offset
+            zone = Zone(try reader.text(.zone, limit: Zone.maximumBytes))
+            guard zone != nil else { throw .invalid(.zone, offset: start) }
+        }
         self.init(
-            nodeID: try reader.nodeID(), address: try reader.text(.address, limit: WireLimits.addressBytes),
-            storeID: try reader.storeID(), bootCounter: try reader.integer(UInt64.self, .number),
-            bootNonce: try reader.integer(UInt64.self, .number),
-            durableSequence: try reader.integer(UInt64.self, .number),
-            openedAtSequence: try reader.integer(UInt64.self, .number),
-            isRecovering: try reader.flags(known: Self.recoveringFlag) != 0)
+            nodeID: nodeID, address: address, storeID: storeID, bootCounter: bootCounter, bootNonce: bootNonce,
+            durableSequence: durableSequence, openedAtSequence: openedAtSequence,
+            isRecovering: flags & Self.recoveringFlag != 0, zone: zone)
     }
 }

@@ -32,6 +32,7 @@ package enum WireField: String, Sendable {
     case storeID = "store id"
     case nodeID = "node id"
     case address
+    case zone
     case tables
     case tableName = "table name"
     case generation

@@ -168,6 +168,7 @@ extension JSONWriter {
     private mutating func share(_ share: ChangePlan.Share) {
         object {
             $0.member("node", share.member.nodeID.description)
+            if let zone = share.member.zone { $0.member("zone", zone.description) }
             $0.member("partitions_before", share.before)
             $0.member("partitions_after", share.after)
             $0.member("partitions_to_copy", share.gained)

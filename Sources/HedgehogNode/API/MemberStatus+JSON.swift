@@ -9,10 +9,12 @@ extension JSONWriter {
         let now = EventLoop.wallMilliseconds()
         let hints = Dictionary(uniqueKeysWithValues: node.hints.map { ($0.nodeID, $0.totals.pending) })
         let divergence = Dictionary(uniqueKeysWithValues: node.divergence.map { ($0.nodeID, $0) })
+        let record = node.record
         array {
             for status in node.members {
                 $0.object {
                     $0.state(of: status, nowMilliseconds: now)
+                    if let zone = record?.member(status.nodeID)?.zone { $0.member("zone", zone.description) }
                     if let pending = hints[status.nodeID] { $0.member("hints_pending", pending) }
                     if let divergence = divergence[status.nodeID] {
                         $0.member("divergent_keys", divergence.keys)

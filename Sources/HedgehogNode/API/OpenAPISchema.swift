@@ -156,7 +156,8 @@ enum OpenAPISchema: String, CaseIterable {
             "read_quorum":{"type":"integer"},"write_quorum":{"type":"integer"},"nodes":{"type":"array","items":{\
             "type":"object","properties":{"node":{"type":"string"},"partitions_before":{"type":"integer"},\
             "partitions_after":{"type":"integer"},"partitions_to_copy":{"type":"integer"},\
-            "bytes_to_copy":{"type":"integer"}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
+            "bytes_to_copy":{"type":"integer"},"zone":{"type":"string"}}}},\
+            "warnings":{"type":"array","items":{"type":"string"}}}}
             """
         case .pace: #"{"type":"object","properties":{"paused":{"type":"boolean"},"copy_rate":{"type":"string"}}}"#
         case .change:
@@ -204,7 +205,7 @@ enum OpenAPISchema: String, CaseIterable {
             "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\
             "addr":{"type":"string"},"state":{"enum":["alive","suspect","dead","recovering"]},\
             "last_seen":{"type":"string"},"clock_offset_ms":{"type":"integer"},"hints_pending":{"type":"integer"},\
-            "divergent_keys":{"type":"integer"}}}}}}
+            "divergent_keys":{"type":"integer"},"zone":{"type":"string"}}}}}}
             """
         case .replicas:
             """

@@ -7,6 +7,6 @@ extension NodeDescription {
         self.init(
             nodeID: configuration.nodeID, address: advertise.description, storeID: store.storeID,
             bootCounter: store.bootCounter, bootNonce: .random(in: 0...UInt64.max),
-            durableSequence: store.durableSequence)
+            durableSequence: store.durableSequence, zone: configuration.cluster.zone)
     }
 }

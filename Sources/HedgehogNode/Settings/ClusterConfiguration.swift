@@ -10,6 +10,7 @@ package struct ClusterConfiguration: Sendable {
     package let seeds: [Endpoint]
     /// The number of members of the cluster that the node bootstraps with others; 0 if it is to join one that exists.
     package internal(set) var bootstrapExpect: Int
+    package let zone: Zone?
     package let replicas: Int
     package let readQuorum: Int?
     package let writeQuorum: Int?
@@ -35,6 +36,14 @@ package struct ClusterConfiguration: Sendable {
     init(from sources: SettingSources) throws(ConfigurationError) {
         bootstrapExpect = try sources.integer(.bootstrapExpect, default: 1, in: 0...Self.maximumMembers)
         seeds = try Self.seeds(sources, expected: bootstrapExpect)
+        zone = try sources.text(.zone).map { given throws(ConfigurationError) -> Zone in
+            guard let zone = Zone(given.value) else {
+                throw ConfigurationError(
+                    "\(given.origin): \"\(given.value)\" was given; 1 to \(Zone.maximumBytes) printable ASCII "
+                        + "characters, such as rack-1, are allowed")
+            }
+            return zone
+        }
         replicas = try sources.integer(.replicas, default: 3, in: 1...Self.maximumMembers)
         readQuorum = try sources.optionalInteger(.readQuorum, in: 1...Self.maximumMembers)
         writeQuorum = try sources.optionalInteger(.writeQuorum, in: 1...Self.maximumMembers)

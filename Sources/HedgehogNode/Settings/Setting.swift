@@ -6,6 +6,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case nodeID = "node-id"
     case bind
     case advertise
+    case zone
     case dataDirectory = "data-dir"
     case seedNodes = "seed-nodes"
     case bootstrapExpect = "bootstrap-expect"
