@@ -16,6 +16,8 @@ final class RecordingTracer: ClusterTracer {
     private(set) var links: [[RequestTrace]] = []
     /// The repaired rows that anti-entropy has reported to this test tracer.
     private(set) var repairs: [RepairedRow] = []
+    private(set) var decisions: [RecordDecision] = []
+    private(set) var copies: [CopySession] = []
     private let node: UInt64
 
     /// Creates a tracer for the test node with the number `node`. The number is part of the span ids, so that the
@@ -34,6 +36,10 @@ final class RecordingTracer: ClusterTracer {
     }
 
     func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64) { repairs += rows }
+
+    func decided(_ decision: RecordDecision) { decisions.append(decision) }
+
+    func copied(_ session: CopySession) { copies.append(session) }
 
     func noted(_ moment: ClusterMoment, in work: RequestTrace) {
         precondition(spans.contains { $0.id == work.spanID }, "an event of a span that has not begun")

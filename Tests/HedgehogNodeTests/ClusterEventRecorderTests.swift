@@ -71,6 +71,24 @@ import Testing
         }
     }
 
+    @Test("Each adopted record is one log line with what it changes; decisions and refusals are only counted")
+    func records() throws {
+        let first = try Self.record()
+        let joint = first.adding(
+            .init(nodeID: "node-4", storeID: StoreID(high: 0, low: 4)), replicas: 3, stores: \.storeID)
+        let lines = try lines([
+            .changed(joint), .decided(.decided), .refusedOtherRecord, .refusedOtherRecord,
+            .changed(joint.ending(cancelled: false, stores: \.storeID)),
+        ])
+        try #require(lines.map { $0["summary"] as? String } == ["node-4 is joining", "node-4 has joined"])
+        #expect(lines.map { ($0["previous_hash"] as? String).flatMap { UInt64($0, radix: 16) } }
+            == [first.hash, joint.hash])
+        #expect(lines[0]["record_hash"] as? String == lines[1]["previous_hash"] as? String)
+        expect("hedgehog_epoch_decisions_total", #"result="decided""#, 1)
+        expect("hedgehog_epoch_decisions_total", #"result="superseded""#, 0)
+        #expect(page.contains("\nhedgehog_epoch_refusals_total 2\n"))
+    }
+
     @Test("A sync session is counted by its result; it is logged if it repaired something or failed")
     func comparisons() throws {
         let lines = try lines([

@@ -16,6 +16,7 @@ final class CatchUp {
     /// this node does not copy partitions from other replicas.
     private let allHaveRecord: () -> Bool
     private let partitions: [PartitionID]
+    private let epoch: UInt32
     /// For each partition, the replicas from which this node has finished copying during the membership change, each
     /// with the timestamp up to which that replica had purged tombstones. This node must copy from every replica that
     /// held the partition before the change.
@@ -32,6 +33,7 @@ final class CatchUp {
     /// are left out of the time from which the remaining time is estimated.
     private var heldSince: UInt64?
     private var heldMilliseconds: UInt64 = 0
+    private var sessionStartNanoseconds: UInt64 = 0
     private var lastPeer: MemberIndex = -1
     private var isAdoptingMarks = false
     private var isSettling = false
@@ -51,6 +53,7 @@ final class CatchUp {
         clock = dependencies.clock
         bytesPerSecond = dependencies.settings.copiedBytesPerSecond
         let roster = calls.roster
+        epoch = roster.record.epoch
         partitions = roster.record.partitionIDs.filter { partition in
             guard let own = roster.selfIndex else { return false }
             return roster.nextPreferenceList(partition: partition)?.contains(own) ?? false
@@ -150,6 +153,7 @@ final class CatchUp {
             mode: .copy(bytesPerSecond: bytesPerSecond)
         ) { [self] in ended($0, with: peer) }
         session.passesFences = fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
+        sessionStartNanoseconds = clock.monotonicNanoseconds
         self.session = session
         session.start()
     }
@@ -169,6 +173,10 @@ final class CatchUp {
         session = nil
         copied.items += UInt64(outcome.pulled)
         copied.bytes += UInt64(outcome.pulledBytes)
+        dependencies.tracer.copied(
+            CopySession(
+                epoch: epoch, source: peer, items: outcome.pulled, bytes: outcome.pulledBytes, failure: outcome.failure,
+                startNanoseconds: sessionStartNanoseconds))
         for (partition, mark) in outcome.inSync { compared[partition, default: [:]][peer] = mark }
         let done = partitions.count { lackingSources(of: $0).isEmpty }
         problem = "\(done) of \(partitions.count) partitions are copied"

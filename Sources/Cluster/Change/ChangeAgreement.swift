@@ -35,6 +35,7 @@ final class ChangeAgreement {
     private var postponed: (change: MemberChange, epoch: UInt32?, completion: (PeerAnswer) -> Void)?
     private var isAsking = false
     private var nextAt: UInt64 = 0
+    private var proposals = ProposalHistory()
     /// Why the change of the members does not go on, as text for operators; nil if nothing is known to hold it up.
     private(set) var problem: String?
     /// Returns the reason, as text, why the membership change still has to wait for this node; nil if this node has
@@ -87,6 +88,10 @@ final class ChangeAgreement {
     /// Called when a new cluster configuration has taken effect. Clears this node's state from the Paxos round that
     /// chose the configuration, so that the next round starts afresh.
     func membersChanged() {
+        if let decision = proposals.end(with: record) {
+            dependencies.observer.noted(.decided(decision.outcome))
+            dependencies.tracer.decided(decision)
+        }
         acceptedBy = [:]
         outbidBy = .first
         absent = nil
@@ -414,6 +419,7 @@ extension ChangeAgreement {
     }
 
     private func collectAcceptances(of accepted: Acceptance) {
+        proposals.note(accepted, nowNanoseconds: clock.monotonicNanoseconds)
         let missing = acceptors(of: accepted.record).filter { member in
             member != roster.selfIndex && acceptedBy[member] != roster.storeID(of: member)
         }

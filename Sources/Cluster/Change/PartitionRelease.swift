@@ -10,6 +10,7 @@ final class PartitionRelease {
     private let clock: any TimeSource
     private let observer: any ClusterObserver
     private let timeouts: OperationTimeouts
+    private let tables: DurableCatalog
     /// Whether this node is serving clients. If so, it slows down the removal of rows from partitions that have moved
     /// to other members.
     private let isBusy: () -> Bool
@@ -29,6 +30,7 @@ final class PartitionRelease {
         self.calls = calls
         clock = dependencies.clock
         observer = dependencies.observer
+        tables = dependencies.tables
         timeouts = OperationTimeouts(calls.roster, dependencies)
         self.isBusy = isBusy
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
@@ -44,6 +46,24 @@ final class PartitionRelease {
     func tick() {
         guard clock.monotonicMilliseconds >= nextAt, !isWorking else { return }
         advance()
+    }
+
+    /// The number of rows that this node still has to remove. It is 0 during a membership change, because the change
+    /// decides which rows those are.
+    var remainingRows: UInt64 {
+        let (roster, store) = (calls.roster, replica.store)
+        guard roster.record.next == nil, let own = roster.selfIndex else { return 0 }
+        let roots = store.roots
+        let former = roster.record.partitionIDs.filter { partition in
+            roots[partition] != 0 && !roster.preferenceList(partition: partition).contains(own)
+        }
+        guard !former.isEmpty else { return 0 }
+        var rows: UInt64 = 0
+        for table in tables.catalog.liveIDs {
+            let sums = store.sums(table)
+            for partition in former { rows += sums[partition].live + sums[partition].tombstones }
+        }
+        return rows
     }
 
     private func advance() {

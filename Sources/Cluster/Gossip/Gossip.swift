@@ -136,6 +136,14 @@ final class Gossip {
         }
     }
 
+    /// Whether the member's latest heartbeat shows an older cluster configuration than this node has. A member that has
+    /// reported none since this node started counts as behind only during a membership change, which waits for its
+    /// report. A failed member that is being removed never counts.
+    func isBehind(_ member: ClusterRecord.Member) -> Bool {
+        guard let record = bootstrap.bootstrapped, !member.hasFailed else { return false }
+        return epochs[member.nodeID].map { $0 < record.epoch } ?? (record.next != nil)
+    }
+
     /// A node that was started to join this cluster and has sent a heartbeat recently; nil if there is none with this
     /// id.
     func candidate(_ nodeID: NodeID) -> NodeDescription? {

@@ -197,6 +197,9 @@ extension ActiveMember {
     /// second.
     var isCopyingPaused: Bool { catchUp?.isPaused ?? false }
 
+    /// The number of rows that this node still has to remove, because it no longer holds their partitions.
+    var unreleasedRows: UInt64 { release.remainingRows }
+
     /// Why the change of the members that is under way is not finished, as text for operators; nil if nothing is known
     /// to hold it up.
     var changeProblem: String? {

@@ -64,6 +64,7 @@ package final class ClusterNode {
         let accepted = rows[.nextRecord]
         bootstrap.onBootstrapped = { [unowned self] in
             self.activate($0, isNew: $1, recovery: recovery, accepted: accepted)
+            if $0.previousHash != 0 { observer.noted(.changed($0)) }
             // A joining node counts in no quorum until a member has answered its heartbeat, and the strong operations
             // of a single member need the second node. So it does not wait for the next heartbeat interval.
             if $0.next != nil { self.gossip.spreadRecord() }
@@ -292,6 +293,7 @@ extension ClusterNode {
         // If the sender has a different cluster configuration, none of the requests in its message is executed, and the
         // answer is empty. The sender repeats the requests when both nodes have the newer configuration.
         if active.roster.isOfOtherRecord(batch.envelope) {
+            dependencies.observer.noted(.refusedOtherRecord)
             if PlantedFault.outdatedCallExecuted.isPlanted, active.roster.index(of: batch.envelope.sender) != nil {
                 active.answer(batch) { _ in }
             }
@@ -380,6 +382,18 @@ extension ClusterNode {
 
     /// The total size in bytes of the requests that wait to be sent to other nodes. It is reported as a metric.
     package var waitingBytes: Int { active?.waitingBytes ?? 0 }
+
+    package var recordStatus: RecordStatus {
+        guard let record, let active else { return RecordStatus() }
+        let peers = record.memberIndexes.filter { $0 != active.roster.selfIndex }.map { index in
+            RecordStatus.Peer(
+                nodeID: record.members[index].nodeID, isJoining: !record.current.members.contains(index),
+                isBehind: gossip.isBehind(record.members[index]))
+        }
+        return RecordStatus(
+            epoch: record.epoch, gcGraceMilliseconds: record.gcGraceMilliseconds, peers: peers,
+            unreleasedRows: active.unreleasedRows)
+    }
 
     /// The change of the members that is under way, as this node sees it; nil if there is none.
     package var changeStatus: ChangeStatus? {

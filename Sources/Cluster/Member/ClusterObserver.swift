@@ -121,6 +121,10 @@ package enum ClusterEvent: Equatable, Sendable {
     case clockSkewed(NodeID, aheadMilliseconds: Int64)
     /// Reports the new cluster configuration that a membership change has produced.
     case changed(ClusterRecord)
+    /// Reports how this member's proposal for the next cluster record has ended.
+    case decided(RecordDecision.Outcome)
+    /// Reports that a batch of requests was not executed, because its sender has another record of this cluster.
+    case refusedOtherRecord
     /// Reports that the time that this node uses for write timestamps may be wrong: no more than half of the members
     /// are known to have a wall clock that agrees with it.
     case clocksDisagree(agreeing: Int, members: Int)

@@ -15,10 +15,29 @@ package protocol ClusterTracer: AnyObject {
     /// Records that anti-entropy has repaired rows of one Merkle tree leaf. `startNanoseconds` is the time at which the
     /// comparison of the leaf began, on the monotonic clock.
     func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64)
+    /// Records how this member's proposal for the next cluster record has ended.
+    func decided(_ decision: RecordDecision)
+    /// Records that this node has finished a session in which it copied rows for a change of the members.
+    func copied(_ session: CopySession)
 }
 
 extension ClusterTracer {
     package func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64) {}
+    package func decided(_ decision: RecordDecision) {}
+    package func copied(_ session: CopySession) {}
+}
+
+/// One session in which this node has copied rows from one member for a change of the members.
+package struct CopySession: Equatable, Sendable {
+    /// The epoch of the cluster record that began the change.
+    package let epoch: UInt32
+    package let source: MemberIndex
+    package let items: Int
+    package let bytes: Int
+    /// Why the session failed; nil if it did not.
+    package let failure: String?
+    /// The beginning of the session, on the monotonic clock.
+    package let startNanoseconds: UInt64
 }
 
 /// A row that differed between this node and another member, and was repaired by anti-entropy.

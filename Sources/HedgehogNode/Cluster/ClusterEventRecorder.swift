@@ -1,3 +1,4 @@
+internal import Base
 internal import Cluster
 internal import Observability
 internal import Reactor
@@ -25,6 +26,9 @@ final class ClusterEventRecorder: ClusterObserver {
 
     let log: NodeLog
     private let nodeID: NodeID
+    private let records: RecordMetrics
+    /// The cluster record that this node has, with which the log line of the next record compares that one.
+    private var record: ClusterRecord?
     private var rateLimiter = LogRateLimiter<LineName>()
     /// The metric series of the writes sent to each member, indexed by position in the cluster's member list. The
     /// element for this node itself is nil.
@@ -38,6 +42,7 @@ final class ClusterEventRecorder: ClusterObserver {
         replication = ReplicationMetrics(registry: registry)
         coordinator = CoordinatorMetrics(registry: registry)
         repair = RepairMetrics(registry: registry)
+        records = RecordMetrics(registry: registry)
         self.log = log
         self.nodeID = nodeID
     }
@@ -88,6 +93,7 @@ final class ClusterEventRecorder: ClusterObserver {
     }
 
     private func useMembers(of record: ClusterRecord) {
+        self.record = record
         names = record.members.map(\.nodeID)
         let others = Set(record.nodeIDs).subtracting([nodeID])
         // The metric series of a node are registered only once, even if the node leaves the cluster and joins again.
@@ -102,12 +108,17 @@ final class ClusterEventRecorder: ClusterObserver {
     }
 
     private func changed(_ record: ClusterRecord) {
+        let summary = record.summary(after: self.record)
         useMembers(of: record)
         let line = record.nodeIDs.contains(nodeID)
             ? record.next == nil ? "the members have changed" : "the members are changing"
             : "this node has left the cluster and can be stopped"
         let names = { (nodes: [NodeID]) in LogField.Value.text(nodes.map(\.description).joined(separator: ",")) }
-        var fields = [LogField("epoch", .integer(Int(record.epoch))), LogField("members", names(record.nodeIDs))]
+        var fields = [
+            LogField("summary", .text(summary)), LogField("epoch", .integer(Int(record.epoch))),
+            LogField("record_hash", .text(record.hash.hex)), LogField("previous_hash", .text(record.previousHash.hex)),
+            LogField("members", names(record.nodeIDs)),
+        ]
         if let change = record.change {
             fields += [LogField("joining", names(change.joining)), LogField("leaving", names(change.leaving))]
             if let failed = change.failed { fields.append(LogField("failed", names([failed]))) }
@@ -147,6 +158,8 @@ final class ClusterEventRecorder: ClusterObserver {
             writeLimited("restored row", as: .info, "restored a damaged row from the other replicas", [])
         case .recovered: log.info("recovery complete: this node votes again")
         case .changed(let record): changed(record)
+        case .decided(let outcome): records.countDecision(outcome)
+        case .refusedOtherRecord: records.countRefusal()
         case .clockSkewed(let member, let ahead): clockSkewed(member, aheadMilliseconds: ahead)
         case .clocksDisagree(let agreeing, let members):
             writeLimited("clocks disagree", "cluster time is uncertain: too few members have a clock that agrees", [

@@ -64,6 +64,7 @@ extension MetricSamples {
         traffic(members, services.transport)
         hints(services.member)
         repair(services.member)
+        record(services.member.recordStatus)
         change(services.member.changeStatus)
     }
 

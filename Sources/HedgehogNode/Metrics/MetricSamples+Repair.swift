@@ -39,6 +39,16 @@ extension MetricSamples {
         gauge(.changeBytes, "left", value: Int64(clamping: progress.remainingBytes ?? 0))
     }
 
+    mutating func record(_ status: RecordStatus) {
+        gauge(.clusterEpoch, value: Int64(status.epoch))
+        gauge(.gcGrace, value: Int64(min(status.gcGraceMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
+        gauge(.unreleasedRows, value: Int64(clamping: status.unreleasedRows))
+        for peer in status.peers {
+            gauge(.memberBehind, peer.nodeID.description, value: peer.isBehind ? 1 : 0)
+            gauge(.memberJoining, peer.nodeID.description, value: peer.isJoining ? 1 : 0)
+        }
+    }
+
     mutating func repair(_ member: ClusterNode) {
         let known = Dictionary(uniqueKeysWithValues: member.divergence.map { ($0.nodeID, $0) })
         for node in member.hints.map(\.nodeID) {

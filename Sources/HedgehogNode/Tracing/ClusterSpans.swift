@@ -115,6 +115,30 @@ final class ClusterSpans: ClusterTracer {
     }
 }
 
+// The steps of a change of the members. Each is a trace of one span, and the epoch tells which belong together.
+extension ClusterSpans {
+    func decided(_ decision: RecordDecision) {
+        guard !isDisabled,
+            let span = tracer.beginUncapped("cluster.decide", startNanoseconds: decision.startNanoseconds)
+        else { return }
+        span.set("hedgehog.epoch", .integer(Int(decision.epoch)))
+        span.set("hedgehog.ballots", .integer(decision.ballots))
+        span.set("hedgehog.result", .text(decision.outcome.rawValue))
+        tracer.end(span)
+    }
+
+    func copied(_ session: CopySession) {
+        guard !isDisabled, let span = tracer.beginUncapped("cluster.copy", startNanoseconds: session.startNanoseconds)
+        else { return }
+        span.set("hedgehog.epoch", .integer(Int(session.epoch)))
+        span.set("hedgehog.source_node", .text(name(session.source)))
+        span.set("hedgehog.copied.items", .integer(session.items))
+        span.set("hedgehog.copied.bytes", .integer(session.bytes))
+        if let failure = session.failure { span.fail("copy_failed", failure) }
+        tracer.end(span)
+    }
+}
+
 // Messages between nodes carry the trace headers (`tracestate` and `baggage`) of clients' requests, so that the spans
 // of all nodes have them.
 extension ClusterSpans {

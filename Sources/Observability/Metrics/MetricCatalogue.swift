@@ -5,8 +5,8 @@
 
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
-        requests + connections + replication + hints + repair + coordinator + members + eventLoop + storage + rocksDB
-        + tracing + node + scrapes + process
+        requests + connections + replication + hints + repair + coordinator + records + members + eventLoop + storage
+        + rocksDB + tracing + node + scrapes + process
 
     private static let requests = [
         httpRequests, httpRequestDuration, itemOperations, itemNotFound, httpResponses, httpRequestLatency,

@@ -104,6 +104,17 @@ extension Tracer {
             name, kind, startNanoseconds: now, wallOffset: wallOffset)
     }
 
+    /// Starts a new trace for rare work that began at `startNanoseconds` on the monotonic clock, such as a step of a
+    /// change of the members. Returns nil if the sampler does not choose the trace. The limits on the number of new
+    /// traces per second do not apply, because the requests of clients would use them up.
+    package func beginUncapped(_ name: String, startNanoseconds: UInt64) -> ActiveSpan? {
+        let trace = makeTrace()
+        guard sampler.samples(trace) else { return nil }
+        return begin(
+            trace.traceID, parent: nil, parentIsRemote: false, flags: trace.flags.union(.sampled), context: .empty,
+            name, .internal, startNanoseconds: startNanoseconds, wallOffset: wallOffset)
+    }
+
     /// Starts a child span of `parent`, which may belong to another process. If the parent is open on this node, the
     /// child inherits its `tracestate` and `baggage` headers. Otherwise the child takes these headers from `context`.
     /// `startNanoseconds` is on the monotonic clock; nil means now.

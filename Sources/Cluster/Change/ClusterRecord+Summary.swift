@@ -1,0 +1,29 @@
+extension ClusterRecord {
+    /// Describes for operators what this record changes, for example "node-4 has joined, node-3 has left". `previous`
+    /// is the record that the node had before. If the node has missed a record in between, the text only names the
+    /// running change or the members.
+    package func summary(after previous: ClusterRecord?) -> String {
+        let ended = previous.flatMap { $0.hash == previousHash && $0.change != change ? $0 : nil }
+        var parts: [String] = []
+        if let ended, let old = ended.change { parts.append(Self.end(of: old, isComplete: ended.next == current)) }
+        if let change, let next {
+            parts.append(change.summary)
+            if let failed = change.failed { parts.append("\(failed) has failed for good") }
+            if next.quorums != quorums { parts.append("\(quorums.summary) will become \(next.quorums.summary)") }
+        } else if let ended, ended.quorums != quorums {
+            parts.append("the cluster now has \(quorums.summary)")
+        }
+        guard parts.isEmpty else { return parts.joined(separator: "; ") }
+        return "the members are " + nodeIDs.map(\.description).joined(separator: ", ")
+    }
+
+    private static func end(of change: Change, isComplete: Bool) -> String {
+        guard isComplete else { return "the change is cancelled (\(change.summary))" }
+        let events = change.joining.map { "\($0) has joined" } + change.leaving.map { "\($0) has left" }
+        return events.joined(separator: ", ")
+    }
+}
+
+extension Quorums {
+    fileprivate var summary: String { "N=\(replicas) R=\(read) W=\(write)" }
+}
