@@ -24,6 +24,9 @@
 - rule: shown
   reason: it provides the values of the variable job; dashboards show hedgehog_build_info instead
   of: [hedgehog_node_info]
+- rule: shown
+  reason: it is a constant, with which HedgehogPurgeBlockedByChange compares the age of a change
+  of: [hedgehog_gc_grace_seconds]
 - rule: tested
   reason: it always fires, so no test can show that it stays quiet
   of: [HedgehogWatchdog]

@@ -331,6 +331,60 @@ groups:
             It began {{ $value | humanizeDuration }} ago, and no member has copied anything for 10 minutes. hedgehogctl
             cluster-status names what it is waiting for. If it is paused, hedgehogctl resume-change continues it.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogchangestuck"
+      - alert: HedgehogChangeTooLong
+        expr: max by (job) (hedgehog_change_age_seconds) > 6 * 3600
+        labels: {severity: info}
+        annotations:
+          summary: "The change of the cluster's members has lasted for {{ $value | humanizeDuration }}"
+          description: >-
+            Strong operations need quorums of both member sets until it ends. hedgehogctl cluster-status shows how long
+            the copying will take.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogchangetoolong"
+      - alert: HedgehogPurgeBlockedByChange
+        expr: |
+          max by (job) (hedgehog_change_age_seconds) > max by (job) (hedgehog_gc_grace_seconds)
+          and sum by (job) (hedgehog_storage_tombstones) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A change of the members has kept tombstones from being purged for longer than gc-grace"
+          description: >-
+            It began {{ $value | humanizeDuration }} ago. Tombstones use more and more disk space until it ends or is
+            cancelled.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogpurgeblockedbychange"
+      - alert: HedgehogJoiningNodeDown
+        expr: |
+          max by (job, target_node) (hedgehog_member_joining) == 1
+          unless max by (job, target_node) (hedgehog_cluster_node_up) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.target_node }} is being added to the cluster, but answers no member"
+          description: >-
+            The change cannot end without it. Start it again, or undo the change with hedgehogctl cancel-change.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogjoiningnodedown"
+      - alert: HedgehogMemberBehind
+        expr: max by (job, node_id, target_node) (hedgehog_member_behind) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.target_node }} has not reported the present cluster record to {{ $labels.node_id }}"
+          description: >-
+            Nodes with different records execute no operations for each other. Check the link between the two nodes,
+            and the disk of {{ $labels.target_node }}.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogmemberbehind"
+      - alert: HedgehogRowsNotReleased
+        expr: |
+          hedgehog_unreleased_rows > 0
+          unless delta(hedgehog_unreleased_rows[30m]) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node_id }} does not remove the rows of partitions that it no longer holds"
+          description: >-
+            {{ $value | humanize }} rows use disk space, and their number has not fallen for an hour. Check whether the
+            node is recovering, or its store refuses writes.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogrowsnotreleased"
       - alert: HedgehogMemberRefused
         expr: |
           sum by (job, node_id) (rate(hedgehog_peer_messages_refused_total{reason="mismatch"}[5m])) > 0

@@ -6,6 +6,7 @@ from board.queries import Target, per, quantile, rate, total
 
 PENDING_HINTS = "hedgehog_replication_hinted_handoff_pending{@}"
 OLDEST_HINT = "hedgehog_replication_hint_oldest_timestamp_seconds{@}"
+ITEM_REQUESTS = '{@,operation=~"(get|put|delete)_item"}'
 
 
 def summary(board):
@@ -255,6 +256,67 @@ def changes(board):
             "Rows per second that nodes remove because they no longer hold their partitions.",
             "short",
             per("node_id", rate("hedgehog_released_rows_total")),
+        ),
+    )
+    copying(board)
+    records(board)
+
+
+def copying(board):
+    board.add(
+        8,
+        7,
+        series(
+            "Copy rate",
+            "Bytes per second that each node copies for the change. --copy-rate limits them.",
+            "Bps",
+            per("node_id", 'clamp_min(deriv(hedgehog_change_bytes{@,state="copied"}[@]), 0)'),
+        ),
+        series(
+            "p99 latency of item requests",
+            "If it rises with the copy rate, copying slows clients down: lower --copy-rate.",
+            "s",
+            Target(quantile(0.99, "hedgehog_http_request_latency_seconds", matchers=ITEM_REQUESTS), "all nodes"),
+        ),
+        series(
+            "Rows to remove",
+            "Rows that each node still has of partitions that it no longer holds. It removes them after the change.",
+            "short",
+            per("node_id", "hedgehog_unreleased_rows{@}"),
+        ),
+    )
+
+
+def records(board):
+    board.add(
+        6,
+        7,
+        series(
+            "Epoch",
+            "The number of each node's cluster record. A change raises it by two; all members must have the same.",
+            "none",
+            per("node_id", "hedgehog_cluster_epoch{@}", function="max"),
+        ),
+        series(
+            "Members behind or joining",
+            "behind: a node waits for this member to report the present cluster record; joining: it is being added.",
+            "short",
+            [
+                per("target_node", "hedgehog_member_behind{@}", "{{target_node}} behind", "max"),
+                per("target_node", "hedgehog_member_joining{@}", "{{target_node}} joining", "max"),
+            ],
+        ),
+        series(
+            "Batches refused for another record",
+            "Batches per second whose sender had another cluster record. A few at each new epoch are normal.",
+            "ops",
+            per("node_id", rate("hedgehog_epoch_refusals_total")),
+        ),
+        series(
+            "Proposed records",
+            "decided: the proposed cluster record came into force; superseded: that of another member did.",
+            "short",
+            per("result", "increase(hedgehog_epoch_decisions_total{@}[@])"),
         ),
     )
 
