@@ -1,7 +1,7 @@
 """Runs three nodes and a real Prometheus with our configuration and rules, under load and faults.
 
 The faults fill the panels of errors: a node killed, a link cut, the majority lost, a node frozen, a clock moved, a disk
-filled, too many clients, too many tables, the trace collector stopped. The test fails if
+filled, too many clients, too many tables, the trace collector stopped, a joining node killed. The test fails if
   - lint-monitoring finds a fault;
   - an alert fires during the quiet time at the start, or does not fire in its own fault;
   - an expression of a panel, an annotation, a recording rule or an alert is refused, or has no result in the whole run
@@ -22,7 +22,7 @@ import time
 
 from dashboard_queries import board_questions, filled, rule_questions
 from faults import network
-from faults.monitoring_faults import CONNECTIONS, HINT_BUDGET, TABLES_SHOWN, Disk, MonitoringFaults
+from faults.monitoring_faults import CONNECTIONS, COPY_RATE, HINT_BUDGET, TABLES_SHOWN, Disk, MonitoringFaults
 from harness.alertmanager import Alertmanager
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
@@ -48,7 +48,7 @@ ENVIRONMENT = {"HEDGEHOG_METRICS_MAX_TABLES": str(TABLES_SHOWN), "HEDGEHOG_TRACE
                "OTEL_BSP_SCHEDULE_DELAY": "500", "OTEL_BSP_EXPORT_TIMEOUT": "5000"}
 FLAGS = ["--log-format", "json", "--access-log", "errors", "--slow-ms", "5", "--failure-timeout-ms", "2000",
          "--heartbeat-interval-ms", "300", "--anti-entropy-interval-ms", "2000", "--hint-budget", HINT_BUDGET,
-         "--max-connections", str(CONNECTIONS)]
+         "--max-connections", str(CONNECTIONS), "--copy-rate", COPY_RATE]
 
 
 def shortened(match):

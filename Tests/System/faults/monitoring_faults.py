@@ -7,7 +7,8 @@ import subprocess
 import time
 
 from harness.http_client import Connection, Unanswered, request
-from harness.node import NodeFailure
+from harness.member_changes import CHANGE_SECONDS
+from harness.node import CONTROL, NodeFailure
 from harness.node_queries import metric
 
 DISK_MEBIBYTES = 320  # RocksDB reserves about 75 of them for its log
@@ -16,6 +17,7 @@ CONNECTIONS = 220
 TOO_MANY_CONNECTIONS = 280
 TABLES_SHOWN = 8
 HINT_BUDGET = "100KiB"
+COPY_RATE = "1KiB"  # one item per second
 FREEZES, FREEZE_SECONDS, THAW_SECONDS = 30, 0.2, 0.1
 RECOVERY_SECONDS = 40
 EDITORS = 150
@@ -55,6 +57,16 @@ class MonitoringFaults:
         self.connections = []
 
     def all(self):
+        yield from self._with_fixed_members()
+        # This fault comes last, because a node that is down or cut off also causes the alerts of earlier faults.
+        alerts = ["HedgehogJoiningNodeDown@node-4"]
+        if self.network.can_cut:
+            alerts.append("HedgehogMemberBehind@node-4")
+        else:
+            self.say("  NOT CUT: this machine permits no network namespaces, so HedgehogMemberBehind is not tested")
+        yield Fault("node-4 killed while it joins", alerts, self._kill_joining_node, self._cancel_change)
+
+    def _with_fixed_members(self):
         yield Fault("node-2 frozen repeatedly", ["HedgehogEventLoopStalled@node-2"], self._freeze, lambda: None)
         yield Fault("too many connections", ["HedgehogRequestsShed@node-1"], self._connect, self._disconnect, 3)
         yield Fault("node-3 killed", ["HedgehogNodeDown@node-3", "HedgehogUnderReplicated",
@@ -107,6 +119,31 @@ class MonitoringFaults:
 
     def _start(self, number):
         self.cluster.node(number).start_and_wait()
+
+    def _kill_joining_node(self):
+        """Adds a node that node-3 cannot reach, so that it never reports the record there, and kills it. COPY_RATE
+        keeps the change from ending before, also where no link can be cut."""
+        host = self.network.add_host()
+        if self.network.can_cut:
+            self.network.cut_only({(3, host.number), (host.number, 3)})
+        self._command("add-node", self.cluster.start_candidate(host).node_id, until_epoch=2)
+        self.cluster.discard_last()
+
+    def _cancel_change(self):
+        self._command("cancel-change", until_epoch=3)
+
+    def _command(self, *arguments, until_epoch):
+        """Repeats a command of hedgehogctl on the machine of node-1 until that node has the epoch. The exit status does
+        not decide: a new node may not be known yet, and a command that has timed out may still take effect."""
+        first = self.cluster.node(1)
+        command = [*self.network.hosts[0].prefix, CONTROL, *arguments, "--url", first.url]
+        deadline = time.monotonic() + CHANGE_SECONDS
+        while metric(first, "hedgehog_cluster_epoch") != until_epoch:
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            if time.monotonic() > deadline:
+                raise NodeFailure(f"node-1 does not have epoch {until_epoch} {CHANGE_SECONDS} s after hedgehogctl "
+                                  f"{' '.join(arguments)}: {done.stderr}")
+            time.sleep(0.1)
 
     def _edit(self, keys):
         """Sends node-1 one batch of conditional writes, and returns its connection without waiting for the answer."""

@@ -80,9 +80,16 @@ class Network:
             run("ip", "link", "add", "hub", "type", "bridge")
             run("ip", "addr", "add", f"{HUB}/24", "dev", "hub")
             run("ip", "link", "set", "hub", "up")
-        make = CuttableHost if self.can_cut else Host
-        self.hosts = [make(number) for number in range(1, count + 1)]
+        self.hosts = []
         self.cuts = set()
+        for _ in range(count):
+            self.add_host()
+
+    def add_host(self):
+        """Adds the host with the next number, and returns it. Lists that were taken from `hosts` stay as they are."""
+        make = CuttableHost if self.can_cut else Host
+        self.hosts = [*self.hosts, make(len(self.hosts) + 1)]
+        return self.hosts[-1]
 
     def cut_only(self, pairs):
         """Drops packets of each (source, target) pair and passes all others. Responses go in the other direction."""
