@@ -212,6 +212,12 @@ extension Gossip {
             if case .rejected = failure { rejecting.insert(address) }
             failures[address] = "\(target?.description ?? "the seed") at \(address): \(failure.explanation)"
         case .success(let bytes):
+            if let formats = WireFormatRange(decoding: bytes) {
+                rejecting.insert(address)
+                failures[address] = "\(target?.description ?? "the seed") at \(address) supports \(formats), and this "
+                    + "node \(WireFormatRange.own): upgrade this node, and skip no release"
+                return
+            }
             do throws(WireError) {
                 learn(try GossipMessage(decoding: bytes), from: address, sentAt: sentAt, sentAs: own)
             } catch {

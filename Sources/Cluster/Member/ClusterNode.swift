@@ -273,6 +273,7 @@ extension ClusterNode {
                 guard isSender(batch.envelope.sender) else { return rejectSender(batch.envelope.sender, completion) }
                 return receive(batch, completion: completion)
             }
+            if WireFormatRange.own.precedes(message) { return completion(.success(WireFormatRange.own.encoded)) }
             let heartbeat = try GossipMessage(decoding: message)
             guard isSender(heartbeat.sender.nodeID) else { return rejectSender(heartbeat.sender.nodeID, completion) }
             let answer = gossip.receive(heartbeat)
