@@ -20,6 +20,9 @@ final class Bootstrap {
     /// show which nodes exist and which proposed cluster configuration each node has accepted.
     private var received: [NodeID: GossipMessage] = [:]
     private var isStoring = false
+    /// The rankings of the partitions under the next cluster configuration, from its arrival until `onChanged` has
+    /// returned. They are complete when `onChanged` is called.
+    private(set) var nextRankings: PartitionRankings?
     /// Hashes of the proposed cluster configurations whose bootstrap an operator has aborted on this node since the
     /// process started. The node rejects these configurations if they are proposed again.
     private var aborted: Set<UInt64> = []
@@ -110,8 +113,20 @@ extension Bootstrap {
     /// Stores a new cluster configuration, which all members have accepted. Does nothing if `record` is not newer than
     /// the stored configuration.
     func replaceRecord(by record: ClusterRecord) {
-        guard let own = bootstrapped, record.epoch > own.epoch, !isStoring else { return }
-        store(.bootstrapped(record))
+        guard let own = bootstrapped, record.epoch > (nextRankings?.record ?? own).epoch, !isStoring else { return }
+        nextRankings = PartitionRankings(record)
+        prepareNextRecord()
+    }
+
+    /// Takes the next step in ranking the partitions for a new cluster configuration, and stores the configuration
+    /// after the last step. To the other members, the delay is the same as that of a slow disk.
+    func prepareNextRecord() {
+        guard !isStoring else { return }
+        nextRankings?.advance()
+        guard let next = nextRankings, next.isComplete else { return }
+        store(.bootstrapped(next.record)) { [self] _ in
+            if nextRankings?.record == next.record { nextRankings = nil }
+        }
     }
 
     private func adoptBootstrapped(_ record: ClusterRecord) {

@@ -147,8 +147,8 @@ extension ActiveMember {
 extension ActiveMember {
     /// Switches this node to a new cluster configuration after a membership change. Running operations restart with the
     /// new members.
-    func replaceRecord(by record: ClusterRecord) {
-        roster.replaceRecord(by: record)
+    func replaceRecord(by record: ClusterRecord, ranked: PartitionRankings?) {
+        roster.replaceRecord(by: record, ranked: ranked)
         links.membersChanged()
         coordinator.services.admission.membersChanged()
         antiEntropy.membersChanged()

@@ -116,7 +116,7 @@ package final class ClusterNode {
         // The observer, which counts and logs events, must get the new member list first. `active.replaceRecord`
         // restarts the running operations, which may then report events about new members.
         dependencies.observer.noted(.changed(record))
-        active.replaceRecord(by: record)
+        active.replaceRecord(by: record, ranked: bootstrap.nextRankings)
         active.recoverIfReplaced(afterRollback: false)
         gossip.spreadRecord()
     }
@@ -165,6 +165,7 @@ package final class ClusterNode {
     /// Does the periodic work of the node: sends gossip, hedges and times out operations, and drives repair. Must be
     /// called at least ten times per heartbeat interval, and every few milliseconds while `wantsFastTicks` is true.
     package func tick() {
+        bootstrap.prepareNextRecord()
         gossip.tick()
         active?.tick()
         endIteration()
@@ -378,7 +379,7 @@ extension ClusterNode {
     package var wantsFastTicks: Bool {
         guard let active else { return false }
         return operationsRunning > 0 || active.handoff.isPaused || active.antiEntropy.isPaused || active.isCopyingPaused
-            || active.replica.fences.holdOff.hasWaiting
+            || active.replica.fences.holdOff.hasWaiting || bootstrap.nextRankings != nil
     }
 
     /// The total size in bytes of the requests that wait to be sent to other nodes. It is reported as a metric.

@@ -30,16 +30,16 @@ final class MemberRoster: Roster {
     }
 
     /// Switches to the new cluster configuration `record` when the membership changes, and recomputes which members
-    /// hold each partition.
-    func replaceRecord(by record: ClusterRecord) {
+    /// hold each partition. `ranked` has the rankings of that configuration, if they were computed beforehand.
+    func replaceRecord(by record: ClusterRecord, ranked: PartitionRankings?) {
         self.record = record
         recordHash = record.hash
-        preferenceLists = PreferenceLists(record: record)
-        readRecord()
+        preferenceLists = PreferenceLists(record: record, on: record.current, ranked: ranked)
+        readRecord(ranked: ranked)
     }
 
-    private func readRecord() {
-        nextLists = record.next.map { PreferenceLists(record: record, on: $0) }
+    private func readRecord(ranked: PartitionRankings? = nil) {
+        nextLists = record.next.map { PreferenceLists(record: record, on: $0, ranked: ranked) }
         let pairs = record.memberIndexes.map { (record.members[$0].nodeID, $0) }
         indexes = Dictionary(pairs) { first, _ in first }
         selfIndex = indexes[membership.own.nodeID]

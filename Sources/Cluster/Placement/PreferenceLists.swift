@@ -20,8 +20,10 @@ package struct PreferenceLists: Sendable {
     package init(record: ClusterRecord) { self.init(record: record, on: record.current) }
 
     /// Computes the preference list of every partition over the nodes in `set`: either the current members, or the
-    /// members after a pending membership change.
-    init(record: ClusterRecord, on set: ClusterRecord.MemberSet) {
+    /// members after a pending membership change. `ranked` saves most of the work; it must be complete, and of the
+    /// same record.
+    init(record: ClusterRecord, on set: ClusterRecord.MemberSet, ranked: PartitionRankings? = nil) {
+        let isInSet = record.members.indices.map { set.members.contains(MemberIndex($0)) }
         let names = record.members.map { Array($0.nodeID.utf8) }
         let (members, replicas) = (set.members, set.quorums.replicas)
         precondition(replicas <= members.count, "a record with \(replicas) replicas on \(members.count) members")
@@ -32,7 +34,8 @@ package struct PreferenceLists: Sendable {
         let zones = record.members.map(\.zone)
         let hasZones = members.contains { zones[$0] != nil }
         lists = record.partitionIDs.map { partition in
-            let ranking = Self.ranking(of: members, names, for: partition)
+            let ranking = ranked?.ranking(for: partition, isIncluded: isInSet)
+                ?? Self.ranking(of: members, names, for: partition)
             var list = Self.choose(hasZones ? members.count : replicas, from: ranking) { held[$0] < holdsAtMost }
             if hasZones { list = Self.spread(replicas, from: list, over: zones) }
             let primary = list.firstIndex { led[$0] < leadsAtMost } ?? 0
@@ -78,7 +81,7 @@ package struct PreferenceLists: Sendable {
 
     /// Ranks the members for `partition` by rendezvous hashing: the member with the highest hash of partition id and
     /// node id comes first. On a tie, the lower member index comes first.
-    private static func ranking(
+    static func ranking(
         of members: [MemberIndex], _ names: [[UInt8]], for partition: PartitionID
     ) -> [MemberIndex] {
         let scores = names.map { name in
