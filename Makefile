@@ -159,6 +159,9 @@ skew: ## sequential eventual writes through nodes whose clocks are wrong by up t
 upgrade-test: ## nodes of an earlier build (OLD=path of its hedgehogdb) change to this one under load (ITEMS=700)
 	$(call system_test,OLD ITEMS)
 
+old-directories: ## data directories of earlier releases open, serve and grow (OLD=path FORMAT=number adds some)
+	$(call system_test,OLD FORMAT)
+
 million: ## a million items: restarts, exact count, scans across page borders during writes (ITEMS=1000000 SEED=...)
 	$(call system_test,ITEMS SEED)
 

@@ -1,0 +1,139 @@
+"""Starts three nodes on data directories that an earlier release wrote, reads everything back, and adds a fourth node.
+
+The directories are kept in Tests/System/fixtures, one archive for each storage format. They hold items, tombstones, a
+deleted table, hints for node-3, and what each node knows of the others. node-3 lacks the last writes. node-1 was
+killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
+the archive of that program first.
+"""
+
+import glob
+import json
+import os
+import tarfile
+
+from faults.network import Host
+from harness.checks import require, wait_until
+from harness.cluster import Cluster
+from harness.convergence import Convergence
+from harness.http_client import Unanswered
+from harness.member_changes import begin_adding, wait_for_membership
+from harness.node import PATIENT, NodeFailure
+from harness.node_queries import Backlog, ask_json, item_target
+
+FIXTURES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "fixtures")
+TABLE, DELETED_TABLE = "kept", "deleted"
+FLAGS = ["--partitions", "16", "--heartbeat-interval-ms", "200", "--anti-entropy-interval-ms", "1000", *PATIENT]
+# The archive is written with clocks of ten years ago, so that its versions lie in the past on every machine.
+CLOCK_OFFSET_SECONDS = -10 * 365 * 86400
+CONVERGENCE_SECONDS = 90
+
+
+def strong(node, method, key, body=None):
+    return node.ask(method, item_target(TABLE, key, "strong"), body)
+
+
+def contents(node, keys):
+    """Returns the status, the version and the item of each key."""
+    answers = {key: strong(node, "GET", key) for key in keys}
+    return {key: [200, answer.header("ETag"), answer.json()["item"]] if answer.status == 200 else [answer.status]
+            for key, answer in answers.items()}
+
+
+def addresses(node):
+    return {member["id"]: member["addr"] for member in ask_json(node, "/api/v1/cluster/nodes")["nodes"]}
+
+
+def is_listening(node):
+    if node.process.poll() is not None:
+        raise NodeFailure(f"{node.node_id} ended during its start\n{node.log_tail()}")
+    try:
+        return node.ask("GET", "/livez").status == 200
+    except (OSError, Unanswered):
+        return False
+
+
+def fill(cluster):
+    """Writes to the running cluster, and returns what a later program must find."""
+    first, keys = cluster.node(1), [f"key-{index}" for index in range(40)]
+    for table in (TABLE, DELETED_TABLE):
+        cluster.make_table(table)
+    answers = [strong(first, "PUT", key, b'{"written":1}') for key in keys[:30]]
+    answers += [strong(first, "DELETE", key) for key in keys[:5]]
+    answers.append(first.ask("DELETE", f"/api/v1/tables/{DELETED_TABLE}"))
+    cluster.terminate(3)
+    answers += [strong(first, "PUT", key, b'{"written":2}') for key in keys[25:]]
+    answers += [strong(first, "DELETE", key) for key in keys[5:10]]
+    require(all(answer.status == 200 for answer in answers), "the earlier program takes all writes")
+    wait_until(lambda: Backlog(first).pending("node-3") == 20, "node-1 stores 20 hints")
+    return {"cluster_id": ask_json(first, "/api/v1/cluster/status")["cluster_id"], "addresses": addresses(first),
+            "hints": 20, "items": contents(first, keys)}
+
+
+def portable(entry):
+    """Leaves out RocksDB's text logs and the reserved disk space, and the names of this machine's users."""
+    if os.path.basename(entry.name).startswith(("LOG", "reserve")):
+        return None
+    entry.uid, entry.gid, entry.uname, entry.gname = 0, 0, "", ""
+    return entry
+
+
+def write_archive(test, old, name):
+    cluster = Cluster(os.path.join(test.folder, "old"), clocks=True, flags=FLAGS)
+    test.at_end(cluster.end)
+    for number in cluster.numbers:
+        cluster.node(number).binary = old
+        cluster.clock(number).set(CLOCK_OFFSET_SECONDS)
+    cluster.start_all()
+    expected = fill(cluster)
+    cluster.terminate(2)
+    cluster.node(2).start_and_wait()
+    cluster.kill(1)
+    cluster.terminate(2)
+    os.makedirs(FIXTURES, exist_ok=True)
+    with open(os.path.join(cluster.folder, "expected.json"), "w", encoding="utf-8") as file:
+        json.dump(expected, file)
+    with tarfile.open(os.path.join(FIXTURES, f"{name}.tar.gz"), "w:gz") as archive:
+        for path in ("expected.json", *(f"{node.node_id}/store" for node in cluster.nodes)):
+            archive.add(os.path.join(cluster.folder, path), path, filter=portable)
+
+
+def check_archive(test, path):
+    name = os.path.basename(path).removesuffix(".tar.gz")
+    test.say(name)
+    cluster = Cluster(os.path.join(test.folder, name), flags=FLAGS)
+    test.at_end(cluster.end)
+    with tarfile.open(path) as archive:
+        archive.extractall(cluster.folder)
+    with open(os.path.join(cluster.folder, "expected.json"), encoding="utf-8") as file:
+        expected = json.load(file)
+    first, items = cluster.node(1), expected["items"]
+    first.start()
+    wait_until(lambda: is_listening(first), "node-1 opens its directory")
+    require(addresses(first) == {**expected["addresses"], "node-1": first.host_port},
+            "before it has met them, node-1 knows the other members and their former addresses")
+    require(Backlog(first).stored("node-3") == expected["hints"], "node-1 has kept its account of hints")
+    for node in cluster.nodes[1:]:
+        node.start()
+    for node in cluster.nodes:
+        node.wait_until_ready()
+    require(ask_json(first, "/api/v1/cluster/status")["cluster_id"] == expected["cluster_id"], "the cluster id stays")
+    Convergence(cluster, TABLE, items).expect(test.checks, CONVERGENCE_SECONDS, "the start")
+    require(all(contents(node, items) == items for node in cluster.nodes),
+            f"all {len(items)} keys have their items and versions, or stay deleted")
+    require(first.ask("GET", f"/api/v1/tables/{DELETED_TABLE}").status == 404, "the deleted table stays deleted")
+    new = cluster.start_candidate(Host(4))
+    begin_adding(first, new)
+    new.wait_until_ready()
+    wait_for_membership(cluster.nodes, new, is_member=True)
+    require(contents(new, items) == items, "a fourth node joins, and serves the same")
+    cluster.end()
+
+
+def run(test):
+    if test.values.old:
+        require(test.values.format, "FORMAT is the storage format of OLD")
+        write_archive(test, os.path.abspath(test.values.old), f"storage-format-{test.values.format}")
+    archives = sorted(glob.glob(os.path.join(FIXTURES, "*.tar.gz")))
+    require(archives, "the fixtures have data directories")
+    for path in archives:
+        check_archive(test, path)
