@@ -77,7 +77,8 @@ def draw(comparison, warnings):
 
     def three_nodes(traffic):
         return {**{f"HedgehogDB, {level}": on_three_nodes(level, traffic) for level in ("eventual", "strong")},
-                "etcd": yardsticks_of(on_three_nodes("strong", traffic))["etcd"]}
+                **{name: case for name, case in yardsticks_of(on_three_nodes("strong", traffic)).items()
+                   if name != BARE.server}}
 
     pairs = (("GET", NODE_GET), ("Durable PUT", NODE_PUT))
     open_cases = {"HedgehogDB, GET": OPEN_GET, "HedgehogDB, PUT": OPEN_PUT, "bare server": OPEN_BARE}

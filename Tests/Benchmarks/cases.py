@@ -30,11 +30,16 @@ def on_etcd(traffic, count):
     return Case(f"{count} etcd", traffic._replace(consistency="strong"), 64 if count == 1 else 66)
 
 
+def on_etcd_over_http(traffic):
+    return on_etcd(traffic, 3)._replace(server="3 etcd, HTTP")
+
+
 GROUPS = {
     "main": [BARE, *reads(), OPEN_GET, OPEN_BARE, *writes(), OPEN_PUT],
     "512-connections": [Case("bare server", GET, 512), *reads(512), *writes(512)],
-    "three-nodes": [on_three_nodes("eventual", GET), on_three_nodes("strong", GET), on_etcd(GET, 3),
-                    on_three_nodes("eventual", PUT), on_three_nodes("strong", PUT), on_etcd(PUT, 3)],
+    "three-nodes": [on_three_nodes("eventual", GET), on_three_nodes("strong", GET), on_etcd_over_http(GET),
+                    on_etcd(GET, 3), on_three_nodes("eventual", PUT), on_three_nodes("strong", PUT),
+                    on_etcd_over_http(PUT), on_etcd(PUT, 3)],
     "1-connection": [Case("bare server", GET, 1), *reads(1), *writes(1)],
     "mixes": [Case("1 node", GET._replace(operation=operation)) for operation in ("scan", *WRITE_SHARES)],
     "1KiB": [*reads(item_bytes=1 << 10), *writes(item_bytes=1 << 10)],
@@ -51,7 +56,7 @@ def yardsticks_of(case):
     if case.half_of or case.server not in ("1 node", "3 nodes"):
         return {}
     if case.server == "3 nodes":
-        return {"bare server": BARE, "etcd": on_etcd(traffic, 3)}
+        return {"bare server": BARE, "etcd by HTTP": on_etcd_over_http(traffic), "etcd": on_etcd(traffic, 3)}
     found = {"bare server": BARE._replace(connections=case.connections)}
     if traffic.operation in ("GET", "PUT"):
         other = "nginx" if traffic.operation == "GET" else "Redis"

@@ -5,11 +5,12 @@ import statistics
 from collections import defaultdict, namedtuple
 
 from machine import ForeignLoad
-from servers import Bare, Etcd, Hedgehog, Nginx, Redis
+from servers import Bare, Etcd, EtcdOverHTTP, Hedgehog, Nginx, Redis
 
 SERVERS = {
     "bare server": Bare, "nginx": Nginx, "Redis": Redis, "1 node": Hedgehog, "1 etcd": Etcd,
     "3 nodes": lambda test: Hedgehog(test, 3), "3 etcd": lambda test: Etcd(test, 3),
+    "3 etcd, HTTP": lambda test: EtcdOverHTTP(test, 3),
 }
 # Kernel threads that write to the disk for the servers count as other processes, so the limit is not near zero.
 FOREIGN_LOAD_LIMIT_PERCENT = 10

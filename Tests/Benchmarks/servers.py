@@ -3,9 +3,11 @@
 A single server runs on one core and its generator on the other. Three nodes and their generator share both cores.
 """
 
+import base64
 import contextlib
 import functools
 import os
+import random
 import re
 import shutil
 import socket
@@ -17,7 +19,7 @@ from generators import Run, open_loop, output_of, wrk
 from harness.checks import CheckFailed, wait_until
 from harness.cluster import Cluster
 from harness.convergence import Convergence
-from harness.http_client import Unanswered, ask_once
+from harness.http_client import Unanswered, ask_once, request
 from harness.node import TICKS, free_port
 from harness.node_queries import sum_of_samples
 from machine import compiled, pinned
@@ -25,6 +27,7 @@ from traffic import ITEMS_PATH, TABLE, import_items, item_of, key_of, requests_f
 
 NGINX = shutil.which("nginx") or "/usr/sbin/nginx"
 CONVERGENCE_SECONDS = 120
+ETCD_TRANSACTION_PUTS = 128
 NGINX_SETTINGS = """
 daemon off;
 master_process off;
@@ -273,3 +276,30 @@ class Etcd(Server):
         failures = max(0, len(latencies) - (self._successes(method) - before))
         return Run(len(latencies), failures, seconds,
                    *(latencies[int(len(latencies) * share)] for share in (0.5, 0.99, 0.999)))
+
+
+class EtcdOverHTTP(Etcd):
+    """wrk calls the HTTP/JSON gateway of etcd, with as many connections and keys as it uses for HedgehogDB."""
+
+    def start(self, items, item_bytes):
+        super().start(items, item_bytes)
+        for first in range(0, items, ETCD_TRANSACTION_PUTS):
+            puts = b",".join(b'{"request_put":%s}' % self._body("PUT", number, item_bytes)
+                             for number in range(first, min(items, first + ETCD_TRANSACTION_PUTS)))
+            response = ask_once(("127.0.0.1", self.ports[0]), "POST", "/v3/kv/txn", b'{"success":[%s]}' % puts)
+            if response.status != 200:
+                raise CheckFailed(f"etcd in {self.folder} refused the items: {response.body!r}")
+
+    @staticmethod
+    def _body(operation, number, item_bytes):
+        value = b',"value":"%s"' % base64.b64encode(item_of(number, item_bytes)) if operation == "PUT" else b""
+        return b'{"key":"%s"%s}' % (base64.b64encode(key_of(number).encode()), value)
+
+    def saturate(self, traffic, path, connections, seconds):
+        target = {"GET": "/v3/kv/range", "PUT": "/v3/kv/put"}[traffic.operation]
+        path = os.path.join(self.folder, "requests")
+        with open(path, "wb") as file:
+            for number in random.Random(traffic.seed).sample(range(traffic.items), traffic.items):
+                raw = request("POST", target, self._body(traffic.operation, number, traffic.item_bytes))
+                file.write(b"%d\n%s" % (len(raw), raw))
+        return wrk(self.ports, path, connections, seconds, self.generator_prefix)

@@ -8,8 +8,9 @@ from comparison import Spread
 # Each row has a case, the name of its yardstick, and the least ratio of their rates.
 ONE_NODE_RATIOS = [(NODE_GET, "nginx", 1.0), (NODE_GET, "bare server", 0.55),
                    (NODE_PUT, "Redis", 0.75), (NODE_PUT, "bare server", 0.30)]
-THREE_NODE_RATIOS = [(on_three_nodes("strong", PUT), "etcd", 3.3), (on_three_nodes("strong", GET), "etcd", 6),
-                     (on_three_nodes("eventual", PUT), "etcd", 4.5),
+# etcd is judged twice: with the protocol and the generator that HedgehogDB gets, and with its own faster protocol.
+THREE_NODE_RATIOS = [*((on_three_nodes(level, traffic), etcd, limit) for etcd in ("etcd by HTTP", "etcd")
+                       for level, traffic, limit in [("strong", PUT, 3.3), ("strong", GET, 6), ("eventual", PUT, 4.5)]),
                      (on_three_nodes("eventual", GET), "bare server", 0.5)]
 SHARE_AT_512_CONNECTIONS = 0.9
 COUNTS = [("GET", "instructions", 15_000), ("GET", "allocations", 2), ("PUT", "allocations", 8)]
