@@ -26,10 +26,23 @@ extension ScriptedRun {
         run(milliseconds: 30)
     }
 
-    private func replaceDisk(of node: SimulatedNode) {
-        node.kill()
-        node.loseDisk()
-        node.start()
+    /// Stores the item on all replicas, as soon as the cluster can make conditional writes.
+    private func prepareItemForEdits() {
+        waitForConditionalWrites()
+        putEverywhere("a", item)
+    }
+
+    /// Replaces the disk of A while a conditional write is held back and only C holds an older write. B cannot reach C,
+    /// and A's requests to decide the conditional write do not reach B.
+    private func recoverBesideHeldWrite(
+        _ a: SimulatedNode, _ b: SimulatedNode, _ c: SimulatedNode, coordinator: SimulatedNode
+    ) {
+        prepareItemForEdits()
+        putOnlyAtOneReplica(c)
+        holdConditionalWrite(at: coordinator, missing: c)
+        cut(b, from: c)
+        network.holds = { $0.asksToSettle && $0.to == b.index }
+        replaceDisk(of: a)
     }
 
     /// Tests that a recovery waits while a conditional write is undecided, however often deciding it fails. [Otherwise:
@@ -37,13 +50,7 @@ extension ScriptedRun {
     /// computed without the older write, and overwrites it.]
     func recoverWhileSettlingFails() {
         guard let (a, b, c) = roles, let (coordinator, _) = others else { return }
-        waitForConditionalWrites()
-        putEverywhere("a", item)
-        putOnlyAtOneReplica(c)
-        holdConditionalWrite(at: coordinator, missing: c)
-        cut(b, from: c)
-        network.holds = { $0.asksToSettle && $0.to == b.index }
-        replaceDisk(of: a)
+        recoverBesideHeldWrite(a, b, c, coordinator: coordinator)
         wait(until: "A has copied from C") { item.stored(on: a) == item.stored(on: c) }
         network.holds = nil
         run(milliseconds: 3_000)
@@ -59,13 +66,7 @@ extension ScriptedRun {
     /// client, which the conditional write then overwrites unseen.]
     func endFenceAfterComparison() {
         guard let (a, b, c) = roles, let (coordinator, _) = others else { return }
-        waitForConditionalWrites()
-        putEverywhere("a", item)
-        putOnlyAtOneReplica(c)
-        holdConditionalWrite(at: coordinator, missing: c)
-        cut(b, from: c)
-        network.holds = { $0.asksToSettle && $0.to == b.index }
-        replaceDisk(of: a)
+        recoverBesideHeldWrite(a, b, c, coordinator: coordinator)
         wait(until: "A has copied from C") { item.stored(on: a) == item.stored(on: c) && network.held.count > 3 }
         releasePuts(of: coordinator, to: b)
         network.holds = nil
@@ -82,8 +83,7 @@ extension ScriptedRun {
     /// item under a new version.]
     func settleWithEmptyDisk() {
         guard let (a, b, c) = roles else { return }
-        waitForConditionalWrites()
-        putEverywhere("a", item)
+        prepareItemForEdits()
         cut(b, from: c)
         wait(for: item.put("new", at: c))
         guard let newest = item.stored(on: c)?.version.clock else { return }
@@ -110,8 +110,7 @@ extension ScriptedRun {
     /// [Otherwise: it crashes, and acknowledges an older put, which the conditional write overwrites unseen.]
     func crashAfterGrant() {
         guard let (a, b, c) = roles, let (coordinator, _) = others else { return }
-        waitForConditionalWrites()
-        putEverywhere("a", item)
+        prepareItemForEdits()
         let put = holdPut(at: c)
         a.disk.syncMicroseconds = 200_000...200_001
         holdConditionalWrite(at: coordinator, missing: c)
@@ -132,8 +131,7 @@ extension ScriptedRun {
     /// The replica acknowledges an older put, which the conditional write overwrites unseen.]
     func rollBackAfterGrant() {
         guard let (a, b, c) = roles, let (coordinator, _) = others else { return }
-        waitForConditionalWrites()
-        putEverywhere("a", item)
+        prepareItemForEdits()
         network.holds = { $0.isHeartbeat && Set([$0.from, $0.to]) != [a.index, b.index] }
         run(milliseconds: 20)
         a.copyDisk()

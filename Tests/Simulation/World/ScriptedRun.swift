@@ -104,6 +104,12 @@ final class ScriptedRun {
         }
     }
 
+    func replaceDisk(of node: SimulatedNode) {
+        node.kill()
+        node.loseDisk()
+        node.start()
+    }
+
     /// The nodes that hold the only partition of the simulated cluster, in the order of its preference list.
     var replicas: [SimulatedNode] { nodes[0].member?.replicas(of: 0).map { nodes[$0] } ?? [] }
 
