@@ -44,6 +44,18 @@ import Testing
         #expect(promised.accepted == removing(2))
     }
 
+    @Test("A member that has lost its disk takes over the highest promise and the newest acceptance, in any order")
+    func inheriting() {
+        let low = Ballot.first.following(by: 1)
+        let high = low.following(by: 2)
+        let one = fresh.inheriting(promised: high, accepted: removing(2))
+            .inheriting(promised: low, accepted: removing(0, under: low))
+        let other = fresh.inheriting(promised: low, accepted: removing(0, under: low))
+            .inheriting(promised: high, accepted: removing(2))
+        #expect(one == other && one.promised == high && one.accepted == removing(0, under: low))
+        #expect(one.accepting(removing(0, under: low)) == nil)
+    }
+
     @Test("Promises survive a restart; a row of an earlier version is an acceptance under the first ballot")
     func rows() throws {
         let ballot = Ballot.first.following(by: 1)

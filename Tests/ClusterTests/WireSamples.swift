@@ -165,6 +165,8 @@ enum WireSamples {
         .leaves([]), .leaves([leaves(of: 0), leaves(of: 65_535, purged: version.clock, isRecovering: true)]),
         .rows(LeafList(rows: [], hasMore: false)), .rows(LeafList(rows: rows, hasMore: true)),
         .accepted(changedRecord), .promised(nil), .promised(acceptance), .outbid(by: Ballot(rawValue: 0x3_0002)),
+        .acceptorState(promised: Ballot(rawValue: 0), accepted: nil),
+        .acceptorState(promised: Ballot(rawValue: 0x3_0002), accepted: acceptance),
         .progress(CopyProgress()), .progress(progress), .planned(changedRecord),
         .tableDeleted, .recovering, .expired, .overloaded,
         .refused(""), .refused("the disk is full: 3 % left – für später"), .failed("the disk failed"),

@@ -76,6 +76,15 @@ struct Acceptor: Equatable {
         next.accepted = acceptance
         return next
     }
+
+    /// Returns this Paxos acceptor's state after it has taken over that of another member: the higher of the two
+    /// promises, and the accepted proposal with the higher ballot.
+    func inheriting(promised other: Ballot, accepted acceptance: Acceptance?) -> Acceptor {
+        var next = self
+        if let acceptance, accepted.map({ $0.ballot < acceptance.ballot }) ?? true { next.accepted = acceptance }
+        next.promised = max(promised, other, next.accepted?.ballot ?? .first)
+        return next
+    }
 }
 
 // The members agree on the next cluster configuration by Paxos. A member stores its acceptor state in this layout:

@@ -12,6 +12,9 @@
 /// If the failed member was the proposer, another member takes over. A record that the failed member proposed may
 /// already be in force somewhere. So the new proposer first has the others promise to accept nothing more from the
 /// failed member. If any of them has accepted a record, the new proposer asks all to accept that record.
+///
+/// A member that has lost its disk has lost its promises. It takes part again when it has taken over those of the
+/// members from which it fetches the table catalogs, which is the first step of its recovery.
 final class ChangeAgreement {
     private let roster: MemberRoster
     private unowned let calls: any PeerCalls
@@ -41,6 +44,10 @@ final class ChangeAgreement {
     /// Returns the reason, as text, why the membership change still has to wait for this node; nil if this node has
     /// done its part.
     var unreadiness: () -> String? = { nil }
+    /// Returns whether this member may promise and accept. It may not after the loss of its disk, until it has taken
+    /// over the Paxos state of other members. [Otherwise: B and C have removed A, and C loses its disk. A has not
+    /// learned of its removal, and removes B with the acceptance of the empty disk: two clusters.]
+    var isAcceptor: () -> Bool = { true }
     /// Returns this member's progress (partitions, items and bytes) in copying the partitions that the running
     /// membership change assigns to it.
     var progress: () -> CopyProgress = { CopyProgress() }
@@ -58,6 +65,7 @@ final class ChangeAgreement {
         accepted row: [UInt8]?, roster: MemberRoster, calls: any PeerCalls, membership: Membership,
         dependencies: MemberDependencies
     ) {
+        let row = PlantedFault.acceptanceForgotten.isPlanted ? nil : row
         stored = row.flatMap(Acceptor.init(decoding:)) ?? Acceptor(predecessor: 0)
         self.roster = roster
         self.calls = calls
@@ -112,7 +120,7 @@ final class ChangeAgreement {
         let noteProblem = { [self] (answer: PeerAnswer) in
             problem = answer == .stored ? nil : answer.explanation
         }
-        if isCollecting, let accepted = acceptor.accepted {
+        if isCollecting, isAcceptor(), let accepted = acceptor.accepted {
             if accepted.ballot < max(outbidBy, acceptor.promised) {
                 takeOver(accepted.record, completion: noteProblem)
             } else {
@@ -133,6 +141,9 @@ final class ChangeAgreement {
         case .pace(let pace):
             onPace(pace)
             completion(.stored)
+        case .promise(Ballot.first):
+            guard isAcceptor() else { return completion(.recovering) }
+            completion(.acceptorState(promised: acceptor.promised, accepted: acceptor.accepted))
         case .promise(let ballot):
             guard sender == ballot.member else { return completion(.refused("the ballot is of another member")) }
             promise(ballot, completion: completion)
@@ -177,9 +188,7 @@ extension ChangeAgreement {
     }
 
     private func promise(_ ballot: Ballot, completion: @escaping (PeerAnswer) -> Void) {
-        // A member that is recovering a lost disk makes no Paxos promise. A promise must report the proposal that the
-        // member accepted last, and that information was lost with the disk.
-        if membership.own.isRecovering { return completion(.recovering) }
+        guard isAcceptor() else { return completion(.recovering) }
         guard let next = acceptor.promising(ballot) else { return completion(.outbid(by: acceptor.promised)) }
         store(next) { completion($0 == .stored ? .promised(next.accepted) : $0) }
     }
@@ -188,7 +197,7 @@ extension ChangeAgreement {
         guard acceptance.record.previousHash == roster.recordHash else {
             return completion(.refused("it works with another cluster record"))
         }
-        if acceptor.accepted == acceptance { return completion(.stored) }
+        guard isAcceptor() || PlantedFault.replacedStoreAccepts.isPlanted else { return completion(.recovering) }
         guard let next = acceptor.accepting(acceptance) else {
             if acceptance.ballot == acceptor.promised, let pending { return completion(.accepted(pending)) }
             return completion(.outbid(by: acceptor.promised))
@@ -196,7 +205,27 @@ extension ChangeAgreement {
         store(next, completion: completion)
     }
 
+    /// Takes over the Paxos state of `member`, after this node has lost its own with its disk. `completion` receives
+    /// whether the state is stored. [Otherwise: C promises a ballot to B and loses its disk. It then accepts A's record
+    /// under a lower ballot, and B's record afterwards: two clusters.]
+    func inheritState(of member: MemberIndex, completion: @escaping (Bool) -> Void) {
+        calls.call(
+            member, .change(.promise(.first)), over: .bulk, trace: .none,
+            timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds
+        ) { [self] answer in
+            switch answer {
+            case .success(.acceptorState(let promised, let accepted)):
+                if PlantedFault.promisesNotInherited.isPlanted { return completion(true) }
+                store(acceptor.inheriting(promised: promised, accepted: accepted)) { completion($0 == .stored) }
+            // An earlier program version refuses the request or reports a ballot. It must not hold up the recovery.
+            case .success(.refused), .success(.outbid): completion(true)
+            default: completion(false)
+            }
+        }
+    }
+
     private func store(_ next: Acceptor, completion: @escaping (PeerAnswer) -> Void) {
+        guard next != acceptor else { return completion(.stored) }
         guard !isStoring else { return completion(.overloaded) }
         isStoring = true
         dependencies.store.submit(.nextRecord, next.encoded) { [self] result in
@@ -365,14 +394,14 @@ extension ChangeAgreement {
             guard next.previousHash == roster.recordHash else {
                 return completion(.refused("the members have just changed; try again"))
             }
-            let hasAccepted = answers.contains { answer in
-                if case .accepted = answer.answer { true } else { false }
-            }
-            if !hasAccepted, let refusal = refusal(of: next, among: answers) { return completion(refusal) }
+            let earlier = answers.compactMap { answer -> ClusterRecord? in
+                if case .accepted(let record) = answer.answer { record } else { nil }
+            }.first
+            if earlier == nil, let refusal = refusal(of: next, among: answers) { return completion(refusal) }
             // The lowest Paxos ballot skips the prepare phase, so it must never be used for two different proposals. A
             // member that has lost its disk cannot know whether it has used that ballot, and takes a higher one.
-            guard isProposer, !hasAccepted, acceptor.promised == .first, !membership.ownIsReplacement else {
-                return takeOver(next, completion: completion)
+            guard isProposer, earlier == nil, acceptor.promised == .first, !membership.ownIsReplacement else {
+                return takeOver(next, after: earlier, completion: completion)
             }
             start(Acceptance(ballot: .first, record: next), completion: completion)
         }
@@ -390,7 +419,10 @@ extension ChangeAgreement {
 
     /// Proposes the cluster configuration `next` with a Paxos prepare phase, because an earlier proposal may exist. If
     /// a member has accepted one, that proposal is used instead of `next`: it may already be in force on some member.
-    private func takeOver(_ next: ClusterRecord, completion: @escaping (PeerAnswer) -> Void) {
+    /// If `earlier` is not nil, a member has reported it instead of its readiness, so `next` must not be proposed.
+    private func takeOver(
+        _ next: ClusterRecord, after earlier: ClusterRecord? = nil, completion: @escaping (PeerAnswer) -> Void
+    ) {
         guard let own = roster.selfIndex else { return completion(.refused("it has left the cluster")) }
         let ballot = max(acceptor.promised, outbidBy).following(by: own)
         // This member stores its own Paxos promise for the ballot before it asks other members for theirs, so that it
@@ -409,7 +441,7 @@ extension ChangeAgreement {
                     }
                     if let accepted, accepted.ballot >= newest?.ballot ?? .first { newest = accepted }
                 }
-                let chosen = PlantedFault.acceptedRecordIgnored.isPlanted ? next : newest?.record ?? next
+                let chosen = PlantedFault.acceptedRecordIgnored.isPlanted ? next : newest?.record ?? earlier ?? next
                 start(Acceptance(ballot: ballot, record: chosen)) { answer in
                     guard answer == .stored, chosen != next else { return completion(answer) }
                     completion(.refused("an earlier change of the members is completed first; try again"))
@@ -421,7 +453,7 @@ extension ChangeAgreement {
     private func collectAcceptances(of accepted: Acceptance) {
         proposals.note(accepted, nowNanoseconds: clock.monotonicNanoseconds)
         let missing = acceptors(of: accepted.record).filter { member in
-            member != roster.selfIndex && acceptedBy[member] != roster.storeID(of: member)
+            member != roster.selfIndex && !isPresent(acceptedBy[member], of: member)
         }
         guard !missing.isEmpty else { return onAgreed(accepted.record) }
         ask(missing, .accept(accepted)) { [self] answers in
@@ -436,6 +468,13 @@ extension ChangeAgreement {
                 nextAt = 0
             }
         }
+    }
+
+    /// Whether `member` still has the data directory `store`, so that an answer given with it counts. [Otherwise: C
+    /// accepts A's record, loses its disk, and recovers from D before D accepts. The record comes into force on A
+    /// alone. D loses its disk, too, and recovers from C. They remove A by another record: two clusters.]
+    private func isPresent(_ store: StoreID?, of member: MemberIndex) -> Bool {
+        store == roster.storeID(of: member) || store != nil && PlantedFault.ackOfReplacedStore.isPlanted
     }
 
     /// Returns why the members have not all agreed to the cluster configuration `next`; nil if they have. The result is
@@ -469,15 +508,20 @@ extension ChangeAgreement {
     }
 
     /// Sends the same request about a membership change to each of `members`. When all have answered or failed,
-    /// `completion` receives the answers, with `.failed` for each member that did not answer.
+    /// `completion` receives the answers, with `.failed` for each member that did not answer or whose disk was replaced
+    /// meanwhile.
     private func ask(
         _ members: [MemberIndex], _ call: ChangeCall,
         completion: @escaping ([(member: MemberIndex, answer: PeerAnswer)]) -> Void
     ) {
         isAsking = true
+        let stores = members.map { roster.storeID(of: $0) }
         let gathering = Gathering<PeerAnswer>(count: members.count) { [self] answers in
             isAsking = false
-            completion(Array(zip(members, answers)))
+            let valid = members.indices.map { position -> PeerAnswer in
+                isPresent(stores[position], of: members[position]) ? answers[position] : .failed("its disk is new")
+            }
+            completion(Array(zip(members, valid)))
         }
         for (position, member) in members.enumerated() {
             calls.call(

@@ -83,6 +83,7 @@ final class ActiveMember {
         agreement.unreadiness = { [unowned self] in
             self.catchUp?.problem ?? self.coordinator.services.fenceSupport.missingReport
         }
+        agreement.isAcceptor = { [unowned self] in self.policy.recovery?.knowsCatalog ?? true }
         agreement.progress = { [unowned self] in self.copyProgress }
         agreement.onPace = { [paceGossip] in paceGossip.merge($0) }
         replica.agreement = agreement
@@ -276,8 +277,8 @@ extension ActiveMember {
         // afterwards. The lost disk may have held such copies, so this node copies the rows again.
         if catchUp != nil { useRecord() }
         policy.recovery = Recovery(
-            replica: replica, calls: router, dependencies: dependencies, isAfterRollback: afterRollback,
-            onComplete: { [unowned self] in self.finishRecovery($0) })
+            replica: replica, calls: router, agreement: agreement, dependencies: dependencies,
+            isAfterRollback: afterRollback, onComplete: { [unowned self] in self.finishRecovery($0) })
     }
 
     /// Starts to copy this node's data back from other replicas if its disk was replaced or rolled back, unless that

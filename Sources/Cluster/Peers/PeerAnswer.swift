@@ -52,6 +52,9 @@ package enum PeerAnswer: Equatable, Sendable {
     /// The member refuses a Paxos proposal for the next cluster configuration, because it has already promised the
     /// ballot `by`. The proposer can try again with a higher ballot.
     case outbid(by: Ballot)
+    /// The Paxos ballot that the member has promised and the proposal that it has accepted for the next cluster
+    /// configuration. A member that has lost its own with its disk takes them over.
+    indirect case acceptorState(promised: Ballot, accepted: Acceptance?)
     /// The answering member's progress in copying the partitions that a membership change assigns to it.
     indirect case progress(CopyProgress)
     /// The answer to a request for a plan: the cluster record that would begin the membership change.
@@ -80,7 +83,7 @@ extension PeerAnswer {
         switch self {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
-            .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
+            .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
             .failed:
             true
         }
@@ -100,7 +103,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress, .planned:
+            .progress, .planned, .acceptorState:
             "unexpected answer"
         }
     }
@@ -108,7 +111,8 @@ extension PeerAnswer {
     var isSuccess: Bool {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
-            .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned:
+            .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
+            .acceptorState:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed: false
         }

@@ -76,6 +76,8 @@ package enum ChangeCall: Equatable, Sendable {
     case prepare(ClusterRecord)
     /// The prepare request of Paxos, by which members agree on the next cluster configuration. The receiver promises to
     /// accept no proposal with a lower ballot, and returns the proposal that it has accepted, if any.
+    ///
+    /// The lowest ballot needs no promise. A request for it changes nothing, and is answered with `acceptorState`.
     case promise(Ballot)
     /// Asks a member to accept a proposed cluster configuration and store it durably, as in the accept phase of Paxos.
     case accept(Acceptance)

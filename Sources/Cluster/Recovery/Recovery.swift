@@ -2,8 +2,8 @@
 /// acknowledged, its replica does not count in read quorums. [Otherwise: A and B acknowledge a write; A's disk is
 /// replaced; A and C form a read quorum and report that the key is absent.]
 ///
-/// 1. The node fetches table catalogs from enough members to learn of every deleted table. Until then it stores
-///    nothing.
+/// 1. The node fetches table catalogs from enough members to learn of every deleted table, and takes over what these
+///    members have promised and accepted for the next cluster record. Until then it stores nothing.
 /// 2. It waits until all operations that may have counted acknowledgements of the old disk have ended.
 /// 3. It syncs each partition with enough peers that together they hold every acknowledged write, and adopts the
 ///    timestamps up to which they have purged tombstones.
@@ -25,6 +25,7 @@ final class Recovery {
     private let startedAt: UInt64
     private let replica: Replica
     private unowned let calls: any PeerCalls
+    private let agreement: ChangeAgreement
     private let dependencies: MemberDependencies
     private let clock: any TimeSource
     private let settings: MemberSettings
@@ -58,13 +59,14 @@ final class Recovery {
     private var waitedUntil: UInt64 = 0
 
     init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, isAfterRollback: Bool,
-        onComplete: @escaping (Recovery) -> Void
+        replica: Replica, calls: any PeerCalls, agreement: ChangeAgreement, dependencies: MemberDependencies,
+        isAfterRollback: Bool, onComplete: @escaping (Recovery) -> Void
     ) {
         self.isAfterRollback = isAfterRollback
         startedAt = dependencies.clock.monotonicMilliseconds
         self.replica = replica
         self.calls = calls
+        self.agreement = agreement
         self.dependencies = dependencies
         clock = dependencies.clock
         settings = dependencies.settings
@@ -177,12 +179,22 @@ extension Recovery {
             missing -= 1
             if answer != .stored { allStored = false }
             guard missing == 0 else { return }
-            if allStored { catalogs.insert(member) }
-            completion(allStored)
+            guard allStored else { return completion(false) }
+            inheritPromises(of: member) { [self] isStored in
+                if isStored { catalogs.insert(member) }
+                completion(isStored)
+            }
         }
         reportedNames.formUnion(states.map(\.name))
         for state in states { replica.catalog.adopt(state, completion: arrived) }
         arrived(.stored)
+    }
+
+    /// Takes over what `member` has promised and accepted for the next cluster record. A peer whose software predates
+    /// conditional writes is not asked, because it cannot decode the request.
+    private func inheritPromises(of member: MemberIndex, completion: @escaping (Bool) -> Void) {
+        guard fenceSupport.isKnown(of: member) else { return completion(true) }
+        agreement.inheritState(of: member, completion: completion)
     }
 
     /// Deletes the tables that a rollback of this node's disk has brought back. Such a table is in none of the table

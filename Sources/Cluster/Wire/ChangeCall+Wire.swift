@@ -177,6 +177,13 @@ extension [UInt8] {
         appendBigEndian(UInt32(record.count))
         append(contentsOf: record)
     }
+
+    /// Appends the Paxos proposal that a member has accepted: its ballot, then its cluster configuration. For nil, the
+    /// ballot and the length are 0.
+    mutating func appendAcceptance(_ acceptance: Acceptance?) {
+        appendBigEndian(acceptance?.ballot.rawValue ?? 0)
+        appendRecord(acceptance?.record)
+    }
 }
 
 extension WireReader {

@@ -27,6 +27,7 @@ enum AnswerCode: UInt8 {
     case outbid = 24
     case progress = 25
     case planned = 26
+    case acceptorState = 27
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -56,6 +57,7 @@ extension PeerAnswer {
         case .accepted(let record), .planned(let record): 5 + record.encoded.count
         case .promised(let acceptance): 13 + (acceptance?.record.encoded.count ?? 0)
         case .outbid: 9
+        case .acceptorState(_, let acceptance): 21 + (acceptance?.record.encoded.count ?? 0)
         case .progress: 1 + CopyProgress.wireBytes
         case .refused, .failed: 3 + WireLimits.reasonBytes
         case .stored, .tableDeleted, .recovering, .expired, .overloaded: 1
@@ -87,6 +89,7 @@ extension PeerAnswer {
         case .accepted: .accepted
         case .promised: .promised
         case .outbid: .outbid
+        case .acceptorState: .acceptorState
         case .progress: .progress
         case .planned: .planned
         case .tableDeleted: .tableDeleted
@@ -117,9 +120,10 @@ extension PeerAnswer {
         case .leaves(let leaves): bytes.appendLeaves(leaves)
         case .rows(let list): list.append(to: &bytes)
         case .accepted(let record), .planned(let record): bytes.appendRecord(record)
-        case .promised(let acceptance):
-            bytes.appendBigEndian(acceptance?.ballot.rawValue ?? 0)
-            bytes.appendRecord(acceptance?.record)
+        case .promised(let acceptance): bytes.appendAcceptance(acceptance)
+        case .acceptorState(let promised, let acceptance):
+            bytes.appendBigEndian(promised.rawValue)
+            bytes.appendAcceptance(acceptance)
         case .outbid(let ballot): bytes.appendBigEndian(ballot.rawValue)
         case .progress(let progress): progress.append(to: &bytes)
         case .refused(let reason), .failed(let reason): Self.append(reason, to: &bytes)
@@ -177,6 +181,9 @@ extension PeerAnswer {
         case .accepted: self = .accepted(try reader.record())
         case .promised: self = .promised(try reader.optionalAcceptance())
         case .outbid: self = .outbid(by: try reader.ballot())
+        case .acceptorState:
+            let promised = try reader.ballot()
+            self = .acceptorState(promised: promised, accepted: try reader.optionalAcceptance())
         case .progress: self = .progress(try CopyProgress(reading: &reader))
         case .planned: self = .planned(try reader.record())
         case .tableDeleted: self = .tableDeleted

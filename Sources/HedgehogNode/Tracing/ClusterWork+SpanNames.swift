@@ -74,7 +74,7 @@ extension PeerAnswer {
     var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress, .planned:
+            .progress, .planned, .acceptorState:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"

@@ -22,6 +22,10 @@ struct Mutants {
         .copiedFromOneReplica: .newestItemOnLeavingMember, .loneMemberDecides: .membersRemoveEachOther,
         .acceptedRecordIgnored: .proposerFailsAfterDecision, .absentForOneReplica: .removedMemberIsAsked,
         .storeOfFailedMemberListed: .removalOfEmptyDiskCancelled, .copyWaitsForFailedMember: .fenceNeedsFailedMember,
+        .replacedStoreAccepts: .emptyDiskIsAskedToAccept,
+        .promisesNotInherited: .promiseLostWithDisk,
+        .ackOfReplacedStore: .acceptanceLostWithDisk,
+        .acceptanceForgotten: .proposerFailsAfterDecision,
         .nonvoterAcknowledges: .diskLostAfterFence, .fencesNotSettled: .recoveryBesideFence,
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,
@@ -46,7 +50,9 @@ struct Mutants {
     ]
     /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
     /// that the scenario itself can fail.
-    private static let furtherSituations: [(PlantedFault, Situation?)] = [(.overtakenCounts, .editOnLeavingMember)]
+    private static let furtherSituations: [(PlantedFault, Situation?)] = [
+        (.overtakenCounts, .editOnLeavingMember), (.promisesNotInherited, .acceptorsLoseDisksInTurn),
+    ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.
     private static let firstSeeds: [PlantedFault: UInt64] = [

@@ -18,7 +18,7 @@ extension ScriptedRun {
         }
     }
 
-    private func request(
+    func request(
         _ change: MemberChange, at node: SimulatedNode, completion: @escaping (ChangeRefusal?) -> Void
     ) {
         guard let process = node.process, let member = node.member else {
@@ -39,7 +39,7 @@ extension ScriptedRun {
         node.member?.record.map { $0.next == nil && $0.epoch >= epoch } ?? false
     }
 
-    private func others(than node: SimulatedNode) -> [SimulatedNode] { nodes.filter { $0 !== node } }
+    func others(than node: SimulatedNode) -> [SimulatedNode] { nodes.filter { $0 !== node } }
 
     func isolate(_ node: SimulatedNode) {
         for other in others(than: node) { cut(node, from: other) }
@@ -95,9 +95,9 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
-    /// Tests that members keep to a new member list that they have accepted, even if its proposer fails. [Otherwise:
-    /// all have accepted the list, but only the proposer has put it in force when it fails. The others agree on another
-    /// list that removes the proposer, and two different lists have the same version number.]
+    /// Tests that members keep to a new member list that they have accepted, even if its proposer fails and they
+    /// restart. [Otherwise: all have accepted the list, but only the proposer has put it in force when it fails. The
+    /// others agree on another list that removes the proposer, and two different lists have the same version number.]
     func loseProposerAfterDecision() {
         let (proposer, other) = (nodes[0], nodes[1])
         begin(.remove(nodes[2].id), at: proposer)
@@ -105,7 +105,8 @@ extension ScriptedRun {
             proposer.member?.record?.next != nil
         }
         isolate(proposer)
-        proposer.kill()
+        for node in nodes { node.kill() }
+        for node in others(than: proposer) { node.start() }
         begin(.remove(proposer.id), at: other)
         wait(until: "the failed member is removed") {
             isStable(other, epoch: 3) && other.member?.record?.nodeIDs.contains(proposer.id) == false

@@ -187,11 +187,14 @@ final class SimulatedTransport: PeerTransport {
 }
 
 extension SimulatedNetwork.Message {
+    func involves(_ node: SimulatedNode) -> Bool { from == node.index || to == node.index }
+
     var isHeartbeat: Bool { calls.isEmpty }
     var isPut: Bool { calls.contains { if case .put = $0 { true } else { false } } }
     var isFence: Bool { calls.contains { if case .fence = $0 { true } else { false } } }
     var isPurge: Bool { calls.contains { if case .purge = $0 { true } else { false } } }
     var asksToSettle: Bool { calls.contains { if case .settleFences = $0 { true } else { false } } }
+    var asksToAccept: Bool { calls.contains { if case .change(.accept) = $0 { true } else { false } } }
     var asksToEndChange: Bool {
         calls.contains { if case .change(.prepare(let record)) = $0 { record.next == nil } else { false } }
     }

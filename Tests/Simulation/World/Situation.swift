@@ -28,6 +28,17 @@ package enum Situation: String, CaseIterable, Sendable {
     case fenceNeedsFailedMember = "fence-needs-failed-member"
     /// Simulated situation: a member is removed because it seems to have failed, but it runs and is asked for an item.
     case removedMemberIsAsked = "removed-member-is-asked"
+    /// Simulated situation: a member has been removed without noticing, and proposes a cluster record to a member that
+    /// has lost its disk.
+    case emptyDiskIsAskedToAccept = "empty-disk-is-asked-to-accept"
+    /// Simulated situation: two members propose different cluster records, and the third one loses its disk between its
+    /// promise and its acceptance.
+    case promiseLostWithDisk = "promise-lost-with-disk"
+    /// Simulated situation: a member accepts a cluster record, and loses its disk before another member accepts it.
+    case acceptanceLostWithDisk = "acceptance-lost-with-disk"
+    /// Simulated situation: a cluster record is in force on its proposer alone, and the members that have accepted it
+    /// lose their disks one after the other.
+    case acceptorsLoseDisksInTurn = "acceptors-lose-disks-in-turn"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
     /// random faults are injected.
     case editsWhileMembersChange = "edits-while-members-change"
@@ -248,7 +259,10 @@ extension Scenario {
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
-        case .removalOfEmptyDiskCancelled: faults.losesDisks = true
+        case .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
+            configureEdits(members: 4, timeoutMilliseconds: situation == .acceptanceLostWithDisk ? 5_000 : nil)
+            (replicas, readQuorum, writeQuorum) = (2, 1, 2)
+        case .removalOfEmptyDiskCancelled, .emptyDiskIsAskedToAccept, .promiseLostWithDisk: faults.losesDisks = true
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
