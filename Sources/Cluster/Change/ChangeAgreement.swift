@@ -84,6 +84,10 @@ final class ChangeAgreement {
     /// The proposal for the next cluster configuration that this member has accepted in Paxos; nil if there is none.
     private var pending: ClusterRecord? { acceptor.accepted?.record }
 
+    /// Whether this member has accepted a record that completes the running change. That record may be in force on
+    /// other members, where the next replicas alone acknowledge writes.
+    var hasAcceptedCompletion: Bool { pending.map { $0.current != record.current } ?? false }
+
     private var isProposer: Bool { roster.selfIndex == record.proposer }
 
     /// Whether this member has proposed the next cluster configuration and is waiting for all other members to accept

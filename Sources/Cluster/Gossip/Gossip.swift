@@ -266,7 +266,7 @@ extension Gossip {
         if message.seen == nil {
             // Peers detect a rollback of this node's disk by comparing its boot and write counters with values that
             // they stored earlier. A peer that lost its own disk lacks those values, so it cannot rule out a rollback.
-            if !message.sender.isRecovering { membership.confirmed() }
+            if !message.sender.isRecovering { membership.confirmed(by: message.sender.nodeID) }
         } else {
             onContradiction?(message.sender.nodeID)
         }

@@ -45,6 +45,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case promisesNotInherited = "promises-not-inherited"
     case ackOfReplacedStore = "ack-of-a-replaced-store"
     case acceptanceForgotten = "acceptance-forgotten"
+    case recoveryUnderEndedChange = "recovery-under-ended-change"
+    case replacedNewcomerVotes = "replaced-newcomer-votes"
     case copyWaitsForFailedMember = "copy-waits-for-failed-member"
     case loneMemberDecides = "lone-member-decides"
     case acceptedRecordIgnored = "accepted-record-ignored"

@@ -49,6 +49,8 @@ final class Membership {
     /// the sequence number that it last saw from this node. The check is skipped if there is no peer that could make
     /// it.
     private var isConfirmed = false
+    /// The members that have answered this process under the same cluster configuration while it was not confirmed.
+    private var confirmers: Set<NodeID> = []
     /// A counter that increases whenever a member may have changed its liveness or replaced its data directory. Code
     /// that caches this information refreshes its cache when the counter has changed.
     private(set) var changes = 0
@@ -308,10 +310,25 @@ extension Membership {
 
     /// Records that this node's disk was not rolled back to an older copy. Another member has confirmed this: it has
     /// never seen the disk in a newer state than the present one.
-    func confirmed() {
+    func confirmed(by member: NodeID? = nil) {
         guard !isConfirmed else { return }
+        if let member { confirmers.insert(member) }
+        guard !mayHaveJoinedAlready else { return }
         isConfirmed = true
         changes += 1
+    }
+
+    /// Whether this node is joining with another disk than the listed one, and its join may have ended on a member that
+    /// has not answered yet. A joining node does not recover, so it must count in no quorum meanwhile. [Otherwise: the
+    /// join has ended on A and D, which acknowledge a write. D loses its disk, and learns the earlier record from B and
+    /// C. The three answer a read without the write.]
+    private var mayHaveJoinedAlready: Bool {
+        guard let record, ownIsReplacement, record.change?.joining.contains(own.nodeID) == true,
+            !PlantedFault.replacedNewcomerVotes.isPlanted
+        else { return false }
+        return record.current.members.contains { index in
+            !record.members[index].hasFailed && !confirmers.contains(record.members[index].nodeID)
+        }
     }
 
     /// Records that the node's address refused a connection: its process is down.

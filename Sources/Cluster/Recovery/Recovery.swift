@@ -289,6 +289,13 @@ extension Recovery {
     }
 
     private func compareNext() {
+        // The former replicas are no sources once the change may have ended; the recovery begins again under the next
+        // record. [Otherwise: the change has ended on A and D, which acknowledge a write. D loses its disk, and
+        // recovers from B and C, which do not know of the end. The three answer a read without the write.]
+        guard !agreement.hasAcceptedCompletion || PlantedFault.recoveryUnderEndedChange.isPlanted else {
+            problem = "waiting for the end of the change of the members"
+            return
+        }
         guard comparisonsRequired > 0 else {
             return block("there is no other replica to recover from")
         }

@@ -26,6 +26,8 @@ struct Mutants {
         .promisesNotInherited: .promiseLostWithDisk,
         .ackOfReplacedStore: .acceptanceLostWithDisk,
         .acceptanceForgotten: .proposerFailsAfterDecision,
+        .recoveryUnderEndedChange: .diskLostAfterRemoval,
+        .replacedNewcomerVotes: .diskLostAfterJoin,
         .nonvoterAcknowledges: .diskLostAfterFence, .fencesNotSettled: .recoveryBesideFence,
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,

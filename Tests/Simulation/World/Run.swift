@@ -144,7 +144,9 @@ extension Run {
 
     private func runScript(_ situation: Situation) {
         for client in tableClients { client.start() }
-        waitUntil("a table is not known everywhere") { $0.member?.catalog.liveTables.isEmpty == false }
+        waitUntil("a table is not known everywhere") { [self] node in
+            node.index >= scenario.members || node.member?.catalog.liveTables.isEmpty == false
+        }
         guard checker.failure == nil, let table = nodes[0].member?.catalog.liveTables.first else { return }
         ScriptedRun(world, network, nodes, checker, table: table).run(situation)
     }
@@ -167,7 +169,7 @@ extension Run {
     /// under way has been answered or has timed out by then.
     private func awaitConvergence() {
         nemesis.undoAllFaults()
-        if scenario.joiningNodes > 0 {
+        if scenario.joiningNodes > 0, scenario.script == nil {
             memberOperator.stopCancelling()
             waitUntil("the members do not change") { self.memberOperator.isDone($0) }
         }

@@ -82,6 +82,26 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
+    /// Tests that a new replica with an empty disk counts in no quorum of a change that has ended. [Otherwise: the
+    /// change ends on the proposer and the new replica, which acknowledge a write. The new replica loses its disk, and
+    /// learns the earlier record from the other two members. These three answer a read with the old item.]
+    func loseDiskAfterChange(_ change: MemberChange, of new: SimulatedNode) {
+        let proposer = nodes[0]
+        let outdated = nodes.filter { $0 !== proposer && $0 !== new }
+        putEverywhere("old", item)
+        begin(change, at: proposer)
+        wait(until: "the change ends on the member that proposes") { isStable(proposer, epoch: 3) }
+        for node in outdated { cut(node, from: proposer, new) }
+        wait(until: "the new replica knows the change") { isStable(new, epoch: 3) }
+        wait(for: item.put("new", at: proposer))
+        network.reconnectAll()
+        isolate(proposer)
+        replaceDisk(of: new)
+        run(milliseconds: 7_000)
+        for node in outdated { wait(for: item.get(at: node)) }
+        network.reconnectAll()
+    }
+
     /// Tests that one of only two members cannot remove the other as failed. [Otherwise: the network between them is
     /// cut, each removes the other, and there are two clusters.]
     func removeEachOther() {

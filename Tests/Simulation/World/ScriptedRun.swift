@@ -41,6 +41,8 @@ final class ScriptedRun {
         case .promiseLostWithDisk: losePromiseWithDisk()
         case .acceptanceLostWithDisk: loseAcceptanceWithDisk()
         case .acceptorsLoseDisksInTurn: loseDisksOfAcceptorsInTurn()
+        case .diskLostAfterRemoval: loseDiskAfterChange(.remove(nodes[1].id), of: nodes[2])
+        case .diskLostAfterJoin: loseDiskAfterChange(.add(nodes[3].id), of: nodes[3])
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()
         case .damagedItemIsAsked: askForDamagedItem()

@@ -39,6 +39,12 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a cluster record is in force on its proposer alone, and the members that have accepted it
     /// lose their disks one after the other.
     case acceptorsLoseDisksInTurn = "acceptors-lose-disks-in-turn"
+    /// Simulated situation: a removal has ended on two members. The new replica loses its disk, and then reaches only
+    /// members that do not know of the end.
+    case diskLostAfterRemoval = "disk-lost-after-removal"
+    /// Simulated situation: a join has ended on two members. The new member loses its disk, and then reaches only
+    /// members that do not know of the end.
+    case diskLostAfterJoin = "disk-lost-after-join"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
     /// random faults are injected.
     case editsWhileMembersChange = "edits-while-members-change"
@@ -259,6 +265,7 @@ extension Scenario {
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
+        case .diskLostAfterRemoval, .diskLostAfterJoin: configureMove(situation)
         case .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
             configureEdits(members: 4, timeoutMilliseconds: situation == .acceptanceLostWithDisk ? 5_000 : nil)
             (replicas, readQuorum, writeQuorum) = (2, 1, 2)
@@ -270,6 +277,19 @@ extension Scenario {
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
             .editsWhileMembersChange, .repeatedRequest, .lateRequest, .hotKey:
             break
+        }
+    }
+
+    /// Configures a scripted test in which the partition moves: one of four members leaves, or a fourth one joins.
+    /// Hints and anti-entropy are kept from repairing the differences between replicas that the script makes.
+    private mutating func configureMove(_ situation: Situation) {
+        let joins: [Situation] = [.diskLostAfterJoin]
+        (members, joiningNodes) = joins.contains(situation) ? (3, 1) : (4, 0)
+        hintBudgetBytes = 0
+        antiEntropyIntervalMilliseconds = 60_000
+        switch situation {
+        case .diskLostAfterRemoval, .diskLostAfterJoin: networkConditions.delayMicroseconds = 5_000...8_000
+        default: break
         }
     }
 
