@@ -252,7 +252,7 @@ final class AntiEntropySession {
         }
         let rest = theirs.dropFirst()
         let mark = store.mark(of: next.partition)
-        let purgesFirst = mark.promised >= next.purged && !takesAll
+        let purgesFirst = mark.promised >= next.purged && !takesAll || PlantedFault.markAdoptedBeforeRows.isPlanted
         guard next.purged > mark.purged, purgesFirst, !next.isRecovering else {
             compareLeaves(next)
             return take(rest)

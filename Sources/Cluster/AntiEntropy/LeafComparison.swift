@@ -92,6 +92,7 @@ final class LeafComparison {
             return our.held.replaces(their.held) ? .push(our) : nil
         case (let our?, nil):
             guard our.held.version.clock <= theirs.purged, !theirs.isRecovering else { return .push(our) }
+            if PlantedFault.returningCopyKeepsPurgedRows.isPlanted, session.takesAll { return nil }
             // The peer lacks this row and has purged tombstones up to the row's timestamp or later. So the item was
             // deleted, and this replica removes the row, too. If the row is a tombstone and a local purge follows this
             // comparison, the row is left for that purge to remove.

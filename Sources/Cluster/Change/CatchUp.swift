@@ -106,7 +106,7 @@ final class CatchUp {
         guard problem != nil, now >= nextAt, session == nil, !isAdoptingMarks, !isSettling, replica.policy.votes
         else { return }
         nextAt = now + ChangeLimits.againMilliseconds
-        guard allHaveRecord() else { return }
+        guard allHaveRecord() || PlantedFault.sourceAtOldEpoch.isPlanted else { return }
         let lacking = Set(partitions.flatMap(lackingSources))
         guard !lacking.isEmpty else { return adoptMarks() }
         let peers = lacking.filter { calls.roster.liveness(of: $0).answersReads }.sorted()
@@ -164,8 +164,11 @@ final class CatchUp {
         let roster = calls.roster
         if PlantedFault.copiedFromOneReplica.isPlanted, compared[partition] != nil { return [] }
         return roster.preferenceList(partition: partition).filter { member in
-            member != roster.selfIndex && compared[partition]?[member] == nil
-                && (!roster.record.members[member].hasFailed || roster.liveness(of: member).answersReads)
+            if PlantedFault.leavingCopyUndrained.isPlanted, roster.record.next?.members.contains(member) == true,
+                roster.nextPreferenceList(partition: partition)?.contains(member) == false { return false }
+            let mayBeSkipped = roster.record.members[member].hasFailed || PlantedFault.frozenSourceSkipped.isPlanted
+            return member != roster.selfIndex && compared[partition]?[member] == nil
+                && (!mayBeSkipped || roster.liveness(of: member).answersReads)
         }
     }
 

@@ -67,7 +67,8 @@ final class PartitionRelease {
     }
 
     private func advance() {
-        guard calls.roster.record.next == nil, replica.policy.votes else { return }
+        let isStable = calls.roster.record.next == nil || PlantedFault.droppedBeforeStable.isPlanted
+        guard isStable, replica.policy.votes else { return }
         guard let partition else {
             partition = formerPartition
             // Removes the partition's metadata before its rows. The metadata includes the time up to which tombstones

@@ -144,8 +144,9 @@ extension WriteOperation {
     private func startStrong() {
         if PlantedFault.oneRoundStrongWrite.isPlanted, case .put = kind { return write(above: nil) }
         let own = floorCoversOwnReplica() ? context.ownReplica(in: replicas) : nil
-        if replicas.isQuorum(.fence, where: { $0 == own }) { return write(above: nil) }
-        ask(context.strongReaders(of: replicas).filter { $0 != own }, for: .fence, exempt: own)
+        let quorum = PlantedFault.firstRoundOfR.isPlanted ? Quorum.read : .fence
+        if replicas.isQuorum(quorum, where: { $0 == own }) { return write(above: nil) }
+        ask(context.strongReaders(of: replicas).filter { $0 != own }, for: quorum, exempt: own)
     }
 
     /// Returns whether this write can skip reading the key's version from the local replica. A put can, by choosing a

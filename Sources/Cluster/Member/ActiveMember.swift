@@ -168,6 +168,7 @@ extension ActiveMember {
             replica.recentWrites = RecentWrites(
                 clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         }
+        if PlantedFault.readyOfOlderJoint.isPlanted, catchUp != nil, isReadyForChange { return }
         catchUp?.cancel()
         (catchUp, progressPoll) = (nil, nil)
         guard record.next != nil else { return }
@@ -350,8 +351,9 @@ extension ActiveMember {
         }
         roster.learn(batch.envelope.replacements)
         if batch.calls.contains(where: { $0.trace != .none }) { activity.serve() }
+        let tooEarly = PlantedFault.epochJudgedAtReceipt.isPlanted ? roster.envelope(to: sender) : nil
         let gathering = Gathering<PeerAnswer>(count: batch.calls.count) { [roster] answers in
-            completion(AnswerBatch(roster.envelope(to: sender), answers: answers).encoded)
+            completion(AnswerBatch(tooEarly ?? roster.envelope(to: sender), answers: answers).encoded)
         }
         let (clock, tracer) = (dependencies.clock, dependencies.tracer)
         var next = 0

@@ -117,7 +117,7 @@ package final class ClusterNode {
         // restarts the running operations, which may then report events about new members.
         dependencies.observer.noted(.changed(record))
         active.replaceRecord(by: record, ranked: bootstrap.nextRankings)
-        active.recoverIfReplaced(afterRollback: false)
+        if !PlantedFault.readyOfLostStore.isPlanted { active.recoverIfReplaced(afterRollback: false) }
         gossip.spreadRecord()
     }
 

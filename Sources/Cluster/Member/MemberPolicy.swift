@@ -31,7 +31,9 @@ final class MemberPolicy: ReplicaPolicy {
 
     func objection(toPurging mark: HybridTimestamp) -> String? {
         if recovery != nil { return "it is recovering from the loss of its disk" }
-        if roster.record.next != nil { return "the members of the cluster are changing" }
+        if roster.record.next != nil, !PlantedFault.purgeWhileJoint.isPlanted {
+            return "the members of the cluster are changing"
+        }
         if let problem = roster.clockProblem { return problem }
         if PlantedFault.tombstonePurgedEarly.isPlanted { return nil }
         return mark.milliseconds + roster.record.gcGraceMilliseconds <= time.milliseconds

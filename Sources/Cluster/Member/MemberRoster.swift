@@ -114,15 +114,18 @@ extension MemberRoster {
     /// Whether a message comes from a node of this cluster that uses a different cluster configuration. This happens
     /// during a membership change, while either the sender or this node has not yet received the new configuration.
     func isOfOtherRecord(_ envelope: Envelope) -> Bool {
-        envelope.clusterID == record.clusterID && envelope.recordHash != recordHash
-            && envelope.target == membership.own.nodeID
+        envelope.clusterID == record.clusterID && !hasSameRecord(envelope) && envelope.target == membership.own.nodeID
+    }
+
+    private func hasSameRecord(_ envelope: Envelope) -> Bool {
+        envelope.recordHash == recordHash || PlantedFault.sourceAtOldEpoch.isPlanted
     }
 
     /// Returns the reason to reject a message from another node, judged by its header. Returns nil if the message is
     /// addressed to this node, and its sender is a member that has the same cluster configuration and has not restarted
     /// since its last accepted heartbeat.
     func rejectionReason(_ envelope: Envelope) -> String? {
-        guard envelope.clusterID == record.clusterID, envelope.recordHash == recordHash else {
+        guard envelope.clusterID == record.clusterID, hasSameRecord(envelope) else {
             return "\(envelope.sender) belongs to another cluster (\(envelope.clusterID)) than "
                 + "\(membership.own.nodeID) (\(record.clusterID))"
         }

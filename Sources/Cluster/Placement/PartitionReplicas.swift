@@ -52,13 +52,16 @@ struct PartitionReplicas: Sendable {
 
     /// Whether `member` may serve eventually consistent reads of this partition, which use only one replica. A member
     /// that receives the partition in a running membership change may not, because it may still lack items.
-    func serves(_ member: MemberIndex) -> Bool { current.contains(member) }
+    func serves(_ member: MemberIndex) -> Bool {
+        current.contains(member) || PlantedFault.eventualReadAtLearner.isPlanted
+    }
 
     /// Returns whether the replicas for which `isCounted` is true are enough for `quorum`, such as R for a read or W
     /// for a write.
     func isQuorum(_ quorum: Quorum, where isCounted: (MemberIndex) -> Bool) -> Bool {
         let size = quorums.size(of: quorum)
-        guard size > 0, current.count(where: isCounted) >= size else { return false }
+        let counted = PlantedFault.learnerCounted.isPlanted ? members : current
+        guard size > 0, counted.count(where: isCounted) >= size else { return false }
         guard let nextQuorums, quorum != .recovery, quorum != .anyReader else { return true }
         if PlantedFault.quorumOfOldMembers.isPlanted { return true }
         return next.count(where: isCounted) >= nextQuorums.size(of: quorum)

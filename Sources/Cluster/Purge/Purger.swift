@@ -28,7 +28,8 @@ final class Purger {
     func tick() {
         // No tombstones are purged while the cluster's members change: a new replica that is still copying its
         // partition cannot tell yet whether it lacks a row.
-        guard running == nil, calls.roster.record.next == nil, let own = calls.roster.selfIndex else { return }
+        let mayPurge = calls.roster.record.next == nil || PlantedFault.purgeWhileJoint.isPlanted
+        guard running == nil, mayPurge, let own = calls.roster.selfIndex else { return }
         let now = clock.monotonicMilliseconds
         for _ in nextAt.indices {
             next = PartitionID((next.index + 1) % nextAt.count)

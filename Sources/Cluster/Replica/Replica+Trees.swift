@@ -38,6 +38,9 @@ extension Replica {
         guard partitions.allSatisfy({ $0.index < policy.partitions }) else {
             return completion(.refused("there are \(policy.partitions) partitions"))
         }
+        if PlantedFault.epochJudgedAtReceipt.isPlanted {
+            return completion(.leaves(partitions.map { store.leaves(of: $0, isRecovering: !policy.votes) }))
+        }
         // Queues a write that changes nothing, as a barrier. The store commits writes in order, so when this one
         // completes, all earlier writes are stored and included in the Merkle tree digests.
         store.submit(forgetting: []) { [self] result in

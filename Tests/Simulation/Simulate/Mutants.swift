@@ -28,6 +28,20 @@ struct Mutants {
         .acceptanceForgotten: .proposerFailsAfterDecision,
         .recoveryUnderEndedChange: .diskLostAfterRemoval,
         .replacedNewcomerVotes: .diskLostAfterJoin,
+        .firstRoundOfR: .removedMemberIsWrittenTo,
+        .sourceAtOldEpoch: .sourceHasOldRecord,
+        .epochJudgedAtReceipt: .putWaitsBehindRecord,
+        .leavingCopyUndrained: .stayingMemberGivesUpItem,
+        .frozenSourceSkipped: .leavingMemberIsFrozen,
+        .readyOfOlderJoint: .changeRepeatedAfterCancel,
+        .readyOfLostStore: .diskLostWhenReady,
+        .learnerCounted: .readAtFutureReplica,
+        .eventualReadAtLearner: .readAtFutureReplica,
+        .returningCopyKeepsPurgedRows: .partitionReturns,
+        .markAdoptedBeforeRows: .partitionReturns,
+        .pageUnfiltered: .partitionReturns,
+        .purgeWhileJoint: .longChange,
+        .droppedBeforeStable: .longChange,
         .nonvoterAcknowledges: .diskLostAfterFence, .fencesNotSettled: .recoveryBesideFence,
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,
@@ -54,6 +68,7 @@ struct Mutants {
     /// that the scenario itself can fail.
     private static let furtherSituations: [(PlantedFault, Situation?)] = [
         (.overtakenCounts, .editOnLeavingMember), (.promisesNotInherited, .acceptorsLoseDisksInTurn),
+        (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

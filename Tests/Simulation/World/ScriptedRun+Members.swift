@@ -179,13 +179,29 @@ extension ScriptedRun {
     /// [Otherwise: with R = 1 and W = 3, a member is cut off from the others, which remove it and then store a new
     /// item. A client asks the removed member, which answers from its own replica that there is no such item.]
     func askRemovedMember() {
+        wait(for: item.get(at: removeRunningReplicaAndWrite()))
+        network.reconnectAll()
+    }
+
+    /// Tests that the first round of a strong write asks a majority of the replicas. [Otherwise: with R = 1 and W = 3,
+    /// a member that was removed without noticing asks only itself, and answers that there is nothing to delete.]
+    func writeAtRemovedMember() {
+        let removed = removeRunningReplicaAndWrite()
+        wait(for: item.delete(at: removed))
+        let put = item.put("late", at: removed)
+        network.reconnectAll()
+        wait(for: put)
+        wait(for: item.get(at: others(than: removed)[0]))
+    }
+
+    /// Cuts a replica off, removes it as failed, and stores the item on the others. Returns the removed node.
+    private func removeRunningReplicaAndWrite() -> SimulatedNode {
         let removed = replicas[0]
         let staying = others(than: removed)
         isolate(removed)
         begin(.remove(removed.id), at: staying[0])
         wait(until: "the member is removed") { staying.allSatisfy { isStable($0, epoch: 3) } }
         wait(for: item.put("new", at: staying[0]))
-        wait(for: item.get(at: removed))
-        network.reconnectAll()
+        return removed
     }
 }

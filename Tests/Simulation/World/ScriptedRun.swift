@@ -27,6 +27,13 @@ final class ScriptedRun {
     }
 
     func run(_ situation: Situation) {
+        produce(situation)
+        item.recordAll()
+        otherItem.recordAll()
+        network.holds = nil
+    }
+
+    private func produce(_ situation: Situation) {
         switch situation {
         case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange, .hotKey:
             preconditionFailure("the requests of this situation are random")
@@ -43,6 +50,18 @@ final class ScriptedRun {
         case .acceptorsLoseDisksInTurn: loseDisksOfAcceptorsInTurn()
         case .diskLostAfterRemoval: loseDiskAfterChange(.remove(nodes[1].id), of: nodes[2])
         case .diskLostAfterJoin: loseDiskAfterChange(.add(nodes[3].id), of: nodes[3])
+        case .removedMemberIsWrittenTo: writeAtRemovedMember()
+        case .sourceHasOldRecord: writeAtSourceWithOldRecord()
+        case .putWaitsBehindRecord: queuePutBehindRecord()
+        case .stayingMemberGivesUpItem: addMemberInPlaceOfNewestItem()
+        case .leavingMemberIsFrozen: freezeLeavingMember()
+        case .changeRepeatedAfterCancel: repeatCancelledChange()
+        case .diskLostWhenReady: loseDiskWhenReady()
+        case .writeAtLeavingReplica: writeAtLeavingReplica()
+        case .writeAtFutureReplica: writeAtFutureReplica()
+        case .readAtFutureReplica: readAtFutureReplica()
+        case .partitionReturns: returnPartition()
+        case .longChange: prolongChange()
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()
         case .damagedItemIsAsked: askForDamagedItem()
@@ -82,9 +101,6 @@ final class ScriptedRun {
         case .readDuringPurge: readDuringPurge()
         case .editsInQuickSuccession: editInQuickSuccession()
         }
-        item.recordAll()
-        otherItem.recordAll()
-        network.holds = nil
     }
 
     func run(milliseconds: UInt64) { world.run(until: world.now + milliseconds * 1_000) }

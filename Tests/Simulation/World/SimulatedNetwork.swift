@@ -194,6 +194,7 @@ extension SimulatedNetwork.Message {
     var isFence: Bool { calls.contains { if case .fence = $0 { true } else { false } } }
     var isPurge: Bool { calls.contains { if case .purge = $0 { true } else { false } } }
     var asksToSettle: Bool { calls.contains { if case .settleFences = $0 { true } else { false } } }
+    var isComparison: Bool { calls.contains { if case .compare = $0 { true } else { false } } }
     var asksToAccept: Bool { calls.contains { if case .change(.accept) = $0 { true } else { false } } }
     var asksToEndChange: Bool {
         calls.contains { if case .change(.prepare(let record)) = $0 { record.next == nil } else { false } }

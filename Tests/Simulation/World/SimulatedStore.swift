@@ -34,7 +34,7 @@ final class SimulatedStore: ReplicaStore {
     private let openedAt: UInt64
     private let uptimeAtOpening: UInt64
     private var queue: [Command] = []
-    private var committing: SimulatedBatch?
+    private(set) var committing: SimulatedBatch?
     /// Batches of writes that could not be synced to disk. They may be in the write-ahead log all the same, and take
     /// effect when the store is opened again.
     private var failedBatches: [SimulatedBatch] = []

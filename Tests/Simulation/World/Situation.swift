@@ -45,6 +45,36 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a join has ended on two members. The new member loses its disk, and then reaches only
     /// members that do not know of the end.
     case diskLostAfterJoin = "disk-lost-after-join"
+    /// Simulated situation: a member is removed because it seems to have failed, but it runs and is asked to delete and
+    /// to store an item.
+    case removedMemberIsWrittenTo = "removed-member-is-written-to"
+    /// Simulated situation: a leaving member has not learned of its removal yet, and acknowledges an eventual write.
+    case sourceHasOldRecord = "source-has-old-record"
+    /// Simulated situation: a replica receives a put while it stores the first record of a change, and its disk is
+    /// slow.
+    case putWaitsBehindRecord = "put-waits-behind-record"
+    /// Simulated situation: a partition moves to a new member from one that stays and alone holds the newest version of
+    /// an item.
+    case stayingMemberGivesUpItem = "staying-member-gives-up-item"
+    /// Simulated situation: a leaving member alone holds the newest version of an item, and is frozen until the others
+    /// take it for dead.
+    case leavingMemberIsFrozen = "leaving-member-is-frozen"
+    /// Simulated situation: a removal is cancelled when all have copied their partitions, and begins again after a
+    /// write.
+    case changeRepeatedAfterCancel = "change-repeated-after-cancel"
+    /// Simulated situation: a joining node has reported that it is ready, and loses its disk before the change ends.
+    case diskLostWhenReady = "disk-lost-when-ready"
+    /// Simulated situation: an eventual write reaches only the leaving replica, after the others have copied from it.
+    case writeAtLeavingReplica = "write-at-leaving-replica"
+    /// Simulated situation: an eventual write reaches only a future replica, and the change is cancelled.
+    case writeAtFutureReplica = "write-at-future-replica"
+    /// Simulated situation: a future replica has copied nothing yet, and is asked for an item.
+    case readAtFutureReplica = "read-at-future-replica"
+    /// Simulated situation: a member gives a partition up, and gets it back when it still has an item that was deleted
+    /// and purged meanwhile.
+    case partitionReturns = "partition-returns"
+    /// Simulated situation: a change of the members lasts longer than gc-grace, and the future replica misses a delete.
+    case longChange = "long-change"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
     /// random faults are injected.
     case editsWhileMembersChange = "edits-while-members-change"
@@ -254,41 +284,47 @@ extension Scenario {
             configureEdits(members: 5)
         case .editArrivesAfterChange, .editOnLeavingMember, .editCopiedAfterComparison, .acknowledgedDuringChange:
             configureEdits(members: 6, timeoutMilliseconds: 12_000)
-        case .newestItemOnLeavingMember:
-            members = 4
-            hintBudgetBytes = 0
-            antiEntropyIntervalMilliseconds = 60_000
-        case .readByOutdatedMember:
-            members = 4
-            networkConditions.delayMicroseconds = 5_000...8_000
         case .oneOfTwoLosesFence: (members, replicas, faults.losesDisks) = (2, 2, true)
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
-        case .diskLostAfterRemoval, .diskLostAfterJoin: configureMove(situation)
-        case .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
-            configureEdits(members: 4, timeoutMilliseconds: situation == .acceptanceLostWithDisk ? 5_000 : nil)
-            (replicas, readQuorum, writeQuorum) = (2, 1, 2)
+        case .diskLostAfterRemoval, .diskLostAfterJoin, .newestItemOnLeavingMember, .readByOutdatedMember,
+            .sourceHasOldRecord, .putWaitsBehindRecord, .stayingMemberGivesUpItem, .leavingMemberIsFrozen,
+            .changeRepeatedAfterCancel, .diskLostWhenReady, .writeAtLeavingReplica, .writeAtFutureReplica,
+            .readAtFutureReplica, .partitionReturns, .longChange, .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
+            configureMove(situation)
         case .removalOfEmptyDiskCancelled, .emptyDiskIsAskedToAccept, .promiseLostWithDisk: faults.losesDisks = true
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
-        case .removedMemberIsAsked: (members, readQuorum, writeQuorum) = (4, 1, 3)
+        case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
             .editsWhileMembersChange, .repeatedRequest, .lateRequest, .hotKey:
             break
         }
     }
 
-    /// Configures a scripted test in which the partition moves: one of four members leaves, or a fourth one joins.
-    /// Hints and anti-entropy are kept from repairing the differences between replicas that the script makes.
+    /// Configures a scripted test in which one of four members leaves, or a fourth one joins. Hints, and in most tests
+    /// anti-entropy, are kept from repairing the differences between replicas that the script makes.
     private mutating func configureMove(_ situation: Situation) {
-        let joins: [Situation] = [.diskLostAfterJoin]
+        let joins: [Situation] = [.diskLostAfterJoin, .stayingMemberGivesUpItem, .diskLostWhenReady, .partitionReturns]
         (members, joiningNodes) = joins.contains(situation) ? (3, 1) : (4, 0)
         hintBudgetBytes = 0
-        antiEntropyIntervalMilliseconds = 60_000
+        let needsRepair: [Situation] = [.putWaitsBehindRecord, .partitionReturns, .longChange]
+        if !needsRepair.contains(situation) { antiEntropyIntervalMilliseconds = 60_000 }
         switch situation {
-        case .diskLostAfterRemoval, .diskLostAfterJoin: networkConditions.delayMicroseconds = 5_000...8_000
+        case .diskLostAfterRemoval, .diskLostAfterJoin, .readByOutdatedMember:
+            networkConditions.delayMicroseconds = 5_000...8_000
+        case .sourceHasOldRecord: (members, timing.failureMilliseconds) = (3, 5_000)
+        case .acceptanceLostWithDisk:
+            (replicas, readQuorum, writeQuorum) = (2, 1, 2)
+            (timing.operationMilliseconds, timing.replicaMilliseconds) = (5_000, 4_500)
+        case .acceptorsLoseDisksInTurn: (replicas, readQuorum, writeQuorum) = (2, 1, 2)
+        case .putWaitsBehindRecord: (timing.operationMilliseconds, timing.replicaMilliseconds) = (8_000, 7_500)
+        case .partitionReturns:
+            // A member keeps the rows of a former partition for one operation timeout and one replica timeout.
+            (timing.operationMilliseconds, gcGraceMilliseconds) = (8_000, 1_000)
+        case .longChange: gcGraceMilliseconds = 1_000
         default: break
         }
     }
