@@ -4,6 +4,9 @@ internal import Cluster
 /// started to join, then removes some members. Now and then a change is cancelled and begins again, or a new node
 /// replaces a member. Each request goes to a random node. In a run without such changes, the operator draws no random
 /// numbers, so that the other events of the run do not depend on it.
+///
+/// Some runs have a second operator, who works through the same nodes in the opposite order at the same time, and who
+/// cancels changes when they are about to end.
 final class MemberOperator {
     private let world: World
     private let nodes: [SimulatedNode]
@@ -26,6 +29,7 @@ final class MemberOperator {
 
     func start() {
         if scenario.joiningNodes > 0 { act() }
+        if scenario.hasSecondOperator { interfere() }
     }
 
     /// From now on, changes of the members are completed and no longer cancelled at random. Called when the injected
@@ -62,18 +66,41 @@ final class MemberOperator {
         for node in nodes where node.member?.hasLeft == true && !toRemove.contains(node.id) {
             node.startAnew(among: nodes)
         }
-        let node = world.random.pick(nodes)
-        if let process = node.process, let member = node.member {
-            process.enqueue { [self] in
-                guard let record = member.record, let change = nextChange(record) else { return }
-                if case .remove(let leaving) = change { letFail(leaving) }
-                world.note("the operator asks \(node.id) to \(change)")
-                member.request(change) { [self] refusal in
-                    world.note("\(node.id) answers the operator: \(refusal?.reason ?? "begun")")
-                }
-            }
+        askRandomNode(as: "the operator") { [self] _, record in
+            let change = nextChange(record)
+            if case .remove(let leaving)? = change { letFail(leaving) }
+            return change
         }
         world.after(world.random.within(50...1_000) * 1000) { [self] in act() }
+    }
+
+    /// Makes the requests of the second operator, until the injected faults have ended.
+    private func interfere() {
+        guard mayCancel else { return }
+        askRandomNode(as: "the second operator") { [self] member, record in
+            noteRemovals(in: record)
+            if member.changeStatus?.isReady == true, world.random.chance(25) { return .cancel }
+            let leaving = toRemove.last { record.nodeIDs.contains($0) }
+            let new = nodes.last { isNew($0, record) }
+            // The cluster never gets smaller than the first operator makes it.
+            if let leaving, record.current.members.count > scenario.members { return .remove(leaving) }
+            guard let new else { return nil }
+            return leaving.map { .replace($0, with: new.id) } ?? .add(new.id)
+        }
+        world.after(world.random.within(10...400) * 1000) { [self] in interfere() }
+    }
+
+    /// Sends a random node the request that `choose` derives from that node's state, if there is one.
+    private func askRandomNode(as name: String, choose: @escaping (ClusterNode, ClusterRecord) -> MemberChange?) {
+        let node = world.random.pick(nodes)
+        guard let process = node.process, let member = node.member else { return }
+        process.enqueue { [self] in
+            guard let record = member.record, let change = choose(member, record) else { return }
+            world.note("\(name) asks \(node.id) to \(change)")
+            member.request(change) { [self] refusal in
+                world.note("\(node.id) answers \(name): \(refusal?.reason ?? "begun")")
+            }
+        }
     }
 
     /// Kills a simulated member that is about to be removed from the cluster, if the scenario tests the removal of
@@ -91,15 +118,17 @@ final class MemberOperator {
         node.member?.record.map { $0.epoch < record.epoch } ?? false
     }
 
+    /// Whether `node` waits to be added to the cluster.
+    private func isNew(_ node: SimulatedNode, _ record: ClusterRecord) -> Bool {
+        !record.nodeIDs.contains(node.id) && node.member?.hasLeft == false && !hasBeenRemoved(node, record)
+            && !isRemovedWithoutDisk(node)
+    }
+
     private func nextChange(_ record: ClusterRecord) -> MemberChange? {
         noteRemovals(in: record)
         guard record.next == nil else { return mayCancel && world.random.chance(5) ? .cancel : nil }
-        let isNew = { (node: SimulatedNode) in
-            !record.nodeIDs.contains(node.id) && node.member?.hasLeft == false && !self.hasBeenRemoved(node, record)
-                && !self.isRemovedWithoutDisk(node)
-        }
         let leaving = toRemove.first { record.nodeIDs.contains($0) }
-        if let new = nodes.first(where: isNew) {
+        if let new = nodes.first(where: { isNew($0, record) }) {
             if let leaving, world.random.chance(30) { return .replace(leaving, with: new.id) }
             return .add(new.id)
         }

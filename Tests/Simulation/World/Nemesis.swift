@@ -120,11 +120,13 @@ extension Nemesis {
     }
 
     /// Whether the disk of `node` may be lost or rolled back now. A cluster survives one lost disk at a time, so all
-    /// nodes have to run, to be members, and to have recovered from the last loss. The configuration of the run must
-    /// allow it, too.
+    /// members have to run, to know the cluster, and to have recovered from the last loss. The configuration of the run
+    /// must allow it, too.
     private func mayLoseDisk(of node: SimulatedNode) -> Bool {
-        plan.losesDisks && node.process != nil && !hasUndetectedRollback
-            && nodes.allSatisfy { other in
+        let newest = nodes.compactMap { $0.member?.record }.max { $0.epoch < $1.epoch }
+        let members = plan.membersChange ? nodes.filter { newest?.member($0.id) != nil } : nodes
+        return plan.losesDisks && members.contains { $0 === node } && !hasUndetectedRollback
+            && members.allSatisfy { other in
                 guard let member = other.member, member.record != nil else { return false }
                 // A restarted node waits for a peer to confirm that its disk was not rolled back. Meanwhile, the
                 // simulation wipes or rolls back no disk, because this node may yet turn out to have lost data, too.

@@ -32,6 +32,8 @@ package struct Scenario: Sendable {
     /// Whether the members that the simulation removes from the cluster fail before their removal. These members are
     /// restarted only after the simulation has stopped injecting faults.
     var removedNodesFail = false
+    /// Whether a second operator requests other changes of the members at the same time as the first one.
+    var hasSecondOperator = false
     /// Whether the simulation starts one node more than the configured initial cluster size (`--bootstrap-expect`), to
     /// check that this mistake never produces two clusters.
     var hasExtraNode = false
@@ -90,6 +92,8 @@ package struct Scenario: Sendable {
         var damageIntervalMilliseconds: ClosedRange<Int>?
         /// Whether disks may be lost or rolled back during the simulated run.
         var losesDisks = false
+        /// Whether nodes join and leave during the run. A node that is no member does not prevent the loss of a disk.
+        var membersChange = false
         /// The largest jump of a wall clock during the run, in either direction.
         var clockJumpMilliseconds = 600_000
         /// The number of simulated nodes with wrong wall clocks. If it is set, the simulation checks that the later of
@@ -138,14 +142,27 @@ package struct Scenario: Sendable {
         chooseMemberChanges(seed)
     }
 
-    /// In a quarter of the simulated runs, nodes are added to the cluster or removed from it.
+    /// In a quarter of the simulated runs, nodes are added to the cluster or removed from it. A third of these runs
+    /// have two operators.
     private mutating func chooseMemberChanges(_ seed: UInt64) {
         var random = SeededRandom(seed: seed ^ 0x10_1BED)
         guard random.chance(25), !hasExtraNode, !isOverload else { return }
         changeMembers(&random)
+        if random.chance(33) { addSecondOperator(&random) }
+    }
+
+    /// Adds a second operator to a run in which the members change. In half of these runs disks are lost often, unless
+    /// the cluster could not survive that.
+    mutating func addSecondOperator(_ random: inout SeededRandom) {
+        hasSecondOperator = true
+        guard writeQuorum > 1, faults.damageIntervalMilliseconds == nil, faults.wrongClocks == nil, random.chance(50)
+        else { return }
+        faults.losesDisks = true
+        faults.kinds += Array(repeating: .lostDisk, count: 1 + faults.kinds.count / 3)
     }
 
     mutating func changeMembers(_ random: inout SeededRandom) {
+        faults.membersChange = true
         joiningNodes = random.pick([1, 1, 2])
         removedNodes = random.pick([0, 1, 2])
         workMilliseconds = max(workMilliseconds, 8_000)

@@ -35,7 +35,7 @@ final class ScriptedRun {
 
     private func produce(_ situation: Situation) {
         switch situation {
-        case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange, .hotKey:
+        case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange, .twoOperators, .hotKey:
             preconditionFailure("the requests of this situation are random")
         case .newestItemOnLeavingMember: removeMemberWithNewestItem()
         case .readByOutdatedMember: readAtOutdatedMember()

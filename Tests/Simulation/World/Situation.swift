@@ -75,6 +75,9 @@ package enum Situation: String, CaseIterable, Sendable {
     case partitionReturns = "partition-returns"
     /// Simulated situation: a change of the members lasts longer than gc-grace, and the future replica misses a delete.
     case longChange = "long-change"
+    /// Simulated situation: two operators request different changes of the members and cancel them, while clients send
+    /// random requests and random faults are injected.
+    case twoOperators = "two-operators"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
     /// random faults are injected.
     case editsWhileMembersChange = "edits-while-members-change"
@@ -217,6 +220,12 @@ extension Scenario {
             if hasExtraNode || isOverload || replicas == 1 { self.init() }
             changeMembers(&random)
             (removedNodes, removedNodesFail) = (max(removedNodes, 1), true)
+        case .twoOperators?:
+            var random = SeededRandom(seed: seed)
+            self.init(seed: seed)
+            if hasExtraNode || isOverload || faults.wrongClocks != nil { self.init() }
+            changeMembers(&random)
+            addSecondOperator(&random)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()
@@ -299,7 +308,7 @@ extension Scenario {
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
-            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .hotKey:
+            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .twoOperators, .hotKey:
             break
         }
     }
