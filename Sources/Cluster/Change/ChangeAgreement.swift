@@ -274,7 +274,9 @@ extension ChangeAgreement {
             // it is ready for it. Only in this phase may the vote go on without a member that has failed. [Otherwise: a
             // member is never asked whether it is ready, and later serves partitions that it has not copied.]
             if isCollecting, let failed, (try? requireEnoughOthers(without: record.members[failed].nodeID)) != nil {
-                absent = absent ?? failed
+                // The latest request counts. [Otherwise: the member that was named first returns, another one fails for
+                // good, and the vote waits for it for ever.]
+                if absent == nil || !PlantedFault.firstAbsentMemberKept.isPlanted { absent = failed }
             }
             let running = (pending?.change ?? record.change).map { " (\($0.summary))" } ?? ""
             return completion(.refused("another step of a change of the members is under way\(running); try again"))

@@ -61,6 +61,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case pageUnfiltered = "page-unfiltered"
     case purgeWhileJoint = "purge-while-joint"
     case droppedBeforeStable = "dropped-before-stable"
+    case firstAbsentMemberKept = "first-absent-member-kept"
     case copyWaitsForFailedMember = "copy-waits-for-failed-member"
     case loneMemberDecides = "lone-member-decides"
     case acceptedRecordIgnored = "accepted-record-ignored"

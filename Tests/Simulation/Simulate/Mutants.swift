@@ -42,6 +42,7 @@ struct Mutants {
         .pageUnfiltered: .partitionReturns,
         .purgeWhileJoint: .longChange,
         .droppedBeforeStable: .longChange,
+        .firstAbsentMemberKept: .otherMemberFailsDuringVote,
         .nonvoterAcknowledges: .diskLostAfterFence, .fencesNotSettled: .recoveryBesideFence,
         .fencesForgotten: .restartAfterFence, .copyPassesFence: .copyBesideFence,
         .attemptsForgotten: .attemptTakenFromOneReplica, .cutIgnored: .attemptBehindManyChanges,

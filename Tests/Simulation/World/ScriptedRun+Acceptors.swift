@@ -64,6 +64,21 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
+    /// Tests that a vote goes on without the member that an operator has named last. [Otherwise: B is to be removed as
+    /// failed and returns. C fails for good, and can never be removed, because the vote waits for it.]
+    func failOtherMemberDuringVote() {
+        let (a, b, c) = (nodes[0], nodes[1], nodes[2])
+        isolateProposerWithRecord(a, c)
+        waitUntilDead(b, for: a)
+        request(.remove(b.id), at: a) { _ in }
+        run(milliseconds: 100)
+        network.holds = nil
+        network.reconnectAll()
+        isolate(c)
+        removeFailed(c, at: a)
+        network.reconnectAll()
+    }
+
     /// Begins the removal of B, which is cut off, so that A needs the acceptances of C and D. Only A and B hold
     /// the partition, so C and D can recover a lost disk without A.
     private func beginRemovalOfFourth() -> (a: SimulatedNode, b: SimulatedNode, c: SimulatedNode, d: SimulatedNode) {

@@ -62,6 +62,7 @@ final class ScriptedRun {
         case .readAtFutureReplica: readAtFutureReplica()
         case .partitionReturns: returnPartition()
         case .longChange: prolongChange()
+        case .otherMemberFailsDuringVote: failOtherMemberDuringVote()
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()
         case .damagedItemIsAsked: askForDamagedItem()

@@ -78,6 +78,9 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: two operators request different changes of the members and cancel them, while clients send
     /// random requests and random faults are injected.
     case twoOperators = "two-operators"
+    /// Simulated situation: a member is to be removed as failed while the others vote on a cluster record. It returns,
+    /// and another one fails.
+    case otherMemberFailsDuringVote = "other-member-fails-during-vote"
     /// Simulated situation: members join and leave while clients make conditional writes of one or two items, and
     /// random faults are injected.
     case editsWhileMembersChange = "edits-while-members-change"
@@ -308,7 +311,8 @@ extension Scenario {
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
-            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .twoOperators, .hotKey:
+            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .twoOperators, .otherMemberFailsDuringVote,
+            .hotKey:
             break
         }
     }
