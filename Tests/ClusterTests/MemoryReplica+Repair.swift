@@ -37,6 +37,17 @@ extension MemoryReplica {
         UInt64(state.items.count { $0.value.isTombstone && self.partition(of: $0.key.key) == partition })
     }
 
+    func bytes(of partition: PartitionID) -> UInt64 {
+        UInt64(rows.filter { self.partition(of: $0.place.key) == partition }.bytes)
+    }
+
+    private var rows: [RowPage.Row] { state.items.map { RowPage.Row(place: $0.key, item: $0.value) } }
+
+    func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void) {
+        let isDamaged = damagedRows.contains { partition(of: $0.key) == start.place.partition }
+        read(completion, isDamaged: isDamaged) { [self] in RowPage(from: start, of: rows, partitions: partitions) }
+    }
+
     func list(_ request: LeafRequest, completion: @escaping (Result<LeafList, StoreError>) -> Void) {
         listCount += 1
         let isDamaged = damagedRows.contains { KeyPlace(key: $0.key, partitions: partitions) == request.place }

@@ -21,6 +21,7 @@ private enum MessageSample: CaseIterable {
                     LeafRequest(
                         KeyPlace(partition: 7, leaf: 1),
                         after: RowPlace(table: WireSamples.users.id, key: WireSamples.key("k")), limit: 9)),
+                .rowPage(LeafRequest(KeyPlace(partition: 7, leaf: 1), limit: 9), heldBytes: 1),
                 .promise(partition: 7, WireSamples.version.clock), .purge(partition: 7, WireSamples.version.clock),
             ]
             return CallBatch(
@@ -38,6 +39,7 @@ private enum MessageSample: CaseIterable {
                     .catalog([WireSamples.users]), .roots([1, 2]), .roots(nil),
                     .leaves([WireSamples.leaves(of: 7, isRecovering: true)]),
                     .rows(LeafList(rows: Array(WireSamples.rows.prefix(2)), hasMore: true)),
+                    .rowPage(RowPage(rows: Array(WireSamples.pageRows.prefix(2)), next: WireSamples.rows[0].place)),
                 ]
             ).encoded
         case .gossip:
@@ -69,6 +71,15 @@ private enum MessageSample: CaseIterable {
 }
 
 @Suite struct WireRefusalTests {
+    @Test("A row page is rejected if its rows or tables repeat or are out of order", arguments: [
+        [0, 0], [1, 0], [3, 0], [0, 3, 1],
+    ])
+    func rowPageOrder(indexes: [Int]) {
+        let page = RowPage(rows: indexes.map { WireSamples.pageRows[$0] }, next: nil)
+        #expect(MessageSample.answers.refusal(AnswerBatch(WireSamples.envelope, answers: [.rowPage(page)]).encoded)
+            != nil)
+    }
+
     @Test("A message truncated at any byte is rejected", arguments: MessageSample.allCases)
     private func truncation(_ sample: MessageSample) {
         let encoded = sample.encoded

@@ -93,6 +93,7 @@ enum WireSamples {
         .fence(users, key("a"), FenceRequest(version, known: nil)),
         .fence(long, longKey, FenceRequest(version, known: version, settles: true)),
         .settleFences(olderThanMilliseconds: .max),
+        .rowPage(LeafRequest(KeyPlace(partition: 7, leaf: 63), after: rows[0].place, limit: 256), heldBytes: .max),
         .purge(partition: 65_535, HybridTimestamp(rawValue: .max - 1)),
         .change(.request(.add("knoten-ü"))), .change(.request(.remove("node-2"))), .change(.request(.cancel)),
         .change(.request(.replace("node-2", with: "knoten-ü"))),
@@ -164,6 +165,7 @@ enum WireSamples {
         .roots(nil), .roots([]), .roots((0..<256).map { UInt64.max - $0 }),
         .leaves([]), .leaves([leaves(of: 0), leaves(of: 65_535, purged: version.clock, isRecovering: true)]),
         .rows(LeafList(rows: [], hasMore: false)), .rows(LeafList(rows: rows, hasMore: true)),
+        .rowPage(RowPage(rows: [], next: nil)), .rowPage(RowPage(rows: pageRows, next: rows[1].place)),
         .accepted(changedRecord), .promised(nil), .promised(acceptance), .outbid(by: Ballot(rawValue: 0x3_0002)),
         .acceptorState(promised: Ballot(rawValue: 0), accepted: nil),
         .acceptorState(promised: Ballot(rawValue: 0x3_0002), accepted: acceptance),
@@ -188,6 +190,10 @@ enum WireSamples {
         .init(place: RowPlace(table: TableID(rawValue: 1), key: key("c")), held: HeldVersion(conditional)),
         .init(place: RowPlace(table: TableID(rawValue: .max), key: longKey), held: HeldVersion(large)),
     ]
+
+    static let pageRows = zip(rows, [item, tombstone, conditional, item]).map {
+        RowPage.Row(place: $0.place, item: $1)
+    }
 
     static func node(_ number: UInt64, isRecovering: Bool = false) -> NodeDescription {
         NodeDescription(

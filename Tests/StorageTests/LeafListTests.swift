@@ -62,6 +62,30 @@ import Testing
         }
     }
 
+    @Test("Row pages of any size together hold each item and tombstone of a partition once", arguments: [1, 5, 1000])
+    func rowPages(limit: Int) throws {
+        let reader = fixture.store.reader
+        var all: [RowPage.Row] = []
+        for leaf in 0..<UInt8(KeyPlace.leavesPerPartition) {
+            let request = LeafRequest(KeyPlace(partition: place.partition, leaf: leaf), limit: 1000)
+            for row in try reader.list(request).rows {
+                let item = try #require(try reader.read(row.place.table, row.place.key))
+                all.append(RowPage.Row(place: row.place, item: item))
+            }
+        }
+        var start: LeafRequest? = LeafRequest(KeyPlace(partition: place.partition, leaf: 0), limit: limit)
+        var paged: [RowPage.Row] = []
+        while let position = start, paged.count <= all.count {
+            let page = try reader.rowPage(from: position)
+            #expect(page == RowPage(from: position, of: all, partitions: 2))
+            paged += page.rows
+            start = page.next.map { LeafRequest(KeyPlace(key: $0.key, partitions: 2), after: $0, limit: limit) }
+        }
+        #expect(paged.sorted { $0.place < $1.place } == all.sorted { $0.place < $1.place })
+        let bytes = all.reduce(0) { $0 + $1.place.key.bytes.count + $1.item.value.count }
+        #expect(fixture.store.bytes(of: place.partition) == UInt64(bytes))
+    }
+
     @Test("Pages of any size together hold all rows, and no page follows a last page that is exactly full")
     func pages() throws {
         let all = try list(limit: 1000).rows
@@ -104,6 +128,7 @@ import Testing
             }
             try database.write(batch, synced: true)
         }
+        #expect(throws: StoreError.self) { try fixture.store.reader.rowPage(from: LeafRequest(place, limit: 1000)) }
         #expect { try self.list(limit: 1000) } throws: { error in
             if case .damaged = error as? StoreError { true } else { false }
         }

@@ -91,6 +91,11 @@ final class AntiEntropySession {
     /// The number of partitions in which this node is still removing tombstones because the peer has already purged
     /// them. The anti-entropy session does not end until this number is 0.
     private var adoptingMarks = 0
+    /// Whether partitions that this node mostly lacks are copied in row pages before their leaves are compared.
+    private var usesRowPages: Bool
+    /// The streams that wait for their next page, each with the comparison that follows if it brings no rows.
+    private var streams: [(stream: PartitionStream, theirs: PartitionLeaves, different: [Int])] = []
+    private var streamsInFlight = 0
 
     init(
         with peer: MemberIndex, replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, mode: Mode,
@@ -114,6 +119,7 @@ final class AntiEntropySession {
         case .copy: [peer]
         case .restore: []
         }
+        usesRowPages = takesAll && RowPageSupport(calls.roster, dependencies).isAnnounced(by: peer)
         self.completion = completion
     }
 
@@ -196,12 +202,13 @@ final class AntiEntropySession {
         if isHeld { return pausedUntil = max(pausedUntil, 1) }
         if clock.monotonicMilliseconds < pausedUntil { return }
         pausedUntil = 0
+        continueStreams()
         let allowed = leavesAllowed
         while comparing.count < allowed, let next = leaves.popLast() {
             comparing[ObjectIdentifier(next)] = next
             next.start()
         }
-        guard comparing.isEmpty, leaves.isEmpty, adoptingMarks == 0 else { return }
+        guard comparing.isEmpty, leaves.isEmpty, adoptingMarks == 0, streamsInFlight == 0 else { return }
         guard !differing.isEmpty else { return finish() }
         let chunk = Array(differing.suffix(AntiEntropyLimits.partitionsPerCall))
         differing.removeLast(chunk.count)
@@ -263,13 +270,18 @@ final class AntiEntropySession {
         }.start()
     }
 
-    private func compareLeaves(_ theirs: PartitionLeaves) {
+    private func compareLeaves(_ theirs: PartitionLeaves, mayStream: Bool = true) {
         guard !takesAll || !theirs.isRecovering else {
             outcome.isPartial = true
             return
         }
         let different = differentLeaves(theirs)
         guard !different.isEmpty else { return completePartition(theirs) }
+        guard usesRowPages, mayStream else { return compareRows(in: different, of: theirs) }
+        streams.append((PartitionStream(theirs.partition, in: store), theirs, different))
+    }
+
+    private func compareRows(in different: [Int], of theirs: PartitionLeaves) {
         open[theirs.partition] = (theirs, different.count, false)
         for leaf in different {
             let place = KeyPlace(partition: theirs.partition, leaf: UInt8(leaf))
@@ -297,7 +309,7 @@ final class AntiEntropySession {
         open[partition] = state.left > 0 ? state : nil
         if state.left == 0, !state.failed { completePartition(state.theirs) }
         pauseIfBusy(afterRows: result.repaired)
-        keepRate(after: result)
+        keepRate(afterRows: result.pulled, bytes: result.pulledBytes)
         advance()
     }
 
@@ -339,9 +351,9 @@ final class AntiEntropySession {
     }
 
     /// Pauses the anti-entropy session if it has copied more bytes per second than it is allowed to.
-    private func keepRate(after result: LeafComparison.Outcome) {
-        guard copiedBytesPerSecond > 0, result.pulled > 0 else { return }
-        let bytes = max(result.pulledBytes, result.pulled * ChangeLimits.copiedItemBytes)
+    private func keepRate(afterRows rows: Int, bytes: Int) {
+        guard copiedBytesPerSecond > 0, rows > 0 else { return }
+        let bytes = max(bytes, rows * ChangeLimits.copiedItemBytes)
         let now = clock.monotonicMilliseconds
         copiedUntil = max(copiedUntil, now.subtractingToZero(ChangeLimits.copyBurstMilliseconds) * 1_000)
             + UInt64(bytes * 1_000_000 / copiedBytesPerSecond)
@@ -353,6 +365,7 @@ final class AntiEntropySession {
         completion = nil
         leaves = []
         differing = []
+        streams = []
     }
 
     private func finish(_ failure: String? = nil) {
@@ -361,6 +374,55 @@ final class AntiEntropySession {
         if failure != nil { outcome.isPartial = true }
         leaves = []
         completion(outcome)
+    }
+}
+
+// Copies partitions in row pages, for a node that joins the cluster or has lost its disk.
+extension AntiEntropySession {
+    /// The number of rows to request in a page. A slow copy uses small pages, so that it keeps to its rate evenly.
+    private var rowsPerPage: Int {
+        guard copiedBytesPerSecond > 0 else { return AntiEntropyLimits.rowsPerRowPage }
+        let burstBytes = copiedBytesPerSecond * Int(ChangeLimits.copyBurstMilliseconds) / 1_000
+        return min(max(burstBytes / ChangeLimits.copiedItemBytes, 1), AntiEntropyLimits.rowsPerRowPage)
+    }
+
+    /// Requests the next pages. A stream that has begun goes first, so that a restart finds few partitions half copied.
+    private func continueStreams() {
+        while streamsInFlight < AntiEntropyLimits.rowPagesInFlight, let waiting = streams.popLast() {
+            let (stream, theirs, different) = waiting
+            guard usesRowPages else {
+                compareRows(in: different, of: theirs)
+                continue
+            }
+            streamsInFlight += 1
+            stream.copyPage(limit: rowsPerPage, in: self) { [self] received, stored in
+                guard completion != nil else { return }
+                outcome.differing += stored.count
+                outcome.pulled += stored.count
+                outcome.pulledBytes += stored.bytes
+                keepRate(afterRows: received.count, bytes: received.bytes)
+                if stream.wasRejected { usesRowPages = false }
+                if stream.hasEnded, stream.hasReceivedRows { return compareStreamed(stream.partition) }
+                if stream.hasEnded { compareRows(in: different, of: theirs) } else { streams.append(waiting) }
+                streamsInFlight -= 1
+                advance()
+            }
+        }
+    }
+
+    /// Compares a partition whose pages have been copied. The peer's digests are requested again, because the earlier
+    /// ones would differ in every leaf that clients have written to meanwhile.
+    private func compareStreamed(_ partition: PartitionID) {
+        call(.leaves([partition])) { [self] answer in
+            guard completion != nil else { return }
+            if case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == [partition] {
+                compareLeaves(theirs[0], mayStream: false)
+            } else {
+                outcome.isPartial = true
+            }
+            streamsInFlight -= 1
+            advance()
+        }
     }
 }
 

@@ -11,6 +11,7 @@ final class ActiveMember {
     let antiEntropy: AntiEntropy
     let purger: Purger
     private let timeouts: OperationTimeouts
+    private let rowPageSupport: RowPageSupport
     private let rowRepair: RowRepair
     /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
     private(set) var handover: Handover?
@@ -73,6 +74,7 @@ final class ActiveMember {
         antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
         timeouts = OperationTimeouts(roster, dependencies)
+        rowPageSupport = RowPageSupport(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
         paceGossip = PaceGossip(calls: router, dependencies: dependencies)
@@ -105,6 +107,7 @@ extension ActiveMember {
         handoff.tick()
         timeouts.tick()
         coordinator.services.fenceSupport.tick()
+        rowPageSupport.tick()
         replica.fences.holdOff.tick()
         coordinator.settleDue(replica.fences)
         rowRepair.tick()
@@ -423,7 +426,7 @@ extension PeerCall {
             guard trace != .none else { return nil }
             return (item.isTombstone ? .delete : .put, table)
         case .readTable, .writeTable, .page, .sums, .readCatalog, .compare, .leaves, .list, .promise, .purge, .fence,
-            .settleFences, .change:
+            .settleFences, .change, .rowPage:
             return nil
         }
     }

@@ -265,6 +265,14 @@ enum AntiEntropyLimits {
     static let busyRows = 32
     static let busyPauseMilliseconds: UInt64 = 20
     static let rowsPerList = 512
+    /// The bounds of a page of rows with their items. A page is stored in one commit, for which the writes of clients
+    /// wait, so it is kept small.
+    static let rowsPerRowPage = 256
+    static let bytesPerRowPage = 128 << 10
+    static let rowPagesInFlight = 2
+    /// A replica sends a partition in row pages if it holds at least this many times the bytes that the caller holds.
+    /// So at most a quarter of what it sends is at the caller already.
+    static let rowPageSizeFactor: UInt64 = 4
     /// If more Merkle leaves than this differ from a peer's while clients are served, anti-entropy compares their
     /// digests again after `sampleIntervalMilliseconds`, and reads the rows of only those leaves that still differ.
     static let leavesListedAtOnce = 4

@@ -43,6 +43,8 @@ package enum PeerAnswer: Equatable, Sendable {
     case leaves([PartitionLeaves])
     /// Answers `list`.
     case rows(LeafList)
+    /// Answers `rowPage`.
+    indirect case rowPage(RowPage)
     /// The answer to a proposal of the next cluster record (the list of members): the called member has already
     /// accepted a different proposal, which it returns.
     indirect case accepted(ClusterRecord)
@@ -84,7 +86,7 @@ extension PeerAnswer {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
             .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
-            .failed:
+            .rowPage, .failed:
             true
         }
     }
@@ -103,7 +105,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress, .planned, .acceptorState:
+            .progress, .planned, .acceptorState, .rowPage:
             "unexpected answer"
         }
     }
@@ -112,7 +114,7 @@ extension PeerAnswer {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
             .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
-            .acceptorState:
+            .acceptorState, .rowPage:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed: false
         }

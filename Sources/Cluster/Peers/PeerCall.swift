@@ -28,6 +28,9 @@ package struct PeerCall: Equatable, Sendable {
         /// Asks the replica for the digests of the Merkle tree leaves of the given partitions.
         case leaves([PartitionID])
         indirect case list(LeafRequest)
+        /// Asks for rows with their items, from the given place in a leaf on, through the following leaves of the
+        /// partition. The page is empty if the caller, which holds `heldBytes` of the partition, lacks too little.
+        indirect case rowPage(LeafRequest, heldBytes: UInt64)
         /// Asks the replica to reject, from now on, client writes with versions up to the given timestamp, as all
         /// replicas must before they purge tombstones of that age.
         case promise(partition: PartitionID, HybridTimestamp)

@@ -62,6 +62,24 @@ extension Replica {
         }
     }
 
+    /// Reads one page of a partition's rows with their items, for a peer that holds `heldBytes` of the partition. The
+    /// page is empty if the peer holds so much that a comparison of the leaves transfers less.
+    func rowPage(from start: LeafRequest, heldBytes: UInt64, completion: @escaping (PeerAnswer) -> Void) {
+        guard start.place.partition.index < policy.partitions else {
+            return completion(.refused("there are \(policy.partitions) partitions"))
+        }
+        guard policy.votes else { return completion(.recovering) }
+        guard heldBytes <= store.bytes(of: start.place.partition) / AntiEntropyLimits.rowPageSizeFactor else {
+            return completion(.rowPage(RowPage(rows: [], next: nil)))
+        }
+        store.rowPage(from: start) { result in
+            switch result {
+            case .success(let page): completion(.rowPage(page))
+            case .failure(let error): completion(PeerAnswer(error))
+            }
+        }
+    }
+
     /// Compares the digest of a peer with this replica's: the start of an anti-entropy session.
     func compare(_ digest: TreeDigest, with sender: MemberIndex) -> PeerAnswer {
         // No anti-entropy while the table catalogs differ: a table that only one of the replicas knows would make all

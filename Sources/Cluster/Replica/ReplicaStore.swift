@@ -211,6 +211,13 @@ package protocol ReplicaStore: AnyObject {
     /// another replica.
     func list(_ request: LeafRequest, completion: @escaping (Result<LeafList, StoreError>) -> Void)
 
+    /// The size of the keys and values that this replica holds in a partition, over all tables. Read from memory.
+    func bytes(of partition: PartitionID) -> UInt64
+
+    /// Reads one page of rows with their items, on a worker thread. The page begins at `start`, and continues through
+    /// the following leaves of the partition.
+    func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void)
+
     // Damage.
 
     /// The rows that reads or the scrub found damaged: the disk returns wrong bytes for them. Reads and writes of such

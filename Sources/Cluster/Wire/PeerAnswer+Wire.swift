@@ -27,7 +27,8 @@ enum AnswerCode: UInt8 {
     case outbid = 24
     case progress = 25
     case planned = 26
-    case acceptorState = 27
+    case rowPage = 27
+    case acceptorState = 28
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -54,6 +55,7 @@ extension PeerAnswer {
         case .roots(let roots): 5 + 8 * (roots?.count ?? 0)
         case .leaves(let leaves): 3 + PartitionLeaves.wireBytes * leaves.count
         case .rows(let list): 1 + list.wireBytes
+        case .rowPage(let page): 1 + page.wireBytes
         case .accepted(let record), .planned(let record): 5 + record.encoded.count
         case .promised(let acceptance): 13 + (acceptance?.record.encoded.count ?? 0)
         case .outbid: 9
@@ -86,6 +88,7 @@ extension PeerAnswer {
         case .roots(let roots): roots == nil ? .equal : .roots
         case .leaves: .leaves
         case .rows: .rows
+        case .rowPage: .rowPage
         case .accepted: .accepted
         case .promised: .promised
         case .outbid: .outbid
@@ -119,6 +122,7 @@ extension PeerAnswer {
         case .roots(let roots): if let roots { bytes.appendRoots(roots) }
         case .leaves(let leaves): bytes.appendLeaves(leaves)
         case .rows(let list): list.append(to: &bytes)
+        case .rowPage(let page): page.append(to: &bytes)
         case .accepted(let record), .planned(let record): bytes.appendRecord(record)
         case .promised(let acceptance): bytes.appendAcceptance(acceptance)
         case .acceptorState(let promised, let acceptance):
@@ -178,6 +182,7 @@ extension PeerAnswer {
         case .roots: self = .roots(try reader.roots())
         case .leaves: self = .leaves(try reader.leaves())
         case .rows: self = .rows(try LeafList(reading: &reader))
+        case .rowPage: self = .rowPage(try RowPage(reading: &reader))
         case .accepted: self = .accepted(try reader.record())
         case .promised: self = .promised(try reader.optionalAcceptance())
         case .outbid: self = .outbid(by: try reader.ballot())

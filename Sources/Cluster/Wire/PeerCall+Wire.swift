@@ -21,6 +21,7 @@ enum CallCode: UInt8 {
     case fence = 16
     case settleFences = 17
     case change = 19
+    case rowPage = 27
 }
 
 // Wire layout of a call from one node to another (`PeerCall`), field sizes in bytes: code of the operation (1),
@@ -64,6 +65,9 @@ extension PeerCall {
         case .compare(let digest): digest.append(to: &bytes)
         case .leaves(let partitions): bytes.appendPartitions(partitions)
         case .list(let request): request.append(to: &bytes)
+        case .rowPage(let start, let heldBytes):
+            start.append(to: &bytes)
+            bytes.appendBigEndian(heldBytes)
         case .promise(let partition, let mark), .purge(let partition, let mark):
             bytes.appendBigEndian(partition.rawValue)
             bytes.appendBigEndian(mark.rawValue)
@@ -103,6 +107,7 @@ extension PeerCall.Operation {
         case .compare: .compare
         case .leaves: .leaves
         case .list: .list
+        case .rowPage: .rowPage
         case .promise: .promise
         case .purge: .purge
         case .fence: .fence
@@ -120,7 +125,7 @@ extension PeerCall.Operation {
             .writeTable(let table), .sums(let table), .fence(let table, _, _):
             table
         case .page(let request): request.table
-        case .readTable, .readCatalog, .compare, .leaves, .list, .promise, .purge, .settleFences, .change: nil
+        case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change: nil
         }
     }
 
@@ -136,6 +141,7 @@ extension PeerCall.Operation {
         case .compare, .promise, .purge, .settleFences: 16
         case .leaves(let partitions): 2 + 2 * partitions.count
         case .list(let request): request.wireBytes
+        case .rowPage(let start, _): start.wireBytes + 8
         case .change(let change): change.wireBytes
         case .writeTable, .sums, .readCatalog: table
         }
@@ -162,6 +168,8 @@ extension PeerCall.Operation {
         case .compare: self = .compare(try TreeDigest(reading: &reader))
         case .leaves: self = .leaves(try reader.partitions())
         case .list: self = .list(try LeafRequest(reading: &reader))
+        case .rowPage:
+            self = .rowPage(try LeafRequest(reading: &reader), heldBytes: try reader.integer(UInt64.self, .number))
         case .promise: self = .promise(partition: try reader.partition(), try reader.mark())
         case .purge: self = .purge(partition: try reader.partition(), try reader.mark())
         case .fence:

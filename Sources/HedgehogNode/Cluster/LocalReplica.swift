@@ -93,6 +93,13 @@ final class LocalReplica: ReplicaStore {
         workers.read({ () throws(StoreError) in try reader.list(request) }, then: completion)
     }
 
+    func bytes(of partition: PartitionID) -> UInt64 { store.bytes(of: partition) }
+
+    func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void) {
+        let reader = store.reader
+        workers.read({ () throws(StoreError) in try reader.rowPage(from: start) }, then: completion)
+    }
+
     // Damage.
 
     var damagedRows: Set<RowPlace> { store.damagedRows }

@@ -52,6 +52,7 @@ extension PeerCall.Operation {
         case .compare: "compare"
         case .leaves: "leaves"
         case .list: "list"
+        case .rowPage: "row_page"
         case .promise: "promise"
         case .purge: "purge"
         case .fence: "fence"
@@ -74,7 +75,7 @@ extension PeerAnswer {
     var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress, .planned, .acceptorState:
+            .progress, .planned, .acceptorState, .rowPage:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"

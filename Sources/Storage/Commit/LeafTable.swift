@@ -54,6 +54,10 @@ struct LeafTable: Sendable {
 extension LeafTable {
     func tombstones(of partition: PartitionID) -> UInt64 { tombstones[partition] }
 
+    func bytes(of partition: PartitionID) -> UInt64 {
+        tables.values.reduce(0) { $0 + $1.partitions[partition].bytes }
+    }
+
     /// The digests of one partition's Merkle tree leaves over all tables, indexed by leaf. Two replicas compare them to
     /// find the leaves that differ.
     func leaves(of partition: PartitionID) -> [UInt64] {

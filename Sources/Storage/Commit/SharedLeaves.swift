@@ -33,6 +33,10 @@ final class SharedLeaves: Sendable {
         table.withLock { $0.tombstones(of: partition) }
     }
 
+    func bytes(of partition: PartitionID) -> UInt64 {
+        table.withLock { $0.bytes(of: partition) }
+    }
+
     func tables(at place: KeyPlace) -> [TableID] {
         table.withLock { $0.tables(at: place) }
     }

@@ -1,4 +1,3 @@
-internal import Base
 internal import Cluster
 
 /// Lists the items and tombstones of one Merkle tree leaf, table by table, for anti-entropy. Reads the column families
@@ -28,25 +27,9 @@ struct LeafScan {
     /// Adds one table's items and tombstones to this listing of a Merkle tree leaf. Requires: tables are visited in
     /// ascending order of their ids.
     mutating func visit(_ table: TableID) throws(StoreError) {
-        if let after = request.after, table < after.table { return }
-        let leaf = LeafAddress(table: table, place: request.place)
-        let lower = request.after.flatMap { $0.table == table ? RowKey.index(leaf, $0.key.bytes) + [0] : nil }
-        let prefix = RowKey.leaf(leaf)
-        let index = database.rows(.index, lower: lower ?? prefix, upper: prefix + [0xFF], at: snapshot)
-        index.seekToFirst()
-        while index.isAtRow, !isFull {
-            let key = index.withRow { row, _ in RowKey.indexKey(of: row) }
-            guard let key else {
-                throw .damaged("an index row of table \(table.rawValue.hex) has an invalid key")
-            }
-            let place = RowPlace(table: table, key: key)
+        var keys = LeafKeys(of: table, from: request, in: database, at: snapshot)
+        while !isFull, let place = try keys.next() {
             rows.append(try damage.reading(place) { () throws(StoreError) in try row(place) })
-            index.step(reverse: false)
-        }
-        do throws(RocksFailure) {
-            try index.check()
-        } catch {
-            throw StoreError(error)
         }
     }
 
@@ -59,10 +42,7 @@ struct LeafScan {
         let address = ItemAddress(table: place.table, key: place.key)
         let header = try database.header(
             of: address, row: RowKey.item(place.table, place.key.bytes), tier: .snapshot(snapshot))
-        guard let header else {
-            let key = String(repairing: place.key.bytes.span)
-            throw .damaged("key \(key) of table \(place.table.rawValue.hex) is in the index but has no record")
-        }
+        guard let header else { throw LeafKeys.missingRecord(of: place) }
         return LeafList.Row(place: place, held: header.heldVersion)
     }
 }

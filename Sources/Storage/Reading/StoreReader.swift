@@ -48,6 +48,20 @@ package struct StoreReader: Sendable {
         }
     }
 
+    /// Reads one page of a partition's items and tombstones, from `start` on through the following Merkle tree leaves.
+    /// Throws if a row is unreadable.
+    package func rowPage(from start: LeafRequest) throws(StoreError) -> RowPage {
+        try engine.read { database throws(StoreError) in
+            var scan = RowPageScan(limit: start.limit, in: database, damage: engine.damage)
+            for leaf in start.place.leaf..<UInt8(KeyPlace.leavesPerPartition) where !scan.builder.isFull {
+                let place = KeyPlace(partition: start.place.partition, leaf: leaf)
+                let position = place == start.place ? start : LeafRequest(place, limit: start.limit)
+                for table in leaves.tables(at: place) { try scan.visit(table, from: position) }
+            }
+            return scan.builder.page
+        }
+    }
+
     /// Reads the next hints for one member, ordered by table id and key. Stops when it has `limit` hints or
     /// `maximumBytes` bytes of them; the last hint may exceed the bytes, so at least one is returned if there is any.
     package func hints(

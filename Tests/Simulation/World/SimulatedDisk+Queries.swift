@@ -76,6 +76,11 @@ extension SimulatedDisk {
             })
     }
 
+    func rows(of partition: PartitionID, partitions: Int) -> [RowPage.Row] {
+        items.filter { KeyPlace(key: $0.key.key, partitions: partitions).partition == partition }
+            .map { RowPage.Row(place: RowPlace(table: $0.key.table, key: $0.key.key), item: $0.value) }
+    }
+
     func list(_ request: LeafRequest, partitions: Int) -> LeafList {
         let rows = items.filter { KeyPlace(key: $0.key.key, partitions: partitions) == request.place }
             .map { LeafList.Row(place: RowPlace(table: $0.key.table, key: $0.key.key), held: HeldVersion($0.value)) }

@@ -132,6 +132,25 @@ extension SimulatedStore {
 
     var hintTotals: [MemberIndex: HintTotals] { disk.hintTotals }
 
+    func bytes(of partition: PartitionID) -> UInt64 {
+        let rows = disk.rows(of: partition, partitions: partitions)
+        return UInt64(rows.reduce(0) { $0 + $1.place.key.bytes.count + $1.item.value.count })
+    }
+
+    /// Half of the pages end after one row, as if the item were large. A simulated partition has too few rows to fill a
+    /// page.
+    func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void) {
+        let partitions = partitions
+        let start = LeafRequest(start.place, after: start.after, limit: world.random.chance(50) ? 1 : start.limit)
+        read(nil, completion: completion) { disk throws(StoreError) in
+            let rows = disk.rows(of: start.place.partition, partitions: partitions)
+            let page = RowPage(from: start, of: rows, partitions: partitions)
+            let damaged = disk.damaged.keys.map { RowPlace(table: $0.table, key: $0.key) }
+            if page.rows.contains(where: { damaged.contains($0.place) }) { throw .damaged(Self.damage) }
+            return page
+        }
+    }
+
     func list(_ request: LeafRequest, completion: @escaping (Result<LeafList, StoreError>) -> Void) {
         let partitions = partitions
         read(nil, completion: completion) { disk throws(StoreError) in
