@@ -300,7 +300,8 @@ extension Scenario {
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
-        case .diskLostAfterRemoval, .diskLostAfterJoin, .newestItemOnLeavingMember, .readByOutdatedMember,
+        case .readByOutdatedMember: (members, networkConditions.delayMicroseconds) = (4, 5_000...8_000)
+        case .diskLostAfterRemoval, .diskLostAfterJoin, .newestItemOnLeavingMember,
             .sourceHasOldRecord, .putWaitsBehindRecord, .stayingMemberGivesUpItem, .leavingMemberIsFrozen,
             .changeRepeatedAfterCancel, .diskLostWhenReady, .writeAtLeavingReplica, .writeAtFutureReplica,
             .readAtFutureReplica, .partitionReturns, .longChange, .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
@@ -326,8 +327,7 @@ extension Scenario {
         let needsRepair: [Situation] = [.putWaitsBehindRecord, .partitionReturns, .longChange]
         if !needsRepair.contains(situation) { antiEntropyIntervalMilliseconds = 60_000 }
         switch situation {
-        case .diskLostAfterRemoval, .diskLostAfterJoin, .readByOutdatedMember:
-            networkConditions.delayMicroseconds = 5_000...8_000
+        case .diskLostAfterRemoval, .diskLostAfterJoin: networkConditions.delayMicroseconds = 5_000...8_000
         case .sourceHasOldRecord: (members, timing.failureMilliseconds) = (3, 5_000)
         case .acceptanceLostWithDisk:
             (replicas, readQuorum, writeQuorum) = (2, 1, 2)
