@@ -100,10 +100,14 @@ final class ActiveMember {
 }
 
 extension ActiveMember {
-    func tick() {
+    /// Ends the operations and calls whose time has passed. Unless this node has left the cluster, it also drives the
+    /// background work. [Otherwise: the members refuse the calls of a node that has left because of its old record, and
+    /// it repeats them every few milliseconds for as long as it runs.]
+    func tick(hasLeft: Bool) {
         links.expireWaiting()
         scheduler.tick()
         coordinator.services.admission.tick()
+        guard !hasLeft else { return replica.fences.holdOff.tick() }
         handoff.tick()
         timeouts.tick()
         coordinator.services.fenceSupport.tick()

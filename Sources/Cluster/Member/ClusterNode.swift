@@ -167,7 +167,7 @@ package final class ClusterNode {
     package func tick() {
         bootstrap.prepareNextRecord()
         gossip.tick()
-        active?.tick()
+        active?.tick(hasLeft: hasLeft)
         endIteration()
     }
 
@@ -378,6 +378,7 @@ extension ClusterNode {
     /// time out running reads and writes, and to resume throttled background work, such as anti-entropy, on time.
     package var wantsFastTicks: Bool {
         guard let active else { return false }
+        if hasLeft { return operationsRunning > 0 }
         return operationsRunning > 0 || active.handoff.isPaused || active.antiEntropy.isPaused || active.isCopyingPaused
             || active.replica.fences.holdOff.hasWaiting || bootstrap.nextRankings != nil
     }

@@ -58,6 +58,8 @@ final class InvariantChecker {
     private(set) var lostDisks = 0
     private(set) var failure: String?
     private(set) var repairs = RepairCounts()
+    /// How many messages the nodes have refused because the sender had another cluster record.
+    private(set) var recordRefusals = 0
     /// The configurations that the cluster had during the run, by their version number. The checker reads from them
     /// which W and which members there were.
     private var records: [UInt32: ClusterRecord] = [:]
@@ -388,6 +390,7 @@ extension InvariantChecker {
         switch event {
         case .compared(_, let comparison): repairs.rowsRepaired += comparison.pulled + comparison.pushed
         case .purged(_, let tombstones): repairs.tombstonesPurged += tombstones
+        case .refusedOtherRecord: recordRefusals += 1
         case .recovered: repairs.disksRecovered += 1
         case .missed(let write, _):
             if scenario.isOverload { fail("a write misses a replica of a healthy cluster, node-\(write.target)") }

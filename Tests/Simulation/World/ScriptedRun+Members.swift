@@ -80,6 +80,10 @@ extension ScriptedRun {
         wait(for: item.put("new", at: proposer))
         wait(for: item.get(at: leaving))
         network.reconnectAll()
+        run(milliseconds: 5_000)
+        let refusals = checker.recordRefusals
+        run(milliseconds: 5_000)
+        if checker.recordRefusals > refusals { checker.fail("a node that has left keeps calling the members") }
     }
 
     /// Tests that a new replica with an empty disk counts in no quorum of a change that has ended. [Otherwise: the
