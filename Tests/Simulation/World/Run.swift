@@ -76,8 +76,10 @@ package final class Run {
         }
         checker.disk = { nodeID in nodes.first { $0.id == nodeID }?.disk }
         clients = (0..<scenario.clients).map { SimulatedClient($0 + 1, world, nodes, scenario, checker) }
+        // A script begins when its table exists, and a node that has not joined yet cannot create it.
+        let creators = scenario.script == nil ? nodes : Array(nodes.prefix(scenario.members))
         tableClients = ClientTables.names.prefix(scenario.tables).map {
-            TableClient($0, world, nodes, checker, deletes: scenario.recreatesTables)
+            TableClient($0, world, creators, checker, deletes: scenario.recreatesTables)
         }
         nemesis = Nemesis(world, network, nodes, scenario.faults)
         catalogClient = CatalogClient(world, nodes, tables: scenario.changingTables)
