@@ -89,15 +89,16 @@ private struct TableLeaves: Sendable {
         leaves = Array(repeating: UsedLeaves(), count: partitions)
     }
 
-    func sums(of place: KeyPlace) -> EntrySums { leaves[place.partition][place.leaf] }
+    func sums(of place: KeyPlace) -> EntrySums { leaves[place.partition.index][place.leaf] }
 
     /// Sets the counts and the digest of one Merkle tree leaf, and adjusts the totals of its partition and of its
     /// table. Returns the values that the leaf had before.
     mutating func set(_ sums: EntrySums, of place: KeyPlace) -> EntrySums {
         precondition(place.partition.index < partitions.count, "a leaf lies in a partition that does not exist")
         let partition = place.partition
-        let before = leaves[partition][place.leaf]
-        leaves[partition][place.leaf] = sums
+        let before = leaves[partition.index][place.leaf]
+        // The subscript for a `PartitionID` would copy the partition's leaves; the one for an integer does not.
+        leaves[partition.index][place.leaf] = sums
         partitions[partition].remove(before)
         partitions[partition].add(sums)
         total.remove(before)

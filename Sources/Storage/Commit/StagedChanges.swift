@@ -57,8 +57,10 @@ extension StagedChanges {
         stored: (LeafAddress) -> EntrySums
     ) {
         raiseClock(to: header.version.clock)
-        if let held { leaves[leaf, default: stored(leaf)].remove(held.sums(address)) }
-        leaves[leaf, default: stored(leaf)].add(header.sums(address))
+        var sums = leaves[leaf] ?? stored(leaf)
+        if let held { sums.remove(held.sums(address)) }
+        sums.add(header.sums(address))
+        leaves[leaf] = sums
     }
 
     /// Subtracts a purged row from the counts and the digest of its Merkle tree leaf. Requires: the current RocksDB
