@@ -162,7 +162,8 @@ struct SetCopyRateCommand: ShowingCommand {
         commandName: "set-copy-rate", abstract: "Set the speed of the change of the members that is under way.",
         discussion: "The rate replaces --copy-rate on all members until this change has ended.")
 
-    @Argument(help: "Bytes per second that each member copies at most, such as 64MiB; 0: no limit.") var rate: String
+    @Argument(help: "Bytes per second that each member copies at most, such as 64MiB; 0: no limit and no pauses.")
+    var rate: String
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 

@@ -126,7 +126,10 @@ struct LimitOptions: ParsableArguments {
     @Option(help: "Bytes per second that are read in the background to find damaged data; 0 turns this off (4MiB).")
     var scrubRate: String?
     @Option(
-        help: "Bytes per second that this node copies at most when members are added or removed; 0: no limit (16MiB).")
+        help: """
+            Bytes per second that this node copies at most when members are added or removed, and less while it \
+            serves clients; 0: as fast as possible (16MiB).
+            """)
     var copyRate: String?
     @Option(
         help: """

@@ -110,7 +110,7 @@ import Testing
         let (own, rate) = (group.nodes[0], 20 * ChangeLimits.copiedItemBytes)
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .copy(bytesPerSecond: rate)
+            mode: .copy(bytesPerSecond: rate, isBusy: { false })
         ) { _ in }
         group.advance(1_000)
         session.start()
@@ -123,5 +123,33 @@ import Testing
             group.settle()
             #expect(session.outcome.pulled == pulled)
         }
+    }
+
+    @Test(
+        "While clients are served, a copy with a rate pauses three times as long as a page took",
+        arguments: [(true, 1 << 30, 60), (false, 1 << 30, 0), (true, 0, 0)] as [(Bool, Int, UInt64)])
+    func yielding(isBusy: Bool, rate: Int, pause: UInt64) {
+        announce()
+        let value = String(repeating: "x", count: AntiEntropyLimits.bytesPerRowPage / 5)
+        for key in some { group.plant(value, key, clock: 5, on: [1]) }
+        let own = group.nodes[0]
+        let session = AntiEntropySession(
+            with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
+            mode: .copy(bytesPerSecond: rate, isBusy: { isBusy })
+        ) { _ in }
+        group.advance(1_000)
+        group.held = { if case .rowPage = $0.call.operation { true } else { false } }
+        session.start()
+        group.settle()
+        group.advance(20)
+        group.release()
+        var waited: UInt64 = 0
+        while session.outcome.pulled < some.count, waited < 1_000 {
+            group.advance(10)
+            waited += 10
+            session.tick()
+            group.settle()
+        }
+        #expect(waited == pause)
     }
 }

@@ -42,8 +42,8 @@ final class AntiEntropySession {
         /// An anti-entropy session of a recovering node: restores its lost disk as fast as possible.
         case restore
         /// The anti-entropy session copies partitions that a membership change assigns to this node. It reads at most
-        /// `bytesPerSecond` from the peer, so that the peer still answers its clients fast; 0 means no limit.
-        case copy(bytesPerSecond: Int)
+        /// `bytesPerSecond` from the peer, and slows down while clients are served; 0 means as fast as possible.
+        case copy(bytesPerSecond: Int, isBusy: () -> Bool)
     }
 
     let peer: MemberIndex
@@ -112,7 +112,7 @@ final class AntiEntropySession {
         switch mode {
         case .compare(let isBusy): (takesAll, self.isBusy, copiedBytesPerSecond) = (false, isBusy, 0)
         case .restore: (takesAll, isBusy, copiedBytesPerSecond) = (true, { false }, 0)
-        case .copy(let bytesPerSecond): (takesAll, isBusy, copiedBytesPerSecond) = (true, { false }, bytesPerSecond)
+        case .copy(let rate, let isBusy): (takesAll, self.isBusy, copiedBytesPerSecond) = (true, isBusy, rate)
         }
         currentReplicas = switch mode {
         case .compare: [peer, calls.roster.selfIndex].compactMap(\.self)
@@ -190,8 +190,7 @@ final class AntiEntropySession {
     }
 
     private var leavesAllowed: Int {
-        if copiedBytesPerSecond > 0 { return AntiEntropyLimits.leavesInFlight }
-        if takesAll { return AntiEntropyLimits.leavesInFlightRestoring }
+        if takesAll, copiedBytesPerSecond == 0 { return AntiEntropyLimits.leavesInFlightRestoring }
         return isBusy() ? AntiEntropyLimits.leavesInFlightBusy : AntiEntropyLimits.leavesInFlight
     }
 
@@ -216,7 +215,7 @@ final class AntiEntropySession {
             guard case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == chunk else {
                 return finish(answer.failureText)
             }
-            if isBusy(), sampleAgainLater(theirs) { return }
+            if !takesAll, isBusy(), sampleAgainLater(theirs) { return }
             take(theirs[...])
         }
     }
@@ -357,7 +356,7 @@ final class AntiEntropySession {
         let now = clock.monotonicMilliseconds
         copiedUntil = max(copiedUntil, now.subtractingToZero(ChangeLimits.copyBurstMilliseconds) * 1_000)
             + UInt64(bytes * 1_000_000 / copiedBytesPerSecond)
-        if copiedUntil / 1_000 > now { pausedUntil = copiedUntil / 1_000 }
+        if copiedUntil / 1_000 > now { pausedUntil = max(pausedUntil, copiedUntil / 1_000) }
     }
 
     /// Ends the anti-entropy session without reporting a result.
@@ -386,21 +385,35 @@ extension AntiEntropySession {
         return min(max(burstBytes / ChangeLimits.copiedItemBytes, 1), AntiEntropyLimits.rowsPerRowPage)
     }
 
+    /// Whether a copy leaves most of the time to clients. It then fetches one page at a time, and pauses for a multiple
+    /// of the time that the page took. So it is slowest where the members have the least time to spare.
+    private var yieldsToClients: Bool { copiedBytesPerSecond > 0 && isBusy() }
+
+    private func yieldToClients(afterPageSince began: UInt64) {
+        guard yieldsToClients else { return }
+        let now = clock.monotonicMilliseconds
+        let pause = min((now - began) * ChangeLimits.busyPausesPerPage, ChangeLimits.longestBusyPauseMilliseconds)
+        pausedUntil = max(pausedUntil, now + pause)
+    }
+
     /// Requests the next pages. A stream that has begun goes first, so that a restart finds few partitions half copied.
     private func continueStreams() {
-        while streamsInFlight < AntiEntropyLimits.rowPagesInFlight, let waiting = streams.popLast() {
+        let allowed = yieldsToClients ? 1 : AntiEntropyLimits.rowPagesInFlight
+        while streamsInFlight < allowed, let waiting = streams.popLast() {
             let (stream, theirs, different) = waiting
             guard usesRowPages else {
                 compareRows(in: different, of: theirs)
                 continue
             }
             streamsInFlight += 1
+            let began = clock.monotonicMilliseconds
             stream.copyPage(limit: rowsPerPage, in: self) { [self] received, stored in
                 guard completion != nil else { return }
                 outcome.differing += stored.count
                 outcome.pulled += stored.count
                 outcome.pulledBytes += stored.bytes
                 keepRate(afterRows: received.count, bytes: received.bytes)
+                if !received.isEmpty { yieldToClients(afterPageSince: began) }
                 if stream.wasRejected { usesRowPages = false }
                 if stream.hasEnded, stream.hasReceivedRows { return compareStreamed(stream.partition) }
                 if stream.hasEnded { compareRows(in: different, of: theirs) } else { streams.append(waiting) }

@@ -17,6 +17,7 @@ final class CatchUp {
     private let allHaveRecord: () -> Bool
     private let partitions: [PartitionID]
     private let epoch: UInt32
+    private let isBusy: () -> Bool
     /// For each partition, the replicas from which this node has finished copying during the membership change, each
     /// with the timestamp up to which that replica had purged tombstones. This node must copy from every replica that
     /// held the partition before the change.
@@ -44,8 +45,10 @@ final class CatchUp {
     private(set) var problem: String? = "waiting until all members have the new cluster record"
 
     init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, allHaveRecord: @escaping () -> Bool
+        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies,
+        isBusy: @escaping () -> Bool, allHaveRecord: @escaping () -> Bool
     ) {
+        self.isBusy = isBusy
         self.replica = replica
         self.calls = calls
         self.dependencies = dependencies
@@ -150,7 +153,7 @@ final class CatchUp {
     private func compare(with peer: MemberIndex) {
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
-            mode: .copy(bytesPerSecond: bytesPerSecond)
+            mode: .copy(bytesPerSecond: bytesPerSecond, isBusy: isBusy)
         ) { [self] in ended($0, with: peer) }
         session.passesFences = fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
         sessionStartNanoseconds = clock.monotonicNanoseconds

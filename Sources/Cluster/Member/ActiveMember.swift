@@ -179,7 +179,9 @@ extension ActiveMember {
         catchUp?.cancel()
         (catchUp, progressPoll) = (nil, nil)
         guard record.next != nil else { return }
-        catchUp = CatchUp(replica: replica, calls: router, dependencies: dependencies, allHaveRecord: allHaveRecord)
+        catchUp = CatchUp(
+            replica: replica, calls: router, dependencies: dependencies,
+            isBusy: { [activity] in activity.isBusy }, allHaveRecord: allHaveRecord)
         progressPoll = CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 

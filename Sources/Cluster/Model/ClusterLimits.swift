@@ -44,6 +44,10 @@ enum ChangeLimits {
     /// The burst allowance of the rate limit for copying partitions during a membership change. A node that has stayed
     /// below the limit may save up at most this many milliseconds' worth of bytes.
     static let copyBurstMilliseconds: UInt64 = 100
+    /// While clients are served, a node that has copied a page of rows pauses this many times as long as the page took.
+    /// The pause is limited, so that one stall of a disk does not stop the copying for long.
+    static let busyPausesPerPage: UInt64 = 3
+    static let longestBusyPauseMilliseconds: UInt64 = 500
     /// After a change of the members, a node removes the rows of partitions that it no longer holds. When it finds
     /// none, it looks again after this delay, because a late write may have stored one.
     static let releaseIntervalMilliseconds: UInt64 = 10_000
