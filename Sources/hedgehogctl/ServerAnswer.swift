@@ -169,6 +169,7 @@ struct ClusterStatus: ServerAnswer {
         let joining: [String]
         let leaving: [String]
         let failed: String?
+        let phase: String?
         let copying: [CopyingMember]?
         let waitingFor: String
         let paused: Bool?
@@ -234,6 +235,10 @@ struct ClusterStatus: ServerAnswer {
             let reason = change.waitingFor.isEmpty ? "" : ": " + change.waitingFor
             facts.append("change       \(parts.joined(separator: ", "))\(state)\(reason)")
             facts += (change.copying ?? []).map { "             \($0.text)" }
+            if let phase = change.phase {
+                let counts = phase == "learning" ? "count in no quorum" : "count in quorums"
+                facts.append("phase        \(phase): new replicas \(counts)")
+            }
             if let rate = change.bytesPerSecond {
                 facts.append("copy rate    " + (rate == 0 ? "no limit" : "\(sizeText(rate)) per second and member"))
             }

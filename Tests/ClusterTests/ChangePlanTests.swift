@@ -44,7 +44,7 @@ extension MemberGroup {
         #expect(plan.shares.map(\.before) == [16, 16, 16, 0])
 
         #expect(refusal(of: .add("node-4"), epoch: plan.epoch, at: 1, in: group) == nil)
-        try #require(group.run(until: { group.member(3).record?.epoch == 3 }, atMost: 20_000) != nil)
+        try #require(group.run(until: { group.member(3).record?.epoch == 4 }, atMost: 20_000) != nil)
         let record = try #require(group.member(3).record)
         #expect(plan.members == record.nodeIDs && plan.quorums == record.quorums)
         let held = record.memberIndexes.map { member in

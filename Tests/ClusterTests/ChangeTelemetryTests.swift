@@ -34,16 +34,18 @@ import Testing
         }
     }
 
-    @Test("The proposer reports both decisions of a change, and the new member reports what it has copied")
+    @Test("The proposer reports all decisions of a change, and the new member reports what it has copied")
     func decisionsAndCopies() throws {
         #expect(group.member(3).recordStatus == RecordStatus())
         #expect(group.request(.add("node-4"), at: 1) == nil)
-        try run(untilEpoch: 3, at: 3)
+        try run(untilEpoch: 4, at: 3)
         let decisions = group.nodes[0].tracer.decisions
-        #expect(decisions.map(\.epoch) == [2, 3] && decisions.allSatisfy { $0.outcome == .decided && $0.ballots == 1 })
-        #expect(group.nodes.map { $0.observer.events.count { $0 == .decided(.decided) } } == [2, 0, 0, 0])
+        #expect(decisions.map(\.epoch) == [2, 3, 4])
+        #expect(decisions.allSatisfy { $0.outcome == .decided && $0.ballots == 1 })
+        #expect(group.nodes.map { $0.observer.events.count { $0 == .decided(.decided) } } == [3, 0, 0, 0])
         let copies = group.nodes[3].tracer.copies
-        #expect(Set(copies.map(\.source)) == [0, 1, 2] && copies.allSatisfy { $0.epoch == 2 })
+        #expect(copies.filter { $0.epoch == 2 }.map(\.source) == [0])
+        #expect(Set(copies.filter { $0.epoch == 3 }.map(\.source)) == [0, 1, 2])
         #expect(copies.map(\.items).reduce(0, +) == group.nodes[3].store.state.items.count)
     }
 
@@ -99,7 +101,7 @@ import Testing
         let unreleased = { (0..<4).map { Int(group.member($0).recordStatus.unreleasedRows) } }
         let stored = { group.nodes.map(\.store.state.items.count) }
         #expect(group.request(.add("node-4"), at: 0) == nil)
-        for index in 0..<4 { try run(untilEpoch: 3, at: index) }
+        for index in 0..<4 { try run(untilEpoch: 4, at: index) }
         let (reported, before) = (unreleased(), stored())
         group.run(milliseconds: 30_000)
         #expect(reported == zip(before, stored()).map { $0 - $1 } && reported != [0, 0, 0, 0])
@@ -111,7 +113,11 @@ import Testing
         let first = group.member(0).record
         #expect(group.request(.replace("node-3", with: "node-4"), at: 0) == nil)
         group.run(milliseconds: 10_000)
-        let expected = ["node-4 is joining, node-3 is leaving", "node-4 has joined, node-3 has left"]
+        let expected = [
+            "node-4 is joining, node-3 is leaving; new replicas count in no quorum",
+            "node-4 is joining, node-3 is leaving; new replicas now count in quorums",
+            "node-4 has joined, node-3 has left",
+        ]
         #expect(summaries(of: 1, after: first) == expected && summaries(of: 3, after: nil) == expected)
     }
 

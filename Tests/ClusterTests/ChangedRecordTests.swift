@@ -68,7 +68,7 @@ import Testing
         let changing = adding(to: first)
         let removing = first.removing(0, replicas: 3, stores: \.storeID)
         let records = [changing, removing] + [changing, removing].map { $0.ending(cancelled: false, stores: \.storeID) }
-        for record in records {
+        for record in records + [changing.inFirstPhase] {
             #expect(ClusterRecord(decoding: record.encoded) == record)
             #expect(StoredRecord(decoding: StoredRecord.bootstrapped(record).encoded) == .bootstrapped(record))
         }
@@ -79,7 +79,7 @@ import Testing
         let encoded = adding(to: first).encoded
         for length in encoded.indices { #expect(ClusterRecord(decoding: Array(encoded[..<length])) == nil) }
         #expect(ClusterRecord(decoding: encoded + [0]) == nil)
-        for (offset, byte) in [(1, 4), (30, 1), (31, 1)] as [(Int, UInt8)] {
+        for (offset, byte) in [(1, 4), (30, 3), (31, 1)] as [(Int, UInt8)] {
             var other = encoded
             other[offset] = byte
             #expect(ClusterRecord(decoding: other) == nil, "byte \(offset)")

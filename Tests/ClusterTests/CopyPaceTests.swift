@@ -29,7 +29,7 @@ import Testing
     }
 
     private func ends(within milliseconds: UInt64) -> Bool {
-        group.run(until: { group.records.allSatisfy { $0?.epoch == 3 } }, atMost: milliseconds) != nil
+        group.run(until: { group.records.allSatisfy { $0?.epoch == 4 } }, atMost: milliseconds) != nil
     }
 
     @Test("A change that one member pauses copies nothing until another one resumes it")

@@ -66,14 +66,17 @@ import Testing
         #expect(group.write("a", at: 0)?.version != nil)
     }
 
-    @Test("A second node counts in quorums without waiting for its next heartbeat")
+    @Test("No write fails while a second node joins, also if that node sends heartbeats rarely")
     func secondNodeCountsAtOnce() throws {
         let group = try MemberGroup.bootstrapped(1)
         let beatsRarely = { (settings: inout MemberSettings) in settings.heartbeatIntervalMilliseconds = 4_000 }
         try addCandidate(to: group, beatsRarely)
         #expect(group.request(.add("node-2"), at: 0) == nil)
-        try #require(group.run(until: { group.member(0).record?.next != nil }, atMost: 500) != nil)
-        #expect(group.write("a", at: 0)?.version != nil)
+        for _ in 0..<100 {
+            group.run(milliseconds: 100)
+            #expect(group.write("a", at: 0)?.version != nil)
+        }
+        #expect(group.member(0).record?.epoch == 4)
     }
 
     @Test("A node that the members cannot reach is not added")

@@ -92,7 +92,7 @@ import Testing
         try group.start(new)
         group.run(milliseconds: 3_000)
         #expect(group.request(.add("node-5"), at: 1) == nil)
-        try #require(group.run(until: { group.member(4).record?.epoch == 3 }, atMost: 20_000) != nil)
+        try #require(group.run(until: { group.member(4).record?.epoch == 4 }, atMost: 20_000) != nil)
         #expect(new.store.state.items.count == 30, "the only member of the third zone holds every partition")
         for number in 0..<30 { #expect(group.read("k\(number)", at: 4) == "\(number)") }
 

@@ -7,6 +7,9 @@
 /// compared with all its current replicas, because an eventually consistent write may be on only one. A failed member
 /// that is being removed is skipped while it does not answer: every acknowledged strong write is on another replica,
 /// too.
+///
+/// Under a learning record, the node only copies each of its new partitions from one replica. That proves nothing, but
+/// leaves little to copy under the joint record, which has a `CatchUp` of its own.
 final class CatchUp {
     private let replica: Replica
     private unowned let calls: any PeerCalls
@@ -17,6 +20,7 @@ final class CatchUp {
     private let allHaveRecord: () -> Bool
     private let partitions: [PartitionID]
     private let epoch: UInt32
+    private let isLearning: Bool
     private let isBusy: () -> Bool
     /// For each partition, the replicas from which this node has finished copying during the membership change, each
     /// with the timestamp up to which that replica had purged tombstones. This node must copy from every replica that
@@ -27,6 +31,8 @@ final class CatchUp {
     /// anti-entropy sessions have copied (`copied`). Both serve to show operators the progress.
     private let newPartitions: [PartitionID]
     private var copied = CopyProgress()
+    /// How far the node had got under the earlier records of the same change.
+    private let earlier: CopyProgress
     private var beganAt: UInt64?
     /// The most bytes per second that this node copies now; 0 if there is no limit.
     private var bytesPerSecond: Int
@@ -45,9 +51,10 @@ final class CatchUp {
     private(set) var problem: String? = "waiting until all members have the new cluster record"
 
     init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies,
+        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, after earlier: CopyProgress,
         isBusy: @escaping () -> Bool, allHaveRecord: @escaping () -> Bool
     ) {
+        self.earlier = earlier
         self.isBusy = isBusy
         self.replica = replica
         self.calls = calls
@@ -57,17 +64,19 @@ final class CatchUp {
         bytesPerSecond = dependencies.settings.copiedBytesPerSecond
         let roster = calls.roster
         epoch = roster.record.epoch
-        partitions = roster.record.partitionIDs.filter { partition in
+        isLearning = roster.record.isLearning
+        let future = roster.record.partitionIDs.filter { partition in
             guard let own = roster.selfIndex else { return false }
             return roster.nextPreferenceList(partition: partition)?.contains(own) ?? false
         }
-        newPartitions = partitions.filter { partition in
+        newPartitions = future.filter { partition in
             !roster.preferenceList(partition: partition).contains { $0 == roster.selfIndex }
         }
+        partitions = isLearning ? newPartitions : future
         if partitions.isEmpty { problem = nil }
         // A joining node that has lost its disk copies nothing until all operations have ended that may still count an
         // acknowledgement of the lost disk. Otherwise the copy could miss their writes.
-        if let own = roster.selfIndex, roster.record.members[own].storeID != roster.storeID(of: own) {
+        if !isLearning, let own = roster.selfIndex, roster.record.members[own].storeID != roster.storeID(of: own) {
             nextAt = clock.monotonicMilliseconds + OperationTimeouts(roster, dependencies).allEndMilliseconds
         }
     }
@@ -90,11 +99,12 @@ final class CatchUp {
         var progress = copied
         let running = session?.outcome
         progress.partitions = newPartitions.count
-        progress.copiedPartitions = newPartitions.count { compared[$0] != nil || running?.inSync[$0] != nil }
-        progress.items += UInt64(running?.pulled ?? 0)
-        progress.bytes += UInt64(running?.pulledBytes ?? 0)
+        progress.copiedPartitions = max(
+            earlier.copiedPartitions, newPartitions.count { compared[$0] != nil || running?.inSync[$0] != nil })
+        progress.items += earlier.items + UInt64(running?.pulled ?? 0)
+        progress.bytes += earlier.bytes + UInt64(running?.pulledBytes ?? 0)
         let end = heldSince ?? clock.monotonicMilliseconds
-        progress.milliseconds = beganAt.map { end.subtractingToZero($0 + heldMilliseconds) } ?? 0
+        progress.milliseconds = earlier.milliseconds + end.subtractingToZero((beganAt ?? end) + heldMilliseconds)
         return progress
     }
 
@@ -111,7 +121,10 @@ final class CatchUp {
         nextAt = now + ChangeLimits.againMilliseconds
         guard allHaveRecord() || PlantedFault.sourceAtOldEpoch.isPlanted else { return }
         let lacking = Set(partitions.flatMap(lackingSources))
-        guard !lacking.isEmpty else { return adoptMarks() }
+        guard !lacking.isEmpty else {
+            if isLearning { problem = nil } else { adoptMarks() }
+            return
+        }
         let peers = lacking.filter { calls.roster.liveness(of: $0).answersReads }.sorted()
         guard let peer = peers.first(where: { $0 > lastPeer }) ?? peers.first else {
             let names = lacking.sorted().map { calls.roster.record.members[$0].nodeID.description }
@@ -121,7 +134,7 @@ final class CatchUp {
         if beganAt == nil { problem = "copying its partitions" }
         let began = beganAt ?? now
         beganAt = began
-        guard needsSettledFences else { return compare(with: peer) }
+        guard needsSettledFences, !isLearning else { return compare(with: peer) }
         isSettling = true
         calls.call(
             peer, .settleFences(olderThanMilliseconds: UInt32(clamping: now - began)), over: .bulk, trace: .none,
@@ -165,7 +178,7 @@ final class CatchUp {
     /// change.
     private func lackingSources(of partition: PartitionID) -> [MemberIndex] {
         let roster = calls.roster
-        if PlantedFault.copiedFromOneReplica.isPlanted, compared[partition] != nil { return [] }
+        if isLearning || PlantedFault.copiedFromOneReplica.isPlanted, compared[partition] != nil { return [] }
         return roster.preferenceList(partition: partition).filter { member in
             if PlantedFault.leavingCopyUndrained.isPlanted, roster.record.next?.members.contains(member) == true,
                 roster.nextPreferenceList(partition: partition)?.contains(member) == false { return false }
@@ -185,7 +198,8 @@ final class CatchUp {
                 startNanoseconds: sessionStartNanoseconds))
         for (partition, mark) in outcome.inSync { compared[partition, default: [:]][peer] = mark }
         let done = partitions.count { lackingSources(of: $0).isEmpty }
-        problem = "\(done) of \(partitions.count) partitions are copied"
+        let verb = earlier.copiedPartitions > 0 ? "compared again" : "copied"
+        problem = "\(done) of \(partitions.count) partitions are \(verb)"
         if let failure = outcome.failure {
             problem? += "; \(calls.roster.record.members[peer].nodeID): \(failure)"
         } else if !outcome.isPartial {

@@ -131,8 +131,17 @@ final class ChangeAgreement {
                 collectAcceptances(of: accepted)
             }
         } else if record.next != nil, isProposer {
-            propose(record.ending(cancelled: false, stores: membership.storeID), completion: noteProblem)
+            propose(nextStep, completion: noteProblem)
         }
+    }
+
+    /// The record that the running change needs next. A joint record goes back to learning if the joining node is dead.
+    /// [Otherwise: a second node dies while it joins, and all strong operations fail until an operator steps in.]
+    private var nextStep: ClusterRecord {
+        let fallsBack = record.failedMember == nil && !PlantedFault.jointWithDeadNewcomer.isPlanted
+            && record.joiningMembers.contains { roster.liveness(of: $0) == .dead }
+        guard record.isLearning || fallsBack else { return record.ending(cancelled: false, stores: membership.storeID) }
+        return record.switchingPhase(stores: membership.storeID)
     }
 
     func answer(_ call: ChangeCall, of sender: MemberIndex, completion: @escaping (PeerAnswer) -> Void) {
@@ -185,7 +194,7 @@ extension ChangeAgreement {
         // The only member of a cluster can always cancel the addition of a second one, which may be dead.
         if record.current.members.count == 1, next.current == record.current, next.next == nil { return .stored }
         guard membership.ownIsConfirmed else { return .refused("not sure yet that its disk was not rolled back") }
-        guard next.current == record.next, !PlantedFault.changeEndsEarly.isPlanted, let why = unreadiness() else {
+        guard record.isAdvanced(by: next), !PlantedFault.changeEndsEarly.isPlanted, let why = unreadiness() else {
             return .stored
         }
         return .refused(why)
@@ -336,7 +345,7 @@ extension ChangeAgreement {
         let joining = try joiningMember(change.added)
         guard let leaving = change.removed else {
             guard let joining else { preconditionFailure("a change neither adds nor removes a member") }
-            return record.adding(joining, replicas: replicas, stores: stores)
+            return record.adding(joining, replicas: replicas, stores: stores).inFirstPhase
         }
         guard let member = record.index(of: leaving), record.current.members.contains(member) else {
             throw Refusal("\(leaving) is no member")
@@ -346,7 +355,8 @@ extension ChangeAgreement {
         }
         if failed != nil { try requireEnoughOthers(without: leaving) }
         return record.removing(
-            member, replacedBy: joining, hasFailed: failed != nil, replicas: replicas, stores: stores)
+            member, replacedBy: joining, hasFailed: failed != nil, replicas: replicas, stores: stores
+        ).inFirstPhase
     }
 
     private func joiningMember(_ nodeID: NodeID?) throws(Refusal) -> ClusterRecord.Member? {
@@ -390,12 +400,10 @@ extension ChangeAgreement {
     }
 
     /// Proposes the cluster configuration `next`. First asks the current members, and any node whose join `next`
-    /// completes, whether they are ready for the change. If all are, this member accepts `next`, and then asks the
+    /// advances, whether they are ready for the change. If all are, this member accepts `next`, and then asks the
     /// other current members until all have accepted it.
     private func propose(_ next: ClusterRecord, completion: @escaping (PeerAnswer) -> Void) {
-        let joining = record.memberIndexes.filter { member in
-            !record.current.members.contains(member) && next.current.members.contains(member)
-        }
+        let joining = record.isAdvanced(by: next) ? record.joiningMembers : []
         ask(acceptors(of: next) + joining, .prepare(next)) { [self] answers in
             guard next.previousHash == roster.recordHash else {
                 return completion(.refused("the members have just changed; try again"))

@@ -1,6 +1,8 @@
 /// The progress of adding, removing or replacing a cluster member, as shown to operators.
 package struct ChangeStatus: Sendable {
     package let change: ClusterRecord.Change
+    /// Whether the new replicas only copy their partitions, and count in no quorum yet.
+    package let isLearning: Bool
     /// How long the membership change has been in progress on this node, in milliseconds.
     package let ageMilliseconds: UInt64
     /// Why the membership change is not finished; nil if this node knows of nothing that holds it up.

@@ -8,6 +8,11 @@ extension ClusterRecord {
         if let ended, let old = ended.change { parts.append(Self.end(of: old, isComplete: ended.next == current)) }
         if let change, let next {
             parts.append(change.summary)
+            if isLearning {
+                parts.append("new replicas count in no quorum")
+            } else if previous?.continues(in: self) == true {
+                parts.append("new replicas now count in quorums")
+            }
             if let failed = change.failed { parts.append("\(failed) has failed for good") }
             if next.quorums != quorums { parts.append("\(quorums.summary) will become \(next.quorums.summary)") }
         } else if let ended, ended.quorums != quorums {

@@ -3,8 +3,8 @@
 package struct CopyPace: Equatable, Sendable {
     package static let maximumBytesPerSecond = 1 << 40
 
-    /// The epoch of the cluster record that began the change.
-    let epoch: UInt32
+    /// The epoch of the cluster record under which the settings apply.
+    fileprivate(set) var epoch: UInt32
     package internal(set) var isPaused = false
     /// The cluster time of the last command to pause or resume, in milliseconds; 0 if there was none.
     var pauseSetAt: UInt64 = 0
@@ -53,10 +53,15 @@ final class PaceGossip {
         self.dependencies = dependencies
     }
 
-    /// The pace under the present cluster record. Each new record begins without a pause and without a rate.
+    /// The pace under the present cluster record. Each new change begins without a pause and without a rate.
     private(set) var pace: CopyPace {
         get { latest.epoch == calls.roster.record.epoch ? latest : CopyPace(epoch: calls.roster.record.epoch) }
         set { latest = newValue }
+    }
+
+    /// Carries the pace over to a new record that continues the change of the previous one.
+    func keepPace() {
+        if latest.epoch + 1 == calls.roster.record.epoch { latest.epoch += 1 }
     }
 
     func merge(_ other: CopyPace) { pace.merge(other) }

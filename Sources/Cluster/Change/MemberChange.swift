@@ -133,7 +133,7 @@ extension ClusterRecord {
     /// A failed member keeps its recorded id, because it is not asked whether it has recovered. [Otherwise: it returns
     /// with an empty disk, and its removal is cancelled. After a restart it finds its disk listed, skips the rest of
     /// its recovery, and answers quorum reads.]
-    private func following(
+    func following(
         members: [Member], current: MemberSet, next: MemberSet?, replicas: Int, stores: (Member) -> StoreID
     ) -> ClusterRecord {
         let listed = members.enumerated().map { index, member in

@@ -184,6 +184,7 @@ extension BulkWrite {
         if writes.isEmpty { room?.leaveAll() }
         let areAllAcknowledged = areAllAcknowledged && !writes.isEmpty
         if areAllAcknowledged { context.services.acknowledgedWrites.note(writes) }
+        if areAllAcknowledged, context.roster.record.isLearning { context.forward(writes, toLearnersOf: replicas) }
         let answers = (0..<max(items.count, writes.count)).map { index in
             if areAllAcknowledged || index < writes.count && isAcknowledged(index) {
                 if !areAllAcknowledged { context.services.acknowledgedWrites.note(writes[index].place) }
@@ -325,7 +326,8 @@ extension Coordinator {
         }
         var groups: [[MemberIndex]: [Int]] = [:]
         for (index, item) in items.enumerated() {
-            groups[replicas(of: item.key, in: table).members.sorted(), default: []].append(index)
+            let replicas = replicas(of: item.key, in: table)
+            groups[replicas.members.sorted() + replicas.learners, default: []].append(index)
         }
         return groups.values.sorted { $0[0] < $1[0] }
     }

@@ -15,6 +15,9 @@ struct ReplicaSet {
     /// The preference list of the key's partition: N members, the primary first.
     var members: [MemberIndex] { replicas.members }
 
+    /// The future replicas that count in no quorum yet.
+    var learners: [MemberIndex] { replicas.learners }
+
     var tableID: TableID { table.id }
     var place: RowPlace { RowPlace(table: table.id, key: key) }
 

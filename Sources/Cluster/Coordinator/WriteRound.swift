@@ -184,6 +184,7 @@ final class WriteRound {
     private func finishIfAcknowledged() {
         guard replicas.isQuorum(quorum, where: holdsItem), awaited == nil else { return }
         context.note(.quorumReached(acks: acks, required: replicas.size(of: quorum)))
+        if !isRepair, !replicas.learners.isEmpty { context.forward(item, toLearnersOf: replicas) }
         finish(.acknowledged)
     }
 

@@ -156,7 +156,9 @@ extension ActiveMember {
     /// Switches this node to a new cluster configuration after a membership change. Running operations restart with the
     /// new members.
     func replaceRecord(by record: ClusterRecord, ranked: PartitionRankings?) {
+        let continuesChange = self.record.continues(in: record)
         roster.replaceRecord(by: record, ranked: ranked)
+        if continuesChange { paceGossip.keepPace() }
         links.membersChanged()
         coordinator.services.admission.membersChanged()
         antiEntropy.membersChanged()
@@ -166,23 +168,25 @@ extension ActiveMember {
         if let recovery = policy.recovery, recovery.phase != .complete {
             recover(afterRollback: recovery.isAfterRollback)
         }
-        useRecord()
+        useRecord(continuesChange: continuesChange)
         scheduler.membersChanged()
     }
 
-    private func useRecord() {
+    /// If `continuesChange`, the progress that operators see goes on from that under the previous record.
+    private func useRecord(continuesChange: Bool = false) {
         if replica.recentWrites == nil, record.memberIndexes.count > 1 {
             replica.recentWrites = RecentWrites(
                 clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         }
         if PlantedFault.readyOfOlderJoint.isPlanted, catchUp != nil, isReadyForChange { return }
+        let (progress, poll) = continuesChange ? (copyProgress, progressPoll) : (CopyProgress(), nil)
         catchUp?.cancel()
         (catchUp, progressPoll) = (nil, nil)
         guard record.next != nil else { return }
         catchUp = CatchUp(
-            replica: replica, calls: router, dependencies: dependencies,
+            replica: replica, calls: router, dependencies: dependencies, after: progress,
             isBusy: { [activity] in activity.isBusy }, allHaveRecord: allHaveRecord)
-        progressPoll = CopyProgressPoll(calls: router, dependencies: dependencies)
+        progressPoll = poll ?? CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 
     /// Sets the callbacks that the consensus on membership changes needs. `candidate` looks up a node that asks to

@@ -65,8 +65,8 @@ package final class ClusterNode {
         bootstrap.onBootstrapped = { [unowned self] in
             self.activate($0, isNew: $1, recovery: recovery, accepted: accepted)
             if $0.previousHash != 0 { observer.noted(.changed($0)) }
-            // A joining node counts in no quorum until a member has answered its heartbeat, and the strong operations
-            // of a single member need the second node. So it does not wait for the next heartbeat interval.
+            // A joining node counts in no quorum until a member has answered its heartbeat, and under a joint record a
+            // single member needs the second node. So it does not wait for the next heartbeat interval.
             if $0.next != nil { self.gossip.spreadRecord() }
         }
         bootstrap.onChanged = { [unowned self] in self.replaceRecord(by: $0) }
@@ -404,8 +404,8 @@ extension ClusterNode {
         var progress = poll.known
         if let own = active.roster.selfIndex { progress[own] = active.copyProgress }
         return ChangeStatus(
-            change: change, ageMilliseconds: poll.ageMilliseconds, problem: active.changeProblem,
-            ownProgress: active.copyProgress, isReady: active.isReadyForChange,
+            change: change, isLearning: record.isLearning, ageMilliseconds: poll.ageMilliseconds,
+            problem: active.changeProblem, ownProgress: active.copyProgress, isReady: active.isReadyForChange,
             copies: progress.filter { $0.value.partitions > 0 }.sorted { $0.key < $1.key }
                 .map { (record.members[$0.key].nodeID, $0.value) },
             pace: active.paceGossip.pace)

@@ -68,7 +68,8 @@ final class MemberRoster: Roster {
         if let known = shared[member] { return known }
         guard let selfIndex else { return [] }
         let both = record.partitionIDs.filter { partition in
-            let members = replicas(of: partition).members
+            let replicas = replicas(of: partition)
+            let members = replicas.members + replicas.learners
             return members.contains(selfIndex) && members.contains(member)
         }
         shared[member] = both

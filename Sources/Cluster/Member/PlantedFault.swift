@@ -55,6 +55,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case readyOfOlderJoint = "ready-of-an-older-joint"
     case readyOfLostStore = "ready-of-a-lost-store"
     case learnerCounted = "learner-counted"
+    case learningInQuorums = "learning-in-quorums"
+    case jointWithDeadNewcomer = "joint-with-dead-newcomer"
     case eventualReadAtLearner = "eventual-read-at-learner"
     case returningCopyKeepsPurgedRows = "returning-copy-keeps-purged-rows"
     case markAdoptedBeforeRows = "mark-adopted-before-rows"

@@ -14,11 +14,12 @@ enum CatalogQuorum {
 
 extension ClusterRecord {
     /// Whether the members for which `isCounted` is true are enough for a quorum of the given kind, such as a majority.
-    /// While the members change, they must be enough among the current ones and among the next ones.
+    /// While the members change, they must be enough among the current ones and among the next ones, unless
+    /// those are still learning.
     func isQuorum(_ quorum: CatalogQuorum, where isCounted: (MemberIndex) -> Bool) -> Bool {
         guard current.isQuorum(quorum, where: isCounted) else { return false }
         // Every table is known to a majority of the current members, so a recovering node need not ask those that join.
-        return quorum == .complete || next?.isQuorum(quorum, where: isCounted) ?? true
+        return quorum == .complete || isLearning || next?.isQuorum(quorum, where: isCounted) ?? true
     }
 
     /// Returns how many of the current members form `quorum` for reading or changing the table catalog, for example 3

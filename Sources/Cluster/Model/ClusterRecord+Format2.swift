@@ -4,12 +4,12 @@ internal import Base
 // big-endian. A text is stored as its length (1) and its UTF-8 bytes.
 //
 //   format (1), level (1, now 3), cluster id (16), epoch (4), hash of the record before (8),
-//   phase (1: 0 stable, 2 the members are changing), flags (1), change id (16), wanted N (2), partitions (4),
+//   phase (1: 0 stable, 1 learning, 2 joint), flags (1), change id (16), wanted N (2), partitions (4),
 //   gc-grace ms (8), hint-window ms (8), operation timeout ms (4), next free index (2),
 //   number of members (2), then for each, in ascending order of the indexes: index (2), flags (1), seat (text),
 //     node id (text), zone (text), store id (16)
 //   current members: N (2), R (2), W (2), number of members (2), then the index of each (2), ascending
-//   next members, only in phase 2: the same
+//   next members, unless the phase is 0: the same
 //
 // Bit 0 of a member's flags marks the one that is being removed because it has failed for good.
 //
@@ -21,7 +21,8 @@ extension ClusterRecord {
     static let formatAfterChange: UInt8 = 2
     private static let level: UInt8 = 3
     private static let stable: UInt8 = 0
-    private static let changing: UInt8 = 2
+    private static let learning: UInt8 = 1
+    private static let joint: UInt8 = 2
     private static let changeIDBytes = 16
 
     var encodedAfterChange: [UInt8] {
@@ -29,7 +30,7 @@ extension ClusterRecord {
         clusterID.append(to: &bytes)
         bytes.appendBigEndian(epoch)
         bytes.appendBigEndian(previousHash)
-        bytes.append(next == nil ? Self.stable : Self.changing)
+        bytes.append(next == nil ? Self.stable : isLearning ? Self.learning : Self.joint)
         bytes.append(0)
         bytes.append(contentsOf: [UInt8](repeating: 0, count: Self.changeIDBytes))
         bytes.appendBigEndian(UInt16(wantedReplicas))
@@ -63,7 +64,7 @@ extension ClusterRecord {
         guard reader.integer(UInt8.self) == Self.formatAfterChange, reader.integer(UInt8.self) == Self.level,
             let clusterID = ClusterID(reading: &reader), let epoch = reader.integer(UInt32.self), epoch > 1,
             let previousHash = reader.integer(UInt64.self), previousHash != 0,
-            let phase = reader.integer(UInt8.self), [Self.stable, Self.changing].contains(phase),
+            let phase = reader.integer(UInt8.self), [Self.stable, Self.learning, Self.joint].contains(phase),
             reader.integer(UInt8.self) == 0,
             let changeID = reader.take(Self.changeIDBytes), changeID.allSatisfy({ $0 == 0 }),
             let wanted = reader.integer(UInt16.self), wanted > 0,
@@ -74,7 +75,7 @@ extension ClusterRecord {
             let current = MemberSet(reading: &reader)
         else { return nil }
         var next: MemberSet?
-        if phase == Self.changing {
+        if phase != Self.stable {
             next = MemberSet(reading: &reader)
             guard next != nil else { return nil }
         }
@@ -82,12 +83,13 @@ extension ClusterRecord {
             clusterID: clusterID, epoch: epoch, members: members.all, current: current, next: next,
             wantedReplicas: Int(wanted), partitions: Int(partitions), gcGraceMilliseconds: gcGrace,
             hintWindowMilliseconds: hintWindow, previousHash: previousHash)
+        isLearning = phase == Self.learning
         guard reader.isAtEnd, memberIndexes == members.listed, Set(nodeIDs).count == memberIndexes.count,
             memberIndexes.count(where: { self.members[$0].hasFailed }) <= 1
         else { return nil }
         // A cluster configuration may mark a member as permanently failed only while that member is being removed.
         if let failedMember {
-            guard current.members.contains(failedMember), let next, !next.members.contains(failedMember)
+            guard current.members.contains(failedMember), let next, !next.members.contains(failedMember), !isLearning
             else { return nil }
         }
     }

@@ -43,8 +43,11 @@ package struct ClusterRecord: Equatable, Sendable {
     /// The members that hold the partitions. During a membership change, these are the members from before the change.
     package let current: MemberSet
     /// The members that will hold the partitions after the running membership change; nil if none is running. During
-    /// the change, reads and writes need a quorum in both `current` and `next`.
+    /// the change, reads and writes need a quorum in both `current` and `next`, unless the record `isLearning`.
     package let next: MemberSet?
+    /// Whether the replicas that are new in `next` are learners: they copy their partitions and count in no quorum. A
+    /// node joins in this phase, so that its failure costs nothing while it copies.
+    package internal(set) var isLearning = false
     /// The indexes of all members of the cluster, in ascending order. During a change of the members, those that are
     /// joining and those that are leaving are included.
     package let memberIndexes: [MemberIndex]

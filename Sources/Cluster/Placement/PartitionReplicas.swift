@@ -25,18 +25,21 @@ enum Quorum {
 ///
 /// While the members of the cluster change, a partition has two preference lists: the current one and the future one.
 /// Writes go to the replicas of both, and an operation needs a quorum in each list. A replica that is in both lists
-/// counts in both.
+/// counts in both. While the record is learning, operations use the current list alone.
 struct PartitionReplicas: Sendable {
     /// The members that receive the partition's writes: its preference list, with the primary first. During a
     /// membership change, the partition's future replicas are included too.
     let members: [MemberIndex]
+    /// The future replicas that only receive a copy of each write after it was acknowledged. They are not `members`.
+    let learners: [MemberIndex]
     private let current: [MemberIndex]
     private let quorums: Quorums
     private let next: [MemberIndex]
     /// N, R and W after the change of the members that is under way; nil while there is none.
     private let nextQuorums: Quorums?
 
-    init(members: [MemberIndex], quorums: Quorums) {
+    init(members: [MemberIndex], quorums: Quorums, learners: [MemberIndex] = []) {
+        self.learners = learners
         (self.members, current, self.quorums) = (members, members, quorums)
         (next, nextQuorums) = ([], nil)
     }
@@ -44,6 +47,7 @@ struct PartitionReplicas: Sendable {
     /// Describes which members hold a partition during a change of the members: `current` now, and `next` after it.
     init(current: [MemberIndex], quorums: Quorums, next: [MemberIndex], nextQuorums: Quorums) {
         members = current + next.filter { !current.contains($0) }
+        learners = []
         self.current = current
         self.quorums = quorums
         self.next = next
@@ -104,6 +108,10 @@ extension Roster {
         let current = preferenceList(partition: partition)
         guard let next = record.next, let list = nextPreferenceList(partition: partition) else {
             return PartitionReplicas(members: current, quorums: record.quorums)
+        }
+        if record.isLearning, !PlantedFault.learningInQuorums.isPlanted {
+            let learners = list.filter { !current.contains($0) }
+            return PartitionReplicas(members: current, quorums: record.quorums, learners: learners)
         }
         return PartitionReplicas(
             current: current, quorums: record.quorums, next: list, nextQuorums: next.quorums)

@@ -140,6 +140,7 @@ extension JSONWriter {
         guard let status else { return null() }
         object {
             $0.members(of: status.change)
+            $0.member("phase", status.isLearning ? "learning" : "joint")
             $0.member("age_seconds", status.ageMilliseconds / 1_000)
             $0.member("paused", status.pace.isPaused)
             if let rate = status.pace.bytesPerSecond { $0.member("bytes_per_second", rate) }

@@ -28,6 +28,7 @@ extension MetricSamples {
     mutating func change(_ status: ChangeStatus?) {
         gauge(.changeUnderWay, "copying", value: status?.isReady == false ? 1 : 0)
         gauge(.changeUnderWay, "ready", value: status?.isReady == true ? 1 : 0)
+        gauge(.changeJoint, value: status?.isLearning == false ? 1 : 0)
         let age = min(status?.ageMilliseconds ?? 0, Self.maximumAgeMilliseconds)
         gauge(.changeAge, value: Int64(age) * 1_000_000)
         let progress = status?.ownProgress ?? CopyProgress()

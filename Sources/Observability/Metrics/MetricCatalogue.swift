@@ -36,7 +36,7 @@ extension MetricFamily {
         settled, concluded, writesThroughFence, versionConflicts,
     ]
     private static let members = [
-        changeUnderWay, changeAge, changePartitions, changeItems, changeBytes, releasedRows,
+        changeUnderWay, changeJoint, changeAge, changePartitions, changeItems, changeBytes, releasedRows,
         clusterMembers, clusterNodeUp, partitions, ready, tables, clockAhead, clockSkews, peerClockOffset,
         peerWaitingBytes, peerBytesInFlight,
     ]
@@ -356,6 +356,9 @@ extension MetricFamily {
         "1 while the members of the cluster change: copying while this node copies partitions, ready when it waits for "
             + "others.",
         labels: ["phase"])
+    package static let changeJoint = gauge(
+        "hedgehog_change_joint",
+        "1 while operations need quorums of both the current and the next members; 0 while new replicas only learn.")
     package static let changeAge = gauge(
         "hedgehog_change_age_seconds",
         "How long this node has known the change of the members that is under way; 0 without one.", unit: .seconds)

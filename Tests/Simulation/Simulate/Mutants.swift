@@ -36,6 +36,8 @@ struct Mutants {
         .readyOfOlderJoint: .changeRepeatedAfterCancel,
         .readyOfLostStore: .diskLostWhenReady,
         .learnerCounted: .readAtFutureReplica,
+        .learningInQuorums: .learnerDies,
+        .jointWithDeadNewcomer: .newcomerDiesInJoint,
         .eventualReadAtLearner: .readAtFutureReplica,
         .returningCopyKeepsPurgedRows: .partitionReturns,
         .markAdoptedBeforeRows: .partitionReturns,

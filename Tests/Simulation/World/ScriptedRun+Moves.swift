@@ -168,14 +168,14 @@ extension ScriptedRun {
         let new = nodes[3]
         putEverywhere("old", item)
         begin(.add(new.id), at: nodes[0])
-        wait(until: "the node is joining") { new.member?.record != nil }
+        wait(until: "the node counts in quorums") { new.member?.changeStatus?.isLearning == false }
         network.holds = \.asksToAccept
         wait(until: "the end of the change is proposed") { !network.held.isEmpty }
         replaceDisk(of: new)
         wait(until: "the node is joining again") { new.member?.record != nil }
         network.holds = nil
         network.release()
-        wait(until: "the node has joined") { isStable(new, epoch: 3) }
+        wait(until: "the node has joined") { isStable(new, epoch: 4) }
         requireEventualRead(of: item, at: new, exists: true)
     }
 }
@@ -201,6 +201,29 @@ extension ScriptedRun {
         network.holds = { $0.from == removal.new.index && !$0.isHeartbeat }
         begin(.cancel, at: removal.proposer)
         waitForEnd(epoch: 3)
+    }
+
+    /// Tests that a single member goes on serving when the second node dies during its join: at once while that node is
+    /// learning, and otherwise as soon as it is taken for dead. [Otherwise: strong operations need both nodes.]
+    func killNewcomer(whileLearning: Bool) {
+        let (member, new) = (nodes[0], nodes[1])
+        putEverywhere("old", item)
+        network.holds = { whileLearning ? $0.isComparison : $0.asksToSettle }
+        begin(.add(new.id), at: member)
+        wait(until: "the node is joining") { new.member?.changeStatus?.isLearning == whileLearning }
+        new.kill()
+        network.holds = nil
+        if !whileLearning {
+            waitUntilDead(new, for: member)
+            run(milliseconds: 2_000)
+        }
+        let put = item.put("new", at: member)
+        wait(for: put)
+        guard case .done? = put.answer else { return checker.fail("a write fails because a joining node is dead") }
+        new.start()
+        waitForEnd(epoch: 4)
+        requireEventualRead(of: item, at: new, exists: true)
+        wait(for: item.get(at: new))
     }
 
     /// Tests that a future replica neither answers eventual reads nor counts among the current replicas. [Otherwise: it
@@ -236,7 +259,7 @@ extension ScriptedRun {
         if item.stored(on: returning) == nil { checker.fail("the former replica has removed its rows already") }
         requireScanWithoutItem(at: nodes[0])
         begin(.remove(guest.id), at: nodes[0])
-        wait(until: "the partition has returned") { isStable(returning, epoch: 5) }
+        wait(until: "the partition has returned") { isStable(returning, epoch: 6) }
         requireEventualRead(of: item, at: returning, exists: false)
         wait(for: otherItem.get(at: returning))
     }

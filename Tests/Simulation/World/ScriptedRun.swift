@@ -35,8 +35,6 @@ final class ScriptedRun {
 
     private func produce(_ situation: Situation) {
         switch situation {
-        case .overload, .changingMembers, .failedMembersRemoved, .editsWhileMembersChange, .twoOperators, .hotKey:
-            preconditionFailure("the requests of this situation are random")
         case .newestItemOnLeavingMember: removeMemberWithNewestItem()
         case .readByOutdatedMember: readAtOutdatedMember()
         case .membersRemoveEachOther: removeEachOther()
@@ -60,9 +58,18 @@ final class ScriptedRun {
         case .writeAtLeavingReplica: writeAtLeavingReplica()
         case .writeAtFutureReplica: writeAtFutureReplica()
         case .readAtFutureReplica: readAtFutureReplica()
+        case .learnerDies: killNewcomer(whileLearning: true)
+        case .newcomerDiesInJoint: killNewcomer(whileLearning: false)
         case .partitionReturns: returnPartition()
         case .longChange: prolongChange()
         case .otherMemberFailsDuringVote: failOtherMemberDuringVote()
+        default: produceAroundItems(situation)
+        }
+    }
+
+    /// Runs the scripts that test reads, writes and tables, and not the changes of the members themselves.
+    private func produceAroundItems(_ situation: Situation) {
+        switch situation {
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()
         case .damagedItemIsAsked: askForDamagedItem()
@@ -101,6 +108,7 @@ final class ScriptedRun {
         case .coordinatorDiesAfterEachRound: killCoordinatorAfterEachRound()
         case .readDuringPurge: readDuringPurge()
         case .editsInQuickSuccession: editInQuickSuccession()
+        default: preconditionFailure("the requests of \(situation) are random, or its script is not listed")
         }
     }
 

@@ -64,6 +64,10 @@ package enum Situation: String, CaseIterable, Sendable {
     case changeRepeatedAfterCancel = "change-repeated-after-cancel"
     /// Simulated situation: a joining node has reported that it is ready, and loses its disk before the change ends.
     case diskLostWhenReady = "disk-lost-when-ready"
+    /// Simulated situation: the second node of a cluster dies while it copies its partitions.
+    case learnerDies = "learner-dies"
+    /// Simulated situation: the second node of a cluster dies when it counts in quorums, before its join has ended.
+    case newcomerDiesInJoint = "newcomer-dies-in-joint"
     /// Simulated situation: an eventual write reaches only the leaving replica, after the others have copied from it.
     case writeAtLeavingReplica = "write-at-leaving-replica"
     /// Simulated situation: an eventual write reaches only a future replica, and the change is cancelled.
@@ -307,6 +311,7 @@ extension Scenario {
             .readAtFutureReplica, .partitionReturns, .longChange, .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
             configureMove(situation)
         case .removalOfEmptyDiskCancelled, .emptyDiskIsAskedToAccept, .promiseLostWithDisk: faults.losesDisks = true
+        case .learnerDies, .newcomerDiesInJoint: (members, joiningNodes, readQuorum, writeQuorum) = (1, 1, 1, 1)
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000

@@ -241,9 +241,10 @@ def changes(board):
         7,
         series(
             "Nodes by phase",
-            "copying: the node copies partitions; ready: it waits for other nodes.",
+            "copying: the node copies partitions; ready: it waits for other nodes; joint: its operations need quorums "
+            "of both member sets.",
             "short",
-            per("phase", "hedgehog_change_under_way{@}"),
+            [per("phase", "hedgehog_change_under_way{@}"), Target("sum(hedgehog_change_joint{@})", "joint")],
         ),
         series(
             "Copied items",
