@@ -233,7 +233,8 @@ struct ClusterStatus: ServerAnswer {
                 + change.leaving.map { $0 == change.failed ? "\($0) has failed and leaves" : "\($0) leaves" }
             let state = change.paused == true ? " (paused)" : ""
             let reason = change.waitingFor.isEmpty ? "" : ": " + change.waitingFor
-            facts.append("change       \(parts.joined(separator: ", "))\(state)\(reason)")
+            let subject = parts.isEmpty ? "the survivors of a rescue copy their rows" : parts.joined(separator: ", ")
+            facts.append("change       \(subject)\(state)\(reason)")
             facts += (change.copying ?? []).map { "             \($0.text)" }
             if let phase = change.phase {
                 let counts = phase == "learning" ? "count in no quorum" : "count in quorums"

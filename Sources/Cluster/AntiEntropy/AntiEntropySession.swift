@@ -167,6 +167,12 @@ final class AntiEntropySession {
 
     private func isCompared(_ partition: PartitionID) -> Bool {
         let roster = calls.roster
+        // During a rescue every survivor counts as a current replica of every partition. It copies only those that it
+        // keeps, because its disk may be too small for all.
+        if roster.record.isRescue, !currentReplicas.isEmpty {
+            let next = roster.nextPreferenceList(partition: partition) ?? []
+            return takesAll && next.contains { $0 == roster.selfIndex }
+        }
         return roster.record.next == nil
             || currentReplicas.allSatisfy(roster.preferenceList(partition: partition).contains)
     }

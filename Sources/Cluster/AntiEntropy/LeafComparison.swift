@@ -114,6 +114,8 @@ final class LeafComparison {
     }
 
     private func note(_ repair: Repair) {
+        // During a rescue the peer may not keep this partition. If it does, it fetches the row itself.
+        if case .push = repair, session.calls.roster.record.isRescue { return }
         let row = repair.row
         // A row below the peer's purge mark is never skipped as recently written, because this replica adopts that mark
         // after the comparison. [Otherwise: the filter of recent writes reports an old row by mistake. This replica

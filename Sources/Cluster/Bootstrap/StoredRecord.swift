@@ -49,4 +49,7 @@ extension ClusterRecord {
         guard case .bootstrapped(let record) = StoredRecord(decoding: bytes) else { return nil }
         self = record
     }
+
+    /// The bytes that a node stores on its disk when this cluster configuration is in effect.
+    package var stored: [UInt8] { StoredRecord.bootstrapped(self).encoded }
 }

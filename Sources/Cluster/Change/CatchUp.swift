@@ -70,7 +70,7 @@ final class CatchUp {
             return roster.nextPreferenceList(partition: partition)?.contains(own) ?? false
         }
         newPartitions = future.filter { partition in
-            !roster.preferenceList(partition: partition).contains { $0 == roster.selfIndex }
+            roster.record.isRescue || !roster.preferenceList(partition: partition).contains { $0 == roster.selfIndex }
         }
         partitions = isLearning ? newPartitions : future
         if partitions.isEmpty { problem = nil }

@@ -326,6 +326,11 @@ extension ChangeAgreement {
     /// be removed if that member is dead; otherwise nil.
     private func next(after change: MemberChange, failed: MemberIndex?) throws(Refusal) -> ClusterRecord {
         let stores = membership.storeID
+        guard !record.isRescue else {
+            throw Refusal(
+                "the survivors of a rescue are copying their rows, which cannot be undone; wait for the end. If one "
+                    + "of them is lost, stop the others and run `hedgehogdb rescue` again without it")
+        }
         guard change != .cancel else {
             guard record.next != nil else { throw Refusal("no change of the members is under way") }
             return record.ending(cancelled: true, stores: stores)
@@ -385,7 +390,7 @@ extension ChangeAgreement {
         guard record.current.members.count > 2 || PlantedFault.loneMemberDecides.isPlanted else {
             throw Refusal(
                 "\(dead) is dead, and a single other member cannot know whether it has failed or is only cut off: "
-                    + "\(advice), and it copies its items from the other member")
+                    + "\(advice), and it copies its items from the other member; \(ChangeRefusal.rescueAdvice)")
         }
     }
 }
@@ -513,7 +518,8 @@ extension ChangeAgreement {
         case .dead where !record.current.members.contains(member):
             return "\(text); start it again, or undo the change if it has failed for good: `hedgehogctl cancel-change`"
         case .dead where acceptors(of: next).count < record.current.members.count:
-            return "\(text); start it again, because only one failed member at a time can be removed"
+            return "\(text); start it again, because only one failed member at a time can be removed; "
+                + ChangeRefusal.rescueAdvice
         case .dead:
             return "\(text); start it again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
         case .suspect where isLeaving: return "\(text); if it stays down, it can be removed in some seconds"

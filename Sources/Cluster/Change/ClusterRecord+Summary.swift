@@ -25,7 +25,7 @@ extension ClusterRecord {
     private static func end(of change: Change, isComplete: Bool) -> String {
         guard isComplete else { return "the change is cancelled (\(change.summary))" }
         let events = change.joining.map { "\($0) has joined" } + change.leaving.map { "\($0) has left" }
-        return events.joined(separator: ", ")
+        return events.isEmpty ? "the rescue is complete" : events.joined(separator: ", ")
     }
 }
 

@@ -40,7 +40,8 @@ package struct ChangeRefusal: Error, Equatable, Sendable {
 extension ClusterRecord.Change {
     /// Names the change for operators, for example "node-4 is joining, node-3 is leaving".
     var summary: String {
-        (joining.map { "\($0) is joining" } + leaving.map { "\($0) is leaving" }).joined(separator: ", ")
+        if joining.isEmpty, leaving.isEmpty { return "the survivors of a rescue copy their rows" }
+        return (joining.map { "\($0) is joining" } + leaving.map { "\($0) is leaving" }).joined(separator: ", ")
     }
 }
 

@@ -273,6 +273,7 @@ extension ActiveMember {
             case .failure(let failure):
                 let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): start it "
                     + "again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
+                    + (roster.failedMember(removedBy: change) == nil ? "" : "; \(ChangeRefusal.rescueAdvice)")
                 completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
             }
         }

@@ -70,10 +70,14 @@ extension NodeServices {
         "recovering after a lost or rolled-back disk: this node stores writes and does not vote until it is in sync"
     private static let unconfirmed =
         "waiting for a peer to confirm that this disk was not rolled back; not voting yet"
+    private static let rescuing =
+        "the survivors of a rescue are copying their rows, so eventual reads, scans and counts may miss items; start "
+        + "all of them, and see `hedgehogctl cluster-status`"
 
     private var recoveryProblem: String? {
         if let recovery = member.recovery { return "\(Self.recovering): \(recovery.explanation)" }
         if member.isRecovering { return Self.recovering }
+        if member.record?.isRescue == true { return Self.rescuing }
         return member.isUnconfirmed ? Self.unconfirmed : nil
     }
 }

@@ -8,6 +8,8 @@ extension ClusterRecord {
         // `--bootstrap-expect`, the number of members of a new cluster, must match the stored number of members only
         // until the first membership change. Afterwards a different number is not an error.
         let expected = previousHash == 0 && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
+        // The flags are compared with the N, R and W that a rescue leads to, and not with its temporary ones.
+        let quorums = isRescue ? next?.quorums ?? self.quorums : self.quorums
         let given: [(Setting, stored: UInt64, given: UInt64, unit: String)] = [
             (.bootstrapExpect, UInt64(expected), UInt64(cluster.bootstrapExpect), ""),
             (.replicas, UInt64(quorums.replicas), UInt64(min(cluster.replicas, current.members.count)), ""),
