@@ -180,6 +180,9 @@ scrape-cost: ## size and time of the metrics page with many tables (TABLES=1000)
 restored-copies: ## data directories copied one after another and all restored serve again (ORDERS=6)
 	$(call system_test,ORDERS)
 
+rescue: ## the survivors of a cluster that has lost too many members become a new one, with all that they hold
+	$(call system_test)
+
 backup: ## back up a cluster under load, kill it, restore into clusters of other sizes (SIZES=1,3,5)
 	$(call system_test,SIZES)
 

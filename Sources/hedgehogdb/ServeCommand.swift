@@ -21,7 +21,7 @@ struct ServeCommand: ParsableCommand {
             over the file. Defaults are in parentheses.
             """,
         version: Build.version,
-        subcommands: [AdoptBackupCommand.self, AcceptLostWritesCommand.self])
+        subcommands: [AdoptBackupCommand.self, AcceptLostWritesCommand.self, RescueCommand.self])
 
     @Option(help: "Configuration file: a JSON object with any of these settings.")
     var config: String?

@@ -10,6 +10,7 @@ do {
     switch arguments.first {
     case AdoptBackupCommand.configuration.commandName: AdoptBackupCommand.main(Array(arguments.dropFirst()))
     case AcceptLostWritesCommand.configuration.commandName: AcceptLostWritesCommand.main(Array(arguments.dropFirst()))
+    case RescueCommand.configuration.commandName: RescueCommand.main(Array(arguments.dropFirst()))
     default: ServeCommand.main(arguments)
     }
 } catch {

@@ -70,6 +70,7 @@ TESTS = [
           Parameter("FORMAT", text, "", "the storage format of OLD, which names the archive")), setup=("faults",)),
     Test("restored-copies", "restored_copies", "directories copied one after another and all restored serve again",
          (Parameter("ORDERS", whole_number(1), 6, "orders of copying and of starting to try"),)),
+    Test("rescue", "rescue", "the survivors of too many lost members become a new cluster and keep their items", ()),
     Test("host-names", "host_names", "nodes with host names find a node again that moved to another address",
          (count("LIMIT", 10, "seconds within which the moved node must be found"),)),
     Test("rolling-restart", "rolling_restart", "nodes restart one by one and reload their settings; no request fails",
