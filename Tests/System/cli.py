@@ -21,7 +21,7 @@ from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.member_changes import wait_for_membership
 from harness.node import BINARY, ROOT
-from harness.node_queries import count_of
+from harness.node_queries import count_of, metric
 
 # The time limit in seconds of the hedgehogctl commands that only read, when --timeout is not given.
 STANDARD_LIMIT = 5
@@ -125,9 +125,11 @@ class CommandLine:
         wait_until(lambda: succeeds("pause-change"), "the change is paused")
         wait_until(lambda: "(paused)" in self.run(f"hedgehogctl cluster-status --url {node.url}")[1],
                    "node-4 shows the pause")
+        self.checks.expect(metric(node, "hedgehog_change_paused") == 1, "the metrics of node-4 show the pause")
         self.checks.expect(all(map(succeeds, ["set-copy-rate 0", "resume-change", "watch-change"])),
                            "the change ends at the new rate")
         wait_for_membership(cluster.nodes, node, True)
+        self.checks.expect(metric(node, "hedgehog_change_paused") == 0, "the metrics show no pause afterwards")
         wait_until(lambda: succeeds("remove-node node-4 --wait"), "node-4 is removed", seconds=120)
         output = self.run(f"hedgehogctl cluster-nodes --url {self.nodes[0].url}")[1]
         self.checks.expect("node-3" in output and "node-4" not in output, "--wait returns when node-4 has left")

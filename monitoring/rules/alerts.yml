@@ -323,13 +323,14 @@ groups:
         expr: |
           max by (job) (hedgehog_change_age_seconds) > 600
           unless sum by (job) (changes(hedgehog_change_bytes{state="copied"}[10m])) > 0
+          unless max by (job) (max_over_time(hedgehog_change_paused[10m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The change of the cluster's members makes no progress"
           description: >-
             It began {{ $value | humanizeDuration }} ago, and no member has copied anything for 10 minutes. hedgehogctl
-            cluster-status names what it is waiting for. If it is paused, hedgehogctl resume-change continues it.
+            cluster-status names what it is waiting for.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogchangestuck"
       - alert: HedgehogChangeTooLong
         expr: max by (job) (hedgehog_change_age_seconds) > 6 * 3600

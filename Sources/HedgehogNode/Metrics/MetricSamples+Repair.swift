@@ -31,6 +31,7 @@ extension MetricSamples {
         gauge(.changeJoint, value: status?.isLearning == false ? 1 : 0)
         let age = min(status?.ageMilliseconds ?? 0, Self.maximumAgeMilliseconds)
         gauge(.changeAge, value: Int64(age) * 1_000_000)
+        gauge(.changePaused, value: status?.pace.isPaused == true ? 1 : 0)
         let progress = status?.ownProgress ?? CopyProgress()
         gauge(.changePartitions, "copied", value: Int64(progress.copiedPartitions))
         gauge(.changePartitions, "left", value: Int64(progress.partitions - progress.copiedPartitions))

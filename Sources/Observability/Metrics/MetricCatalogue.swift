@@ -36,7 +36,7 @@ extension MetricFamily {
         settled, concluded, writesThroughFence, versionConflicts,
     ]
     private static let members = [
-        changeUnderWay, changeJoint, changeAge, changePartitions, changeItems, changeBytes, releasedRows,
+        changeUnderWay, changeJoint, changeAge, changePaused, changePartitions, changeItems, changeBytes, releasedRows,
         clusterMembers, clusterNodeUp, partitions, ready, tables, clockAhead, clockSkews, peerClockOffset,
         peerWaitingBytes, peerBytesInFlight,
     ]
@@ -362,6 +362,8 @@ extension MetricFamily {
     package static let changeAge = gauge(
         "hedgehog_change_age_seconds",
         "How long this node has known the change of the members that is under way; 0 without one.", unit: .seconds)
+    package static let changePaused = gauge(
+        "hedgehog_change_paused", "1 while an operator has paused the copying for the change of the members; else 0.")
     package static let changePartitions = gauge(
         "hedgehog_change_partitions",
         "Partitions that this node gets by the change of the members: copied, and left to be copied.",

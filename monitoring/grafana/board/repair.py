@@ -242,9 +242,13 @@ def changes(board):
         series(
             "Nodes by phase",
             "copying: the node copies partitions; ready: it waits for other nodes; joint: its operations need quorums "
-            "of both member sets.",
+            "of both member sets; paused: an operator has paused the copying.",
             "short",
-            [per("phase", "hedgehog_change_under_way{@}"), Target("sum(hedgehog_change_joint{@})", "joint")],
+            [
+                per("phase", "hedgehog_change_under_way{@}"),
+                Target("sum(hedgehog_change_joint{@})", "joint"),
+                Target("sum(hedgehog_change_paused{@})", "paused"),
+            ],
         ),
         series(
             "Copied items",

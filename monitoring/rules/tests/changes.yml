@@ -2,6 +2,27 @@ rule_files: [../alerts.yml]
 evaluation_interval: 1m
 
 tests:
+  # HedgehogChangeStuck stays quiet during a pause and just after it, and fires if nothing is copied then.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_change_age_seconds{job="hedgehogdb",node_id="node-1"}'
+        values: '0+60x70'
+      - series: 'hedgehog_change_bytes{job="hedgehogdb",node_id="node-4",state="copied"}'
+        values: '0+1000x5 5000x65'
+      - series: 'hedgehog_change_paused{job="hedgehogdb",node_id="node-1"}'
+        values: '0x4 1x35 0x30'
+      - series: 'hedgehog_change_paused{job="hedgehogdb",node_id="node-2"}'
+        values: '0x70'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogChangeStuck",alertstate="firing"})
+        eval_time: 35m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogChangeStuck",alertstate="firing"})
+        eval_time: 49m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogChangeStuck",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{labels: '{alertname="HedgehogChangeStuck"}', value: 1}]
   # HedgehogChangeTooLong fires.
   - interval: 1m
     input_series:
