@@ -4,7 +4,7 @@ struct ChangeWatch {
         /// The change has not ended; the text is one short line that says how far it is.
         case running(String)
         case done
-        /// The change has ended without the members that it was to have.
+        /// The change has ended without the members, or the N, R and W, that it was to have.
         case undone
     }
 
@@ -13,6 +13,8 @@ struct ChangeWatch {
     let epoch: UInt32
     let joining: [String]
     let leaving: [String]
+    /// The N, R and W after the change if only they change; nil if the members change.
+    var replication: Replication?
 
     func state(in status: ClusterStatus) throws(ControlFailure) -> State {
         guard let present = status.epoch else {
@@ -21,6 +23,7 @@ struct ChangeWatch {
         }
         if let change = status.change { return .running(Self.line(of: change)) }
         guard present > epoch else { return .running("waiting for the change to begin") }
+        if let replication { return status.replication == replication ? .done : .undone }
         let members = status.nodes.map(\.id)
         return joining.allSatisfy(members.contains) && !leaving.contains(where: members.contains) ? .done : .undone
     }

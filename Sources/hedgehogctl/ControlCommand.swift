@@ -33,9 +33,10 @@ struct ControlCommand: ParsableCommand {
                 subcommands: [
                     StatusCommand.self, ReadyCommand.self, ClusterStatusCommand.self, ClusterNodesCommand.self,
                     ReplicaNodesCommand.self, HintsCommand.self, ReplayHintsCommand.self, TraceCommand.self,
-                    BenchCommand.self, AddNodeCommand.self, RemoveNodeCommand.self, CancelChangeCommand.self,
-                    WatchChangeCommand.self, PauseChangeCommand.self, ResumeChangeCommand.self, SetCopyRateCommand.self,
-                    AcceptDataLossCommand.self, AbortBootstrapCommand.self, AbandonFormationCommand.self,
+                    BenchCommand.self, AddNodeCommand.self, RemoveNodeCommand.self, SetReplicationCommand.self,
+                    CancelChangeCommand.self, WatchChangeCommand.self, PauseChangeCommand.self,
+                    ResumeChangeCommand.self, SetCopyRateCommand.self, AcceptDataLossCommand.self,
+                    AbortBootstrapCommand.self, AbandonFormationCommand.self,
                 ]),
             CommandGroup(
                 name: "Backup", subcommands: [BackupCommand.self, VerifyCommand.self, RestoreCommand.self]),

@@ -67,7 +67,7 @@ extension ControlFailure: CustomStringConvertible {
         case .membersNotReady(let nodes): "not ready: \(printable(nodes.joined(separator: ", ")))"
         case .severalAddresses: "this command is for one node; name only its address with --url"
         case .notConfirmed: "nothing was changed"
-        case .changeUndone: "the change was undone; `hedgehogctl cluster-status` shows the members"
+        case .changeUndone: "the change was undone; `hedgehogctl cluster-status` shows the members and quorums"
         case .noMember(let node):
             "\(printable(node)) is no member of a cluster, or is older than hedgehogctl; name another node with --url"
         case .refused(let refusal): refusal.description

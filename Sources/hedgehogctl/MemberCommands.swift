@@ -33,12 +33,16 @@ extension PlanningCommand {
             if let leaving = move.leave {
                 try confirmation.ask(for: leaving) { "this removes \(printable(leaving)) from the cluster" }
             }
+            if let wanted = move.replication {
+                try confirmation.ask(for: "\(wanted.replicas)") { "this changes the cluster to \(wanted.text)" }
+            }
             let body = try session.answer(to: Call.begin(move, epoch: epoch).signed(with: admin.secret())).body
             try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
             guard planning.wait else { return }
             try session.output.flush()
             let (joining, leaving) = ([move.join].compactMap(\.self), [move.leave].compactMap(\.self))
-            try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving).wait(session)
+            try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving, replication: move.replication)
+                .wait(session)
             Output.inform("the change is complete\n")
         }
     }
@@ -97,7 +101,7 @@ struct WatchChangeCommand: CallingCommand {
         commandName: "watch-change", abstract: "Show a progress bar until the change of the members has ended.",
         discussion: """
             The exit code is 1 if the change is undone. A change that was requested a moment ago may not have reached \
-            the node yet, so scripts use --wait of add-node and remove-node instead.
+            the node yet, so scripts use --wait of add-node, remove-node and set-replication instead.
             """)
 
     @OptionGroup var server: ServerOptions
@@ -109,7 +113,9 @@ struct WatchChangeCommand: CallingCommand {
             let status = try ClusterStatus(decodingJSON: session.answer(to: call()).body)
             guard let epoch = status.epoch else { throw ControlFailure.noMember(status.nodeId) }
             guard let change = status.change else { return Output.inform("no change of the members is under way\n") }
-            try ChangeWatch(epoch: epoch, joining: change.joining, leaving: change.leaving).wait(session)
+            let watch = ChangeWatch(
+                epoch: epoch, joining: change.joining, leaving: change.leaving, replication: change.replication)
+            try watch.wait(session)
             Output.inform("the change is complete\n")
         }
     }

@@ -1,9 +1,11 @@
 internal import Base
 
-/// A change of the members as an operator names it: a node that joins, a member that leaves, or both.
+/// A change of the members as an operator names it: a node that joins, a member that leaves, both, or
+/// another N, R and W.
 struct MemberMove {
     var join: String?
     var leave: String?
+    var replication: Replication?
 
     /// Returns the body of a request about this change. `epoch` is that of its plan, if there is one.
     func json(epoch: UInt32?) -> [UInt8] {
@@ -14,6 +16,7 @@ struct MemberMove {
             member.appendJSONString(node)
             members.append(member)
         }
+        if let replication { members.append(Array(replication.jsonMembers.utf8)) }
         if let epoch { members.append(Array("\"epoch\":\(epoch)".utf8)) }
         let inner = Array(members.joined(separator: [UInt8(ascii: ",")]))
         return [UInt8(ascii: "{")] + inner + [UInt8(ascii: "}")]

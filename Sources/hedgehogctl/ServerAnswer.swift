@@ -170,6 +170,10 @@ struct ClusterStatus: ServerAnswer {
         let leaving: [String]
         let failed: String?
         let phase: String?
+        /// N, R and W after the change; nil if the node has an earlier version.
+        let replicationN: Int?
+        let readQuorum: Int?
+        let writeQuorum: Int?
         let copying: [CopyingMember]?
         let waitingFor: String
         let paused: Bool?
@@ -229,14 +233,15 @@ struct ClusterStatus: ServerAnswer {
             facts.append("purge        blocked in \(purgeBlocked.count) partitions: \(purgeBlocked.reason ?? "")")
         }
         if let change {
-            let parts = change.joining.map { "\($0) joins" }
+            var parts = change.joining.map { "\($0) joins" }
                 + change.leaving.map { $0 == change.failed ? "\($0) has failed and leaves" : "\($0) leaves" }
+            if let next = change.replication { parts.append("\(replication.text) becomes \(next.text)") }
             let state = change.paused == true ? " (paused)" : ""
             let reason = change.waitingFor.isEmpty ? "" : ": " + change.waitingFor
-            let subject = parts.isEmpty ? "the survivors of a rescue copy their rows" : parts.joined(separator: ", ")
-            facts.append("change       \(subject)\(state)\(reason)")
+            if change.phase == "rescue" { parts = ["the survivors of a rescue copy their rows"] }
+            facts.append("change       \(parts.joined(separator: ", "))\(state)\(reason)")
             facts += (change.copying ?? []).map { "             \($0.text)" }
-            if let phase = change.phase {
+            if let phase = change.phase, phase != "rescue" {
                 let counts = phase == "learning" ? "count in no quorum" : "count in quorums"
                 facts.append("phase        \(phase): new replicas \(counts)")
             }

@@ -99,9 +99,17 @@ enum WireSamples {
         .change(.request(.replace("node-2", with: "knoten-ü"))),
         .change(.prepare(changedRecord)), .change(.accept(Acceptance(ballot: .first, record: changedRecord))),
         .change(.plan(.add("knoten-ü"))), .change(.requestAsPlanned(.replace("node-2", with: "node-4"), epoch: .max)),
+        .change(.request(.setQuorums(quorums(5, 2, 4)))), .change(.plan(.setQuorums(quorums(1, 1, 1)))),
         .change(.pace(CopyPace(epoch: 2))), .change(.pace(pace)),
         .change(.progress), .change(.promise(Ballot(rawValue: .max))), .change(.accept(acceptance)),
     ]
+
+    static func quorums(_ replicas: Int, _ read: Int, _ write: Int) -> Quorums {
+        guard let quorums = try? Quorums(replicas: replicas, members: replicas, read: read, write: write) else {
+            preconditionFailure("the quorums of a test do not overlap")
+        }
+        return quorums
+    }
 
     /// A sample for tests of the wire format: the configuration of a cluster to which a member is being added.
     static var changedRecord: ClusterRecord {

@@ -11,6 +11,23 @@ import Testing
         #expect(answer.text.contains("node-2: "))
     }
 
+    @Test("N changes only when the member whose flag contradicts it has been started without that flag")
+    func flagOfMember() throws {
+        let cluster = try TestCluster(of: 2, [.replicas: "2"])
+        let body = Array(#"{"replication_n":1}"#.utf8)
+        let headers = ["Content-Type: application/json"]
+        let begin = { (client: TestClient) in client.ask("POST", "/api/v1/cluster/changes", headers, body) }
+        for index in 0..<2 {
+            let refusal = "N, R and W are not changed: node-\(index + 1): it could not start again after this change: "
+                + "--replication-n is 2, but the changed cluster has 1; start this node without the setting"
+            cluster.poll(0, "names the flag") { begin($0)?.text.contains(refusal) == true }
+            cluster.stop(index)
+            try cluster.start(index, without: .replicas)
+        }
+        cluster.poll(0, "begins the change") { begin($0)?.status == 200 }
+        cluster.poll(1, "has one replica") { $0.get("/api/v1/cluster/status")?.json["replication_n"] as? Int == 1 }
+    }
+
     @Test("A node that has left answers clients with the addresses of the members")
     func nodeHasLeft() throws {
         let cluster = try TestCluster(of: 2)

@@ -258,7 +258,8 @@ import Testing
             {"error":"no member has the id \"node-9\"; the other members: node-1"}
             POST /api/v1/cluster/changes/plan {}
             400 invalid_body
-            {"error":"the body has no \"join\" or \"leave\" that is the id of a node"}
+            {"error":"the body has no \"join\" or \"leave\" that is the id of a node, and no \"replication_n\" that \#
+            is a number"}
             POST /api/v1/cluster/changes/plan {"leave":"node-1"}
             409 wrong_state
             {"error":"the members are not changed: node-1 is the only member"}
@@ -283,6 +284,30 @@ import Testing
             DELETE /api/v1/cluster/changes/current
             409 wrong_state
             {"error":"the members are not changed: no change of the members is under way"}
+            """#)
+    }
+
+    @Test("Impossible values of N, R and W are refused with advice")
+    func badQuorums() {
+        TestNode.shared.follow(
+            #"""
+            POST /api/v1/cluster/changes/plan {"replication_n":0}
+            400 invalid_body
+            {"error":"0 replicas were given; 1 to the number of members is allowed"}
+            POST /api/v1/cluster/changes {"replication_n":3,"read_quorum":1}
+            400 invalid_body
+            {"error":"with the read quorum 1 and the write quorum 2, a strong read could miss the latest write; raise \#
+            one of them until their sum exceeds the number of replicas, 3"}
+            POST /api/v1/cluster/changes {"read_quorum":1}
+            400 invalid_body
+            {"error":"the body has no \"replication_n\", which a quorum needs"}
+            POST /api/v1/cluster/changes {"replication_n":1,"join":"node-2"}
+            400 invalid_body
+            {"error":"the body changes both the members and N, R or W; request one change after the other"}
+            POST /api/v1/cluster/changes {"replication_n":2,"epoch":7}
+            412 precondition_failed
+            {"error":"N, R and W are not changed: the plan is for epoch 7, but the cluster is at epoch 1; make a new \#
+            plan"}
             """#)
     }
 

@@ -24,7 +24,7 @@ import Testing
 
     @Test("Commands of operators are signed with the cluster secret", arguments: [
         ["add-node", "n"], ["remove-node", "n"], ["cancel-change"], ["replay-hints", "n"], ["pause-change"],
-        ["resume-change"], ["set-copy-rate", "0"],
+        ["resume-change"], ["set-copy-rate", "0"], ["set-replication", "3"],
     ])
     func signed(arguments: [String]) throws {
         let path = NSTemporaryDirectory() + "secret-" + UUID().uuidString
@@ -74,6 +74,10 @@ import Testing
         (["replay-hints", "node-2"], "POST /api/v1/debug/replay-hints/node-2 "),
         (["add-node", "d", "--replace", "c"], "POST /api/v1/cluster/changes/plan {\"join\":\"d\",\"leave\":\"c\"}"),
         (["remove-node", "c"], "POST /api/v1/cluster/changes/plan {\"leave\":\"c\"}"),
+        (
+            ["set-replication", "5", "--write-quorum", "4"],
+            #"POST /api/v1/cluster/changes/plan {"replication_n":5,"read_quorum":3,"write_quorum":4}"#
+        ),
         (["pause-change"], "PUT /api/v1/cluster/changes/current {\"paused\":true}"),
         (["resume-change"], "PUT /api/v1/cluster/changes/current {\"paused\":false}"),
         (["set-copy-rate", "1MiB"], "PUT /api/v1/cluster/changes/current {\"copy_rate\":\"1MiB\"}"),

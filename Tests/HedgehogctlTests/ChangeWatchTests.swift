@@ -27,6 +27,25 @@ import Testing
         #expect(throws: ControlFailure.noMember("d")) { try state(epoch: nil, of: "d") }
     }
 
+    @Test("A change of N, R and W alone is done only with these values, and the status names it")
+    func replication() throws {
+        func status(_ change: String) throws -> ClusterStatus {
+            let json = """
+                {"node_id":"a","bind_addr":"h:1","replication_n":3,"read_quorum":2,"write_quorum":2,"total_nodes":3,
+                "ring_size":256,"epoch":5,"change":\(change),"nodes":[]}
+                """
+            return try ClusterStatus(decodingJSON: Array(json.utf8))
+        }
+        let ended = try status("null")
+        let running = try status(
+            #"{"joining":[],"leaving":[],"replication_n":3,"read_quorum":1,"write_quorum":3,"waiting_for":""}"#)
+        #expect(running.text.contains("change       N=3 R=2 W=2 becomes N=3 R=1 W=3\n"))
+        var watch = ChangeWatch(epoch: 4, joining: [], leaving: [], replication: running.change?.replication)
+        #expect(try watch.state(in: ended) == .undone)
+        watch.replication = Replication(replicas: 3, read: 2, write: 2)
+        #expect(try watch.state(in: ended) == .done)
+    }
+
     @Test("The bar counts the partitions of all members, and the time is that of the slowest", arguments: [
         (false, "1 min 10 s left"), (true, "paused"),
     ])

@@ -347,6 +347,10 @@ extension ChangeAgreement {
         let isCapped = record.previousHash == 0 && record.quorums.replicas == record.current.members.count
         let replicas = isCapped
             ? max(dependencies.settings.replicas, record.quorums.replicas) : record.wantedReplicas
+        if case .setQuorums(let quorums) = change {
+            if let why = record.objection(toSetting: quorums) { throw Refusal(why) }
+            return record.changingQuorums(to: quorums, replicas: replicas, stores: stores)
+        }
         let joining = try joiningMember(change.added)
         guard let leaving = change.removed else {
             guard let joining else { preconditionFailure("a change neither adds nor removes a member") }

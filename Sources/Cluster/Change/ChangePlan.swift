@@ -82,13 +82,19 @@ package struct ChangePlan: Sendable {
             warnings.append("\(failed) is dead: eventual writes that only it has stored are lost, strong ones are not")
         }
         if quorums.replicas < before.replicas {
+            let loss = members.count == 1
+                ? "the loss of one disk loses all items"
+                : "the loss of a disk loses its items, and a dead member cannot be removed"
             warnings.append(
                 "N shrinks from \(before.replicas) to \(quorums.replicas): "
-                    + (quorums.replicas == 1 ? "the loss of one disk loses all items" : "each item has fewer copies"))
+                    + (quorums.replicas == 1 ? loss : "each item has fewer copies"))
         }
         if members.count == 2, quorums.replicas == 2 {
             warnings.append(
                 "with two members strong operations need both, and a dead one cannot be removed: add a third one soon")
+        } else if change.keepsMembers, quorums.replicas > 1, max(quorums.read, quorums.write) == quorums.replicas {
+            warnings.append(
+                "a quorum needs all \(quorums.replicas) replicas, so strong operations fail while one of them is down")
         }
         return warnings
     }

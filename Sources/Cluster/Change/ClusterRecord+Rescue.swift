@@ -20,9 +20,6 @@ extension ClusterRecord {
     /// The wanted N after the rescue of a cluster whose N was only limited by its number of members.
     private static let defaultReplicas = 3
 
-    /// Whether the members are survivors of a rescue that are still copying their rows to each other.
-    package var isRescue: Bool { next?.members == current.members }
-
     /// Returns the first record of a new cluster of the given members of this one. Each survivor gets a new store id,
     /// so that it counts as intact even if it was recovering or its disk was rolled back.
     package func rescuing(
@@ -45,12 +42,14 @@ extension ClusterRecord {
         let indexes = members.indices.map { MemberIndex($0) }
         let usual = (next ?? current).quorums
         let last = MemberSet(members: indexes, quorums: usual.replicas == majorities.replicas ? usual : majorities)
-        return ClusterRecord(
+        var rescue = ClusterRecord(
             clusterID: ClusterID(using: &random), epoch: isRescue ? epoch : epoch + Self.rescueEpochs,
             members: members, current: MemberSet(members: indexes, quorums: all), next: count > 1 ? last : nil,
             wantedReplicas: wanted, partitions: partitions, gcGraceMilliseconds: gcGraceMilliseconds,
             hintWindowMilliseconds: hintWindowMilliseconds,
             previousHash: isRescue ? previousHash : Self.link(to: clusterID.description))
+        rescue.isRescue = rescue.next != nil
+        return rescue
     }
 
     /// Whether this record was made by a rescue of the cluster whose id has the given hexadecimal digits.

@@ -6,7 +6,7 @@ extension ClusterRecord {
         let ended = previous.flatMap { $0.hash == previousHash && $0.change != change ? $0 : nil }
         var parts: [String] = []
         if let ended, let old = ended.change { parts.append(Self.end(of: old, isComplete: ended.next == current)) }
-        if let change, let next {
+        if let change {
             parts.append(change.summary)
             if isLearning {
                 parts.append("new replicas count in no quorum")
@@ -14,7 +14,7 @@ extension ClusterRecord {
                 parts.append("new replicas now count in quorums")
             }
             if let failed = change.failed { parts.append("\(failed) has failed for good") }
-            if next.quorums != quorums { parts.append("\(quorums.summary) will become \(next.quorums.summary)") }
+            if !change.keepsMembers, change.nextQuorums != quorums { parts.append(change.quorumsSummary) }
         } else if let ended, ended.quorums != quorums {
             parts.append("the cluster now has \(quorums.summary)")
         }
@@ -24,11 +24,16 @@ extension ClusterRecord {
 
     private static func end(of change: Change, isComplete: Bool) -> String {
         guard isComplete else { return "the change is cancelled (\(change.summary))" }
+        if change.keepsMembers { return change.isRescue ? "the rescue is complete" : "the change is complete" }
         let events = change.joining.map { "\($0) has joined" } + change.leaving.map { "\($0) has left" }
-        return events.isEmpty ? "the rescue is complete" : events.joined(separator: ", ")
+        return events.joined(separator: ", ")
     }
 }
 
+extension ClusterRecord.Change {
+    var quorumsSummary: String { "\(quorums.summary) will become \(nextQuorums.summary)" }
+}
+
 extension Quorums {
-    fileprivate var summary: String { "N=\(replicas) R=\(read) W=\(write)" }
+    package var summary: String { "N=\(replicas) R=\(read) W=\(write)" }
 }

@@ -9,12 +9,14 @@ package enum MemberChange: Equatable, Sendable {
     case replace(NodeID, with: NodeID)
     /// Cancels the membership change that is under way: joining members are removed again, and leaving members stay.
     case cancel
+    /// Gives the cluster another N, R and W. The members stay the same.
+    case setQuorums(Quorums)
 
     /// The node that this membership change adds to the cluster; nil if it adds none.
     var added: NodeID? {
         switch self {
         case .add(let node), .replace(_, with: let node): node
-        case .remove, .cancel: nil
+        case .remove, .cancel, .setQuorums: nil
         }
     }
 
@@ -22,7 +24,7 @@ package enum MemberChange: Equatable, Sendable {
     var removed: NodeID? {
         switch self {
         case .remove(let node), .replace(let node, with: _): node
-        case .add, .cancel: nil
+        case .add, .cancel, .setQuorums: nil
         }
     }
 }
@@ -40,7 +42,8 @@ package struct ChangeRefusal: Error, Equatable, Sendable {
 extension ClusterRecord.Change {
     /// Names the change for operators, for example "node-4 is joining, node-3 is leaving".
     var summary: String {
-        if joining.isEmpty, leaving.isEmpty { return "the survivors of a rescue copy their rows" }
+        if isRescue { return "the survivors of a rescue copy their rows" }
+        if keepsMembers { return quorumsSummary }
         return (joining.map { "\($0) is joining" } + leaving.map { "\($0) is leaving" }).joined(separator: ", ")
     }
 }
@@ -105,6 +108,13 @@ extension ClusterRecord {
         return following(members: all, current: current, next: next, replicas: replicas, stores: stores)
     }
 
+    /// Returns the transitional cluster configuration that begins to change N, R and W alone. `replicas` is the N that
+    /// operators have wanted so far, which stays in force if the change is cancelled.
+    func changingQuorums(to quorums: Quorums, replicas: Int, stores: (Member) -> StoreID) -> ClusterRecord {
+        let next = MemberSet(members: current.members, quorums: quorums)
+        return following(members: members, current: current, next: next, replicas: replicas, stores: stores)
+    }
+
     /// Returns the cluster configuration that ends a membership change. During the change, the configuration lists both
     /// the old and the new set of members. The result has only the new set, or only the old set if `cancelled`.
     func ending(cancelled: Bool, stores: (Member) -> StoreID) -> ClusterRecord {
@@ -115,7 +125,10 @@ extension ClusterRecord {
                 ? Member(nodeID: members[index].nodeID, storeID: members[index].storeID, zone: members[index].zone)
                 : Member.former(MemberIndex(index))
         }
-        return following(members: all, current: left, next: nil, replicas: wantedReplicas, stores: stores)
+        // An N that an operator has set also applies to later changes of the members.
+        let setsReplicas = !cancelled && !isRescue && next.members == current.members
+        let wanted = setsReplicas ? next.quorums.replicas : wantedReplicas
+        return following(members: all, current: left, next: nil, replicas: wanted, stores: stores)
     }
 
     /// Returns `members` together with the N, R and W that apply to them. N is `wanted`, capped at the number of

@@ -11,10 +11,11 @@ internal import Base
 //   current members: N (2), R (2), W (2), number of members (2), then the index of each (2), ascending
 //   next members, unless the phase is 0: the same
 //
-// Bit 0 of a member's flags marks the one that is being removed because it has failed for good.
+// Bit 0 of the record's flags marks a rescue. Bit 0 of a member's flags marks the one that is being removed because it
+// has failed for good.
 //
 // The level names the rules by which the members work together; a node refuses a record with another level than its
-// own. The record's flags, change id and operation timeout are 0 so far, and a member's seat, by whose name its
+// own. The record's change id and operation timeout are 0 so far, and a member's seat, by whose name its
 // partitions are placed, is its node id. The zone is empty for a member without one. Program versions that do not place
 // partitions by zone refuse any other.
 extension ClusterRecord {
@@ -31,7 +32,7 @@ extension ClusterRecord {
         bytes.appendBigEndian(epoch)
         bytes.appendBigEndian(previousHash)
         bytes.append(next == nil ? Self.stable : isLearning ? Self.learning : Self.joint)
-        bytes.append(0)
+        bytes.append(isRescue ? 1 : 0)
         bytes.append(contentsOf: [UInt8](repeating: 0, count: Self.changeIDBytes))
         bytes.appendBigEndian(UInt16(wantedReplicas))
         bytes.appendBigEndian(UInt32(partitions))
@@ -65,7 +66,7 @@ extension ClusterRecord {
             let clusterID = ClusterID(reading: &reader), let epoch = reader.integer(UInt32.self), epoch > 1,
             let previousHash = reader.integer(UInt64.self), previousHash != 0,
             let phase = reader.integer(UInt8.self), [Self.stable, Self.learning, Self.joint].contains(phase),
-            reader.integer(UInt8.self) == 0,
+            let flags = reader.integer(UInt8.self), flags <= 1,
             let changeID = reader.take(Self.changeIDBytes), changeID.allSatisfy({ $0 == 0 }),
             let wanted = reader.integer(UInt16.self), wanted > 0,
             let partitions = reader.integer(UInt32.self), (1...Self.maximumPartitions).contains(Int(partitions)),
@@ -83,7 +84,8 @@ extension ClusterRecord {
             clusterID: clusterID, epoch: epoch, members: members.all, current: current, next: next,
             wantedReplicas: Int(wanted), partitions: Int(partitions), gcGraceMilliseconds: gcGrace,
             hintWindowMilliseconds: hintWindow, previousHash: previousHash)
-        isLearning = phase == Self.learning
+        (isLearning, isRescue) = (phase == Self.learning, flags == 1)
+        guard !isLearning || !joiningMembers.isEmpty, !isRescue || next?.members == current.members else { return nil }
         guard reader.isAtEnd, memberIndexes == members.listed, Set(nodeIDs).count == memberIndexes.count,
             memberIndexes.count(where: { self.members[$0].hasFailed }) <= 1
         else { return nil }

@@ -48,6 +48,8 @@ package struct ClusterRecord: Equatable, Sendable {
     /// Whether the replicas that are new in `next` are learners: they copy their partitions and count in no quorum. A
     /// node joins in this phase, so that its failure costs nothing while it copies.
     package internal(set) var isLearning = false
+    /// Whether the members are survivors of a rescue that are still copying their rows to each other.
+    package internal(set) var isRescue = false
     /// The indexes of all members of the cluster, in ascending order. During a change of the members, those that are
     /// joining and those that are leaving are included.
     package let memberIndexes: [MemberIndex]
@@ -127,6 +129,13 @@ extension ClusterRecord {
         package let leaving: [NodeID]
         /// The member that this membership change removes because it has failed permanently; nil if there is none.
         package let failed: NodeID?
+        /// N, R and W before and after the change.
+        package let quorums: Quorums
+        package let nextQuorums: Quorums
+        package let isRescue: Bool
+
+        /// Whether only N, R and W change.
+        package var keepsMembers: Bool { joining.isEmpty && leaving.isEmpty }
     }
 
     /// The change of the members that is under way; nil if there is none.
@@ -135,7 +144,8 @@ extension ClusterRecord {
         return Change(
             joining: next.members.filter { !current.members.contains($0) }.map { members[$0].nodeID },
             leaving: current.members.filter { !next.members.contains($0) }.map { members[$0].nodeID },
-            failed: failedMember.map { members[$0].nodeID })
+            failed: failedMember.map { members[$0].nodeID }, quorums: quorums, nextQuorums: next.quorums,
+            isRescue: isRescue)
     }
 }
 

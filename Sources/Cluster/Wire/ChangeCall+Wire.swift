@@ -7,9 +7,10 @@ internal import Base
 // - 4 (prepare), 5 (accept): a length (4), then the proposed cluster configuration in its storage format.
 // - 6 (promise): a Paxos ballot (8).
 // - 7 (accept under a ballot above the first): a Paxos ballot (8), then the arguments of kind 5.
-// - 10 (plan): a request of kind 1, 2, 3 or 8, with its kind.
+// - 10 (plan): a request of kind 1, 2, 3, 8 or 13, with its kind.
 // - 11 (request as planned): an epoch (4), then the arguments of kind 10.
 // - 12 (pace): an epoch (4), paused (1), when that was set (8), bytes per second (8), when they were set (8).
+// - 13 (set quorums): N (2), R (2), W (2).
 extension ChangeCall {
     private enum Kind: UInt8 {
         case add = 1
@@ -24,6 +25,7 @@ extension ChangeCall {
         case plan = 10
         case requestAsPlanned = 11
         case pace = 12
+        case setQuorums = 13
     }
 
     var wireBytes: Int {
@@ -31,6 +33,7 @@ extension ChangeCall {
         case .request(.add(let node)), .request(.remove(let node)): 2 + node.utf8.count
         case .request(.replace(let old, with: let new)): 3 + old.utf8.count + new.utf8.count
         case .request(.cancel), .progress: 1
+        case .request(.setQuorums): 7
         case .prepare(let record): 5 + record.encoded.count
         case .promise: 9
         case .pace: 1 + CopyPace.wireBytes
@@ -53,6 +56,9 @@ extension ChangeCall {
             bytes.appendNodeID(old)
             bytes.appendNodeID(new)
         case .request(.cancel): bytes.append(Kind.cancel.rawValue)
+        case .request(.setQuorums(let quorums)):
+            bytes.append(Kind.setQuorums.rawValue)
+            for count in [quorums.replicas, quorums.read, quorums.write] { bytes.appendBigEndian(UInt16(count)) }
         case .prepare(let record):
             bytes.append(Kind.prepare.rawValue)
             bytes.appendRecord(record)
@@ -86,7 +92,8 @@ extension ChangeCall {
             throw .invalid(.operation, offset: start)
         }
         switch kind {
-        case .add, .remove, .replace, .cancel: self = .request(try Self.change(kind, reading: &reader, at: start))
+        case .add, .remove, .replace, .cancel, .setQuorums:
+            self = .request(try Self.change(kind, reading: &reader, at: start))
         case .plan: self = .plan(try Self.change(reading: &reader))
         case .requestAsPlanned:
             let epoch = try reader.integer(UInt32.self, .number)
@@ -118,6 +125,7 @@ extension ChangeCall {
         case .remove: return .remove(try reader.nodeID())
         case .replace: return .replace(try reader.nodeID(), with: try reader.nodeID())
         case .cancel: return .cancel
+        case .setQuorums: return .setQuorums(try reader.quorums())
         default: throw .invalid(.operation, offset: start)
         }
     }
@@ -199,6 +207,16 @@ extension WireReader {
             throw .invalid(.record, offset: start)
         }
         return record
+    }
+
+    fileprivate mutating func quorums() throws(WireError) -> Quorums {
+        let start = offset
+        let replicas = Int(try integer(UInt16.self, .number))
+        let read = Int(try integer(UInt16.self, .number))
+        let write = Int(try integer(UInt16.self, .number))
+        guard replicas > 0, let quorums = try? Quorums(replicas: replicas, members: replicas, read: read, write: write)
+        else { throw .invalid(.number, offset: start) }
+        return quorums
     }
 
     mutating func ballot() throws(WireError) -> Ballot { Ballot(rawValue: try integer(UInt64.self, .number)) }

@@ -13,10 +13,21 @@ extension API {
     }
 
     private struct ChangeBody: Decodable {
-        static let required = #""join" or "leave" that is the id of a node, or its "epoch" is not that of a plan"#
+        static let subject = #""join" or "leave" that is the id of a node, and no "replication_n" that is a number"#
+        static let required = subject + #", or its "read_quorum", "write_quorum" or "epoch" is no whole number"#
+
+        enum CodingKeys: String, CodingKey {
+            case join, leave, epoch
+            case replicas = "replication_n"
+            case readQuorum = "read_quorum"
+            case writeQuorum = "write_quorum"
+        }
 
         let join: String?
         let leave: String?
+        let replicas: Int?
+        let readQuorum: Int?
+        let writeQuorum: Int?
         /// The epoch of the plan that the operator has seen; nil if the change may begin at any epoch.
         let epoch: UInt32?
     }
@@ -58,18 +69,18 @@ extension API {
         // A stale plan may name a member that has left since. The proposer then refuses it for its epoch.
         let isStale = body.epoch != nil && body.epoch != node.member.record?.epoch
         let members = isStale ? nil : node.member.record?.nodeIDs
-        request(try change(join: body.join, leave: body.leave, among: members), plannedAt: body.epoch, exchange)
+        request(try change(in: body, among: members), plannedAt: body.epoch, exchange)
     }
 
     func planChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
         let body = try ChangeBody(jsonBody: takeBody(exchange), required: ChangeBody.required)
-        let change = try change(join: body.join, leave: body.leave, among: node.member.record?.nodeIDs)
+        let change = try change(in: body, among: node.member.record?.nodeIDs)
         node.member.plan(change) { result in
             guard exchange.isOpen else { return }
             switch result {
             case .success(let plan): exchange.answer(.ok, JSONWriter.line { $0.members(of: plan) })
-            case .failure(let refusal): exchange.fail(.changeRefused(refusal))
+            case .failure(let refusal): exchange.fail(.changeRefused(change, refusal))
             }
         }
     }
@@ -95,6 +106,22 @@ extension API {
         guard isUnderWay else { throw .noChangeToPace }
     }
 
+    /// Returns the change that a request names: either one of the members, or one of N, R and W.
+    private func change(in body: ChangeBody, among members: [NodeID]?) throws(Failure) -> MemberChange {
+        if body.replicas == nil, body.readQuorum == nil, body.writeQuorum == nil {
+            return try change(join: body.join, leave: body.leave, among: members)
+        }
+        guard body.join == nil, body.leave == nil else { throw .membersAndQuorumsAtOnce }
+        guard let replicas = body.replicas else { throw .missingInBody(#""replication_n", which a quorum needs"#) }
+        guard (1...ClusterConfiguration.maximumMembers).contains(replicas) else { throw .badReplicas(replicas) }
+        do throws(Quorums.Invalid) {
+            return .setQuorums(
+                try Quorums(replicas: replicas, members: replicas, read: body.readQuorum, write: body.writeQuorum))
+        } catch {
+            throw .badQuorums(error)
+        }
+    }
+
     /// Returns the change in which one node joins, one leaves, or both. Throws if the leaving node is not one of
     /// `members`; nil allows every node.
     private func change(join: String?, leave: String?, among members: [NodeID]?) throws(Failure) -> MemberChange {
@@ -104,7 +131,7 @@ extension API {
         case (let new?, let old?):
             let joining = try Self.nodeID(new, among: nil)
             return .replace(try Self.nodeID(old, among: members), with: joining)
-        case (nil, nil): throw .missingInBody(#""join" or "leave" that is the id of a node"#)
+        case (nil, nil): throw .missingInBody(ChangeBody.subject)
         }
     }
 
@@ -122,10 +149,11 @@ extension API {
             case .remove(let old): "\(old) is leaving"
             case .replace(let old, with: let new): "\(new) is joining in place of \(old)"
             case .cancel: "the change is being undone"
+            case .setQuorums(let quorums): "the cluster is changing to \(quorums.summary)"
             }
         node.member.request(change, plannedAt: epoch) { refusal in
             guard exchange.isOpen else { return }
-            if let refusal { return exchange.fail(.changeRefused(refusal)) }
+            if let refusal { return exchange.fail(.changeRefused(change, refusal)) }
             let message = "\(effect); GET /api/v1/cluster/status shows the progress under \"change\""
             exchange.answer(.ok, JSONWriter.line { $0.member("message", message) })
         }
@@ -140,7 +168,8 @@ extension JSONWriter {
         guard let status else { return null() }
         object {
             $0.members(of: status.change)
-            $0.member("phase", status.isLearning ? "learning" : "joint")
+            $0.member("phase", status.change.isRescue ? "rescue" : status.isLearning ? "learning" : "joint")
+            $0.members(of: status.change.nextQuorums)
             $0.member("age_seconds", status.ageMilliseconds / 1_000)
             $0.member("paused", status.pace.isPaused)
             if let rate = status.pace.bytesPerSecond { $0.member("bytes_per_second", rate) }
@@ -155,13 +184,17 @@ extension JSONWriter {
         if let failed = change.failed { member("failed", failed.description) }
     }
 
+    private mutating func members(of quorums: Quorums) {
+        member("replication_n", quorums.replicas)
+        member("read_quorum", quorums.read)
+        member("write_quorum", quorums.write)
+    }
+
     fileprivate mutating func members(of plan: ChangePlan) {
         member("epoch", Int(plan.epoch))
         members(of: plan.change)
         array("members", plan.members) { $0.text($1.description) }
-        member("replication_n", plan.quorums.replicas)
-        member("read_quorum", plan.quorums.read)
-        member("write_quorum", plan.quorums.write)
+        members(of: plan.quorums)
         array("nodes", plan.shares) { $0.share($1) }
         array("warnings", plan.warnings) { $0.text($1) }
     }

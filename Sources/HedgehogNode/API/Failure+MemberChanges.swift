@@ -2,9 +2,33 @@ internal import Cluster
 
 // The error answers to requests about changes of the members.
 extension Failure {
-    static func changeRefused(_ refusal: ChangeRefusal) -> Failure {
+    static func changeRefused(_ change: MemberChange, _ refusal: ChangeRefusal) -> Failure {
         let code: ErrorCode = refusal.isUnavailable ? .memberUnavailable : .wrongState
-        return Failure(refusal.isStale ? .preconditionFailed : code, "the members are not changed: \(refusal.reason)")
+        let subject = if case .setQuorums = change { "N, R and W" } else { "the members" }
+        return Failure(refusal.isStale ? .preconditionFailed : code, "\(subject) are not changed: \(refusal.reason)")
+    }
+
+    static var membersAndQuorumsAtOnce: Failure {
+        Failure(.invalidBody, "the body changes both the members and N, R or W; request one change after the other")
+    }
+
+    static func badReplicas(_ given: Int) -> Failure {
+        Failure(.invalidBody, "\(given) replicas were given; 1 to the number of members is allowed")
+    }
+
+    static func badQuorums(_ invalid: Quorums.Invalid) -> Failure {
+        let text =
+            switch invalid {
+            case .readBeyondReplicas(let given, let replicas):
+                "the read quorum \(given) was given; 1 to the number of replicas, \(replicas), is allowed"
+            case .writeBeyondReplicas(let given, let replicas), .writesMissEachOther(let given, let replicas):
+                "the write quorum \(given) was given; more than half of the replicas and at most all, \(replicas), "
+                    + "is allowed"
+            case .readMissesWrite(let read, let write, let replicas):
+                "with the read quorum \(read) and the write quorum \(write), a strong read could miss the latest "
+                    + "write; raise one of them until their sum exceeds the number of replicas, \(replicas)"
+            }
+        return Failure(.invalidBody, text)
     }
 
     static var noChangeToPace: Failure {

@@ -150,7 +150,7 @@ extension Route {
         case .clusterTableCounts: ("How many items of each table each node holds", .tableCounts, nil)
         case .clusterNodes where method == .post: ("Add a node that waits to join", .object, .newNode)
         case .clusterNode: ("Remove a member; its data moves to the others first", .object, nil)
-        case .memberChanges: ("Begin a change of the members", .object, .memberChange)
+        case .memberChanges: ("Begin a change of the members, or of N, R and W", .object, .memberChange)
         case .changePlan: ("Show what a change of the members would do; nothing is changed", .plan, .memberChange)
         case .memberChange where method == .put:
             ("Pause or resume the change of the members that is under way, or set its copy rate", .object, .pace)

@@ -145,7 +145,9 @@ enum OpenAPISchema: String, CaseIterable {
         case .memberChange:
             """
             {"type":"object","properties":{"join":{"type":"string","maxLength":64},\
-            "leave":{"type":"string","maxLength":64},"epoch":{"type":"integer","minimum":0,"maximum":4294967295}}}
+            "leave":{"type":"string","maxLength":64},"replication_n":{"type":"integer","minimum":1},\
+            "read_quorum":{"type":"integer","minimum":1},"write_quorum":{"type":"integer","minimum":1},\
+            "epoch":{"type":"integer","minimum":0,"maximum":4294967295}}}
             """
         case .plan:
             """

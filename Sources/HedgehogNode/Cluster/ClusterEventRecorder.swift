@@ -109,9 +109,10 @@ final class ClusterEventRecorder: ClusterObserver {
 
     private func changed(_ record: ClusterRecord) {
         let summary = record.summary(after: self.record)
+        let subject = (record.change ?? self.record?.change)?.keepsMembers == true ? "N, R and W" : "the members"
         useMembers(of: record)
         let line = record.nodeIDs.contains(nodeID)
-            ? record.next == nil ? "the members have changed" : "the members are changing"
+            ? record.next == nil ? "\(subject) have changed" : "\(subject) are changing"
             : "this node has left the cluster and can be stopped"
         let names = { (nodes: [NodeID]) in LogField.Value.text(nodes.map(\.description).joined(separator: ",")) }
         var fields = [

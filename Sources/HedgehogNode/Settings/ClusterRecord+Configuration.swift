@@ -20,8 +20,8 @@ extension ClusterRecord {
         ]
         if let first = given.first(where: { cluster.fixedSettingsGiven.contains($0.0) && $0.stored != $0.given }) {
             if previousHash != 0, [.replicas, .readQuorum, .writeQuorum].contains(first.0) {
-                return "--\(first.0.rawValue) is \(first.given), but with these members the cluster has "
-                    + "\(first.stored); remove the setting, or start all members with the same value"
+                return "--\(first.0.rawValue) is \(first.given), but the changed cluster has \(first.stored); start "
+                    + "this node without the setting, because the cluster record stores N, R and W"
             }
             return Self.contradiction(first.0, "\(first.given)\(first.unit)", "\(first.stored)\(first.unit)")
         }
