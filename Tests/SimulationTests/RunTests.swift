@@ -73,6 +73,21 @@ import Testing
         #expect(Run(seed: 1, situation: situation).execute().failure == nil)
     }
 
+    @Test("A change of N, R and W among nodes with zones is paused, resumed and completed")
+    func replicationChanges() {
+        var random = SeededRandom(seed: 1)
+        let scenario = smallScenario {
+            $0.changeReplication(&random)
+            ($0.members, $0.clients, $0.zones, $0.workMilliseconds) = (3, 1, 2, 20_000)
+            $0.faults.intervalMilliseconds = nil
+        }
+        let outcome = Run(seed: 1, scenario: scenario, keepsTranscript: true).execute()
+        #expect(outcome.failure == nil)
+        for event in ["to pause the copying", "to resume the copying", "works with epoch 3"] {
+            #expect(outcome.transcript.contains { $0.contains(event) }, "\(event)")
+        }
+    }
+
     @Test("Clusters of other sizes and with other quorums violate no guarantee", arguments: [
         (3, 3, 2, 2), (3, 3, 1, 3), (3, 3, 3, 2), (5, 5, 3, 3), (5, 3, 1, 3), (5, 1, 1, 1), (2, 2, 1, 2),
     ])

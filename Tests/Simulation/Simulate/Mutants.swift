@@ -72,6 +72,7 @@ struct Mutants {
     private static let furtherSituations: [(PlantedFault, Situation?)] = [
         (.overtakenCounts, .editOnLeavingMember), (.promisesNotInherited, .acceptorsLoseDisksInTurn),
         (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
+        (.changeEndsEarly, .keptReplicaMissedWrite),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

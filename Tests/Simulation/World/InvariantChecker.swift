@@ -31,6 +31,8 @@ final class InvariantChecker {
         /// write has a higher version.
         let clusterTime: () -> ClusterTimeStatus
         let timeBefore: ClusterTimeStatus
+        /// The epoch of the coordinator's cluster record when the operation began.
+        fileprivate(set) var epoch: UInt32 = 0
         var isAnswered = false
 
         init(
@@ -107,6 +109,7 @@ extension InvariantChecker {
     ) -> PendingOperation {
         let operation = PendingOperation(
             subject, process, consistency, lostBefore: lostDisks, now: world.now, clusterTime: { member.clusterTime })
+        operation.epoch = member.record?.epoch ?? 0
         pending.append(operation)
         return operation
     }
@@ -213,8 +216,9 @@ extension InvariantChecker {
         // have acknowledged the write and then lost its disk.
         let lost = lostDisks - operation.lostBefore
         // A membership change may lower the write quorum W. So a strong write has to be on only as many disks as the
-        // smallest W that the cluster has had during the simulation.
-        let writeQuorum = records.values.map(\.quorums.write).min() ?? scenario.writeQuorum
+        // smallest W of the records under which the operation may have run.
+        let possible = records.values.filter { $0.epoch >= operation.epoch }
+        let writeQuorum = possible.map(\.quorums.write).min() ?? scenario.writeQuorum
         let required = (operation.consistency == .strong ? writeQuorum : 1) - lost
         let holders = disks().count { $0.holds(version, of: operation.subject, partitions: scenario.partitions) }
         if holders < required {

@@ -51,6 +51,7 @@ package final class Run {
     private let catalogClient: CatalogClient
     private let batchClient: BatchClient
     private let memberOperator: MemberOperator
+    private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
 
     package convenience init(seed: UInt64, situation: Situation?, keepsTranscript: Bool = false) {
@@ -85,6 +86,7 @@ package final class Run {
         catalogClient = CatalogClient(world, nodes, tables: scenario.changingTables)
         batchClient = BatchClient(scenario.clients + 1, world, nodes, scenario, checker)
         memberOperator = MemberOperator(world, nodes, scenario)
+        replicationOperator = ReplicationOperator(world, nodes, scenario)
         self.world = world
         self.checker = checker
         self.network = network
@@ -159,6 +161,7 @@ extension Run {
         catalogClient.start()
         batchClient.start()
         memberOperator.start()
+        replicationOperator.start()
         run(microseconds: UInt64(scenario.workMilliseconds) * 1000)
         for client in clients { client.stop() }
         for client in tableClients { client.stop() }
@@ -171,6 +174,7 @@ extension Run {
     /// under way has been answered or has timed out by then.
     private func awaitConvergence() {
         nemesis.undoAllFaults()
+        replicationOperator.stopInterfering()
         if scenario.joiningNodes > 0, scenario.script == nil {
             memberOperator.stopCancelling()
             waitUntil("the members do not change") { self.memberOperator.isDone($0) }
@@ -183,6 +187,9 @@ extension Run {
         let digest = { (node: SimulatedNode?) in node?.member?.catalog.digest }
         waitUntil("the table catalogs do not converge") { digest($0) == digest(self.members.first) }
         waitUntil("a member does not recover its disk after all faults ended") { $0.member?.isRecovering == false }
+        if !scenario.laterQuorums.isEmpty {
+            waitUntil("a change of N, R and W does not end") { $0.member?.changeStatus == nil }
+        }
         waitUntil("a damaged item is not restored after all faults ended") { $0.disk.damaged.isEmpty }
         waitUntil("hints stay pending after all faults ended") { node in
             node.member?.hints.allSatisfy { $0.totals.pending == 0 } ?? false

@@ -34,6 +34,10 @@ package struct Scenario: Sendable {
     var removedNodesFail = false
     /// Whether a second operator requests other changes of the members at the same time as the first one.
     var hasSecondOperator = false
+    /// The values of N, R and W among which an operator changes during the run; empty if they are not changed.
+    var laterQuorums: [Quorums] = []
+    /// The number of zones over which the nodes are spread; 0 if they have none.
+    var zones = 0
     /// Whether the simulation starts one node more than the configured initial cluster size (`--bootstrap-expect`), to
     /// check that this mistake never produces two clusters.
     var hasExtraNode = false
@@ -106,7 +110,7 @@ package struct Scenario: Sendable {
 
     /// The quorum settings (N, R, W) for clusters of five and of three nodes. Each simulated run uses a random one of
     /// them.
-    private static let quorumsOfFive = [
+    static let quorumsOfFive = [
         (3, 2, 2), (3, 2, 2), (3, 2, 2), (3, 1, 3), (3, 3, 2), (3, 2, 3), (5, 3, 3), (5, 2, 4), (5, 1, 5), (5, 4, 3),
         (1, 1, 1), (2, 1, 2), (4, 2, 3),
     ]
@@ -140,6 +144,7 @@ package struct Scenario: Sendable {
         var overload = SeededRandom(seed: seed ^ 0x0E2_10AD)
         if overload.chance(6) { self = .overload(&overload) }
         chooseMemberChanges(seed)
+        chooseReplicationChanges(seed)
     }
 
     /// In a quarter of the simulated runs, nodes are added to the cluster or removed from it. A third of these runs

@@ -63,12 +63,12 @@ final class ScriptedRun {
         case .partitionReturns: returnPartition()
         case .longChange: prolongChange()
         case .otherMemberFailsDuringVote: failOtherMemberDuringVote()
-        default: produceAroundItems(situation)
+        case .keptReplicaMissedWrite: keepReplicaThatMissedWrite()
+        default: produceFailureOfOperations(situation)
         }
     }
 
-    /// Runs the scripts that test reads, writes and tables, and not the changes of the members themselves.
-    private func produceAroundItems(_ situation: Situation) {
+    private func produceFailureOfOperations(_ situation: Situation) {
         switch situation {
         case .diskLostDuringRead: loseDiskDuringRead()
         case .emptyDiskIsAsked: askEmptyDisk()
@@ -108,7 +108,7 @@ final class ScriptedRun {
         case .coordinatorDiesAfterEachRound: killCoordinatorAfterEachRound()
         case .readDuringPurge: readDuringPurge()
         case .editsInQuickSuccession: editInQuickSuccession()
-        default: preconditionFailure("the requests of \(situation) are random, or its script is not listed")
+        default: preconditionFailure("the situation \(situation.rawValue) has no script")
         }
     }
 

@@ -15,6 +15,7 @@ final class SimulatedNode {
     /// Checks that the node's running process ends every span that it begins; nil while no process runs.
     private(set) var spanChecker: SpanChecker?
     private var address: String
+    private let zone: Zone?
     private var settings: MemberSettings
     private let world: World
     private let network: SimulatedNetwork
@@ -33,6 +34,7 @@ final class SimulatedNode {
         hintBudgetBytes = scenario.hintBudgetBytes
         id = Self.id(index)
         address = Self.address(index)
+        zone = scenario.zone(of: index)
         settings = scenario.settings(of: index, &world.random)
         disk = SimulatedDisk(storeID: StoreID(using: &world.random))
         let error = scenario.clockErrorMilliseconds
@@ -94,7 +96,7 @@ final class SimulatedNode {
         // Keep the order of the following random draws: another order would change the run that each seed produces.
         let description = NodeDescription(
             nodeID: id, address: address, storeID: disk.storeID, bootCounter: disk.bootCounter,
-            bootNonce: world.random.next(), durableSequence: disk.sequence)
+            bootNonce: world.random.next(), durableSequence: disk.sequence, zone: zone)
         let random = world.random.split()
         return try ClusterNode(
             MemberDependencies(

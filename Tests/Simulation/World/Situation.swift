@@ -199,6 +199,11 @@ package enum Situation: String, CaseIterable, Sendable {
     case hotKey = "hot-key"
     /// Simulated situation: a conditional write begins some milliseconds before another one of the same item would end.
     case editsInQuickSuccession = "edits-in-quick-succession"
+    /// Simulated situation: an operator changes N, R and W and pauses the copying, while clients send random requests
+    /// and random faults are injected.
+    case changingReplication = "changing-replication"
+    /// Simulated situation: N goes from 3 to 1, and the member that keeps the partition has missed a strong write.
+    case keptReplicaMissedWrite = "kept-replica-missed-write"
 }
 
 extension Scenario {
@@ -233,6 +238,11 @@ extension Scenario {
             if hasExtraNode || isOverload || faults.wrongClocks != nil { self.init() }
             changeMembers(&random)
             addSecondOperator(&random)
+        case .changingReplication?:
+            var random = SeededRandom(seed: seed)
+            self.init(seed: seed)
+            if hasExtraNode || isOverload || faults.wrongClocks != nil { self.init() }
+            changeReplication(&random)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()
@@ -312,13 +322,14 @@ extension Scenario {
             configureMove(situation)
         case .removalOfEmptyDiskCancelled, .emptyDiskIsAskedToAccept, .promiseLostWithDisk: faults.losesDisks = true
         case .learnerDies, .newcomerDiesInJoint: (members, joiningNodes, readQuorum, writeQuorum) = (1, 1, 1, 1)
+        case .keptReplicaMissedWrite: (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
         case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
             .editsWhileMembersChange, .repeatedRequest, .lateRequest, .twoOperators, .otherMemberFailsDuringVote,
-            .hotKey:
+            .hotKey, .changingReplication:
             break
         }
     }
