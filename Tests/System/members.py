@@ -1,10 +1,10 @@
 """Adds, removes and replaces members of a running cluster under load, and kills some of them.
 
-A single node grows to three. In each round a node is added, and another one is killed with kill -9 while it joins and
-started again. Then a member is removed, one is killed for good and removed, and one is killed for good and replaced by
-a new node. A running member is replaced, a change is cancelled while the new node copies, and the member that proposes
-is killed during a change. In the end the cluster shrinks to one node. Clients use the members that stay and are not
-killed. The test fails if
+A single node grows to three, whose N is lowered to 2 and raised to 3 again. In each round a node is added, and another
+one is killed with kill -9 while it joins and started again. Then a member is removed, one is killed for good and
+removed, and one is killed for good and replaced by a new node. A running member is replaced, a change is cancelled
+while the new node copies, and the member that proposes is killed during a change. In the end the cluster shrinks to one
+node. Clients use the members that stay and are not killed. The test fails if
   - the strong operations of a key are not linearizable, or an acknowledged one is lost (check-history decides);
   - 0.1 % or more of the clients' requests fail, apart from one second at most while the second node joins;
   - a change takes longer than 60 s;
@@ -22,7 +22,7 @@ from harness.convergence import Convergence
 from harness.error_rates import ERROR_LIMIT
 from harness.history_checker import expect_linearizable
 from harness.member_changes import (CHANGE_SECONDS, POLL_SECONDS, ask_until, begin_adding, begin_removing,
-                                    cancel_change, wait_for_membership)
+                                    cancel_change, set_replication, wait_for_membership)
 from harness.node import Node
 from harness.node_queries import ask_json
 from workloads.mixed_workload import TABLE, Client, History, keys_of, read_all_keys
@@ -32,6 +32,7 @@ CLIENTS = 8
 EQUAL_SECONDS = 60
 LOAD_SECONDS = 2
 SECOND_NODE_SECONDS = 1
+REQUESTS_PER_SETTING = 300
 # A node with these flags copies one item per second, so that its change lasts until the test ends it.
 SLOW_COPY = ["--copy-rate", "1KiB"]
 
@@ -62,6 +63,7 @@ class MemberTest:
         self.cluster.make_table(TABLE)
         try:
             self._grow()
+            self._change_replication()
             for number in range(1, self.test.values.rounds + 1):
                 self._round(number)
                 self._interrupted_round(number)
@@ -105,6 +107,15 @@ class MemberTest:
                            f"the second node joined (limit {SECOND_NODE_SECONDS} s)")
         seconds += sum(self._add(dies=False) for _ in range(NODES - 2))
         self.test.say(f"  one member became {NODES} in {seconds:.1f} s")
+
+    def _change_replication(self):
+        """Lowers N and R, and raises them again. The clients make some requests with each setting."""
+        began = time.monotonic()
+        for replicas, read, write in [(2, 1, 2), (NODES, 2, 2)]:
+            set_replication(self._asked, self.cluster.nodes, replicas, read, write)
+            enough = len(self.history.requests) + REQUESTS_PER_SETTING
+            wait_until(lambda: len(self.history.requests) >= enough, f"clients make requests with N = {replicas}")
+        self.test.say(f"  N became 2 and {NODES} again in {time.monotonic() - began:.1f} s")
 
     def _shrink(self):
         self._use(1)
