@@ -70,7 +70,8 @@ struct Acceptor: Equatable {
     /// ballot.
     func accepting(_ acceptance: Acceptance) -> Acceptor? {
         guard acceptance.ballot >= promised else { return nil }
-        if let accepted, accepted.ballot == acceptance.ballot, accepted != acceptance { return nil }
+        let isOtherRecord = accepted?.ballot == acceptance.ballot && accepted != acceptance
+        if isOtherRecord, !PlantedFault.ballotReusedAfterRestart.isPlanted { return nil }
         var next = self
         next.promised = acceptance.ballot
         next.accepted = acceptance

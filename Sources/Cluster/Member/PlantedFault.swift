@@ -96,6 +96,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case rowsBeforeFences = "rows-before-fences"
     case settleNever = "settle-never"
     case fenceNotHeldOff = "fence-not-held-off"
+    case ballotReusedAfterRestart = "ballot-reused-after-restart"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,
@@ -104,7 +105,13 @@ package enum PlantedFault: String, CaseIterable, Sendable {
 
     /// The second fault that is planted together with this one. Where two rules prevent the same failure and each of
     /// them suffices, the simulation can show the failure only if both rules are broken.
-    private var companion: PlantedFault? { self == .outdatedCallExecuted ? .fencesNotMoved : nil }
+    private var companion: PlantedFault? {
+        switch self {
+        case .outdatedCallExecuted: .fencesNotMoved
+        case .ballotReusedAfterRestart: .acceptanceForgotten
+        default: nil
+        }
+    }
 #endif
 
     @inline(__always)

@@ -176,7 +176,8 @@ extension Membership {
         guard envelope.storeID == known?.storeID ?? member.storeID else {
             return "\(envelope.sender) serves from the store \(envelope.storeID), which is not known here yet"
         }
-        guard known == nil || envelope.bootNonce == known?.bootNonce else {
+        guard known == nil || envelope.bootNonce == known?.bootNonce || PlantedFault.ballotReusedAfterRestart.isPlanted
+        else {
             return "\(envelope.sender) serves from a process that is not known here yet"
         }
         return nil

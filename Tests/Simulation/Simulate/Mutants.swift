@@ -66,6 +66,7 @@ struct Mutants {
         .settleNever: .coordinatorDiesAfterEachRound,
         .fenceNotHeldOff: .editsInQuickSuccession,
         .fenceOfOldMembers: .editOfLeavingMember,
+        .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]
     /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
     /// that the scenario itself can fail.

@@ -79,6 +79,35 @@ extension ScriptedRun {
         network.reconnectAll()
     }
 
+    /// Tests that one ballot never stands for two records. [Otherwise: A proposes to remove C, restarts, and puts a
+    /// record that removes B in force under the same ballot. Its first requests arrive late, and replace what B and C
+    /// have accepted. A fails, and the others complete the first record: two clusters.]
+    func restartProposerDuringVote() {
+        let (a, b, c) = (nodes[0], nodes[1], nodes[2])
+        network.holds = \.asksToAccept
+        begin(.remove(c.id), at: a)
+        wait(until: "A has asked B and C to accept its record") { network.held.count >= 2 }
+        a.kill()
+        network.holds = nil
+        a.start()
+        var nextAt = world.now
+        wait(until: "a record is in force on A") {
+            if world.now >= nextAt {
+                nextAt = world.now + 50_000
+                request(.remove(b.id), at: a) { _ in }
+            }
+            return a.member?.record?.next != nil
+        }
+        // The heartbeats with which A spreads the record are lost, and only then the late requests arrive.
+        isolate(a)
+        a.kill()
+        run(milliseconds: 20)
+        network.reconnectAll()
+        network.release()
+        run(milliseconds: 100)
+        removeFailed(a, at: b)
+    }
+
     /// Begins the removal of B, which is cut off, so that A needs the acceptances of C and D. Only A and B hold
     /// the partition, so C and D can recover a lost disk without A.
     private func beginRemovalOfFourth() -> (a: SimulatedNode, b: SimulatedNode, c: SimulatedNode, d: SimulatedNode) {

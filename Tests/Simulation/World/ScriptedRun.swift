@@ -64,6 +64,7 @@ final class ScriptedRun {
         case .longChange: prolongChange()
         case .otherMemberFailsDuringVote: failOtherMemberDuringVote()
         case .keptReplicaMissedWrite: keepReplicaThatMissedWrite()
+        case .proposerRestartsDuringVote: restartProposerDuringVote()
         default: produceFailureOfOperations(situation)
         }
     }

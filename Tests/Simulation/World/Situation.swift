@@ -204,6 +204,9 @@ package enum Situation: String, CaseIterable, Sendable {
     case changingReplication = "changing-replication"
     /// Simulated situation: N goes from 3 to 1, and the member that keeps the partition has missed a strong write.
     case keptReplicaMissedWrite = "kept-replica-missed-write"
+    /// Simulated situation: the member that proposes restarts during a vote and is asked for another change. The
+    /// requests of its earlier process arrive late.
+    case proposerRestartsDuringVote = "proposer-restarts-during-vote"
 }
 
 extension Scenario {
@@ -293,7 +296,8 @@ extension Scenario {
         case .tableUnknownToReachableMembers:
             members = 9
             faults.losesDisks = true
-        case .writeDuringDropOfEmptyTable, .coordinatorFrozenPastDeadline:
+        case .writeDuringDropOfEmptyTable, .coordinatorFrozenPastDeadline, .proposerFailsAfterDecision,
+            .proposerRestartsDuringVote:
             networkConditions.delayMicroseconds = 5_000...8_000
         case .nameForgottenByMostMembers, .tableDroppedAfterWrongClocks:
             catalogLimits.periodMilliseconds = 4_000
@@ -325,12 +329,8 @@ extension Scenario {
         case .keptReplicaMissedWrite: (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
-        case .proposerFailsAfterDecision: networkConditions.delayMicroseconds = 5_000...8_000
         case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
-        case .damagedItemIsAsked, .writesAtTheSameTime, .overload, .changingMembers, .failedMembersRemoved,
-            .editsWhileMembersChange, .repeatedRequest, .lateRequest, .twoOperators, .otherMemberFailsDuringVote,
-            .hotKey, .changingReplication:
-            break
+        default: break
         }
     }
 
