@@ -75,7 +75,7 @@ final class TableClient {
         _ description: String, once: Bool = false,
         _ send: @escaping (ClusterNode, _ done: @escaping ((() -> Void)?) -> Void) -> Void
     ) {
-        attempts += 1
+        if !once { attempts += 1 }
         let attempt = attempts
         let retry = { [self] in
             guard !once, attempt == attempts else { return }
