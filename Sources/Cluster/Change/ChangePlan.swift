@@ -102,8 +102,8 @@ package struct ChangePlan: Sendable {
 
 extension ActiveMember {
     /// Makes the plan of the change that `next` would begin, with this node's knowledge of sizes and of the members.
-    func plan(beginning next: ClusterRecord, tables: [TableState]) -> ChangePlan? {
-        guard var plan = ChangePlan(beginning: next, sizes: partitionSizes(of: tables)) else { return nil }
+    func plan(beginning next: ClusterRecord) -> ChangePlan? {
+        guard var plan = ChangePlan(beginning: next, sizes: partitionSizes) else { return nil }
         if let running = record.change {
             plan.warnings.append("the change that is under way (\(running.summary)) is given up")
         }
@@ -117,14 +117,9 @@ extension ActiveMember {
     }
 
     /// Returns the bytes of the keys and values in each partition of which this node is a complete replica.
-    private func partitionSizes(of tables: [TableState]) -> [PartitionID: UInt64] {
+    private var partitionSizes: [PartitionID: UInt64] {
         guard let own = roster.selfIndex, roster.liveness(of: own) == .alive else { return [:] }
         let held = record.partitionIDs.filter { roster.preferenceList(partition: $0).contains(own) }
-        var sizes = [UInt64](repeating: 0, count: held.count)
-        for table in tables {
-            let sums = replica.store.sums(table.id)
-            for (position, partition) in held.enumerated() { sizes[position] += sums[partition].bytes }
-        }
-        return Dictionary(uniqueKeysWithValues: zip(held, sizes))
+        return Dictionary(uniqueKeysWithValues: held.map { ($0, replica.store.bytes(of: $0)) })
     }
 }

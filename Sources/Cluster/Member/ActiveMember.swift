@@ -243,8 +243,7 @@ extension ActiveMember {
         askProposer(.plan(change), about: change) { [self] answer in
             completion(
                 answer.flatMap { answer -> Result<ChangePlan, ChangeRefusal> in
-                    guard case .planned(let next) = answer,
-                        let plan = plan(beginning: next, tables: dependencies.tables.catalog.liveTables)
+                    guard case .planned(let next) = answer, let plan = plan(beginning: next)
                     else { return .failure(ChangeRefusal(reason: answer.explanation, isUnavailable: false)) }
                     return .success(plan)
                 })
