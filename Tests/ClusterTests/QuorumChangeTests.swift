@@ -107,4 +107,21 @@ import Testing
         #expect(tooMany?.hasPrefix("4 replicas need as many members, and the cluster has 3") == true)
         #expect(group.request(set(3, 2, 2), at: 1)?.hasPrefix("the cluster has N=3 R=2 W=2 already") == true)
     }
+
+    @Test("A restored row needs a write quorum of the next replicas, too")
+    func restoring() throws {
+        let group = try MemberGroup.bootstrapped()
+        try beginPaused(set(3, 1, 3), in: group)
+        let item = StoredItem(tombstone: Version(clock: HybridTimestamp(milliseconds: 9), writeID: 1))
+        for isReachable in [false, true] {
+            group.loses = { !isReachable && $1 == "node-3" }
+            let answer = Answer<Unavailable?>()
+            group.member(0).restore([Page.Entry(key: itemKey("k"), item: item)], table: group.table()) {
+                answer.set($0)
+            }
+            group.member(0).endIteration()
+            group.settle()
+            #expect(answer.value.map { $0 == nil } == isReachable)
+        }
+    }
 }

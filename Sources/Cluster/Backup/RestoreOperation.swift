@@ -5,7 +5,9 @@ final class RestoreOperation: Operation {
     private let rows: [Page.Entry]
     private let table: TableState
     private let context: OperationContext
-    private var acks: [Int]
+    /// For each row, its replicas and those of them that have stored it.
+    private let replicas: [ReplicaSet]
+    private var holders: [[Holder]]
     private var pending = 0
     private var lastFailure: String?
     private var completion: ((Unavailable?) -> Void)?
@@ -18,15 +20,15 @@ final class RestoreOperation: Operation {
         self.table = table
         self.context = context
         self.completion = completion
-        acks = Array(repeating: 0, count: rows.count)
+        replicas = rows.map { ReplicaSet(table: table, key: $0.key, in: context.roster) }
+        holders = Array(repeating: [], count: rows.count)
     }
 
     var isFinished: Bool { completion == nil }
 
     func start() {
         for (index, row) in rows.enumerated() {
-            for member in ReplicaSet(table: table, key: row.key, in: context.roster).members
-            where context.roster.liveness(of: member).takesWrites {
+            for member in context.roster.takingWrites(of: replicas[index].members) {
                 pending += 1
                 context.call(member, .repair(table, row.key, row.item), over: .bulk) { [self] in
                     note($0, of: member, for: index)
@@ -44,7 +46,7 @@ final class RestoreOperation: Operation {
         pending -= 1
         switch answer {
         case .success(.stored), .success(.storedByNonvoter), .success(.superseded), .success(.overtaken):
-            acks[index] += 1
+            holders[index].append(context.holder(member))
         case .success(let other): lastFailure = context.explain(other.explanation, of: member)
         case .failure(let failure): lastFailure = context.explain(failure.description, of: member)
         }
@@ -53,10 +55,12 @@ final class RestoreOperation: Operation {
 
     private func finish(_ reason: Unavailable.Reason?) {
         guard let completion = completion.take() else { preconditionFailure("a restore was answered twice") }
-        let required = context.roster.record.quorums.write
-        let least = acks.min() ?? required
-        let problem = least >= required ? nil : Unavailable(
-            reason: reason ?? .tooFewReplicas(last: lastFailure), acks: least, required: required, outcome: .unknown)
+        let short = zip(replicas, holders).first { !$0.isQuorum(.write, of: $1.filter(context.isCurrent)) }
+        let problem = short.map { replicas, holders in
+            Unavailable(
+                reason: reason ?? .tooFewReplicas(last: lastFailure), acks: holders.count,
+                required: replicas.size(of: .write), outcome: .unknown)
+        }
         context.scheduler.complete { completion(problem) }
     }
 }
