@@ -95,4 +95,15 @@ import Testing
         #expect(ends() && group.member(3).record?.epoch == 6)
         #expect(group.nodes[3].tracer.copies.map(\.items).reduce(0, +) == 20)
     }
+
+    @Test("A fence that a learner has granted under an earlier joint record does not hold up its copying")
+    func oldFence() throws {
+        stayInLearning()
+        let place = RowPlace(table: group.table().id, key: itemKey("k0"))
+        let stored = try #require(group.nodes[0].store.state.items[place])
+        let fence = Version(clock: HybridTimestamp(rawValue: stored.version.clock.rawValue + 1), writeID: 1)
+        group.nodes[3].store.submit(fence: fence, at: place) { #expect($0 == .committed) }
+        group.settle()
+        #expect(ends() && group.holds("k0")[3] == "0")
+    }
 }

@@ -168,7 +168,8 @@ final class CatchUp {
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .copy(bytesPerSecond: bytesPerSecond, isBusy: isBusy)
         ) { [self] in ended($0, with: peer) }
-        session.passesFences = fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
+        // A learner may have fences from an earlier joint record. They protect nothing now, and nobody settles them.
+        session.passesFences = isLearning || fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
         sessionStartNanoseconds = clock.monotonicNanoseconds
         self.session = session
         session.start()
