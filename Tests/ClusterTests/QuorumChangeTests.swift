@@ -124,4 +124,15 @@ import Testing
             #expect(answer.value.map { $0 == nil } == isReachable)
         }
     }
+
+    @Test("A change waits for a member that was restarted meanwhile with a flag for the former N")
+    func flagOfFormerReplicas() throws {
+        let group = try MemberGroup.bootstrapped()
+        try beginPaused(set(1, 1, 1), in: group)
+        group.nodes[2].contradiction = { $0.quorums.replicas == 3 ? nil : "--replication-n is 3" }
+        try group.restart(2)
+        _ = group.member(0).paceChange(isPaused: false) { _ in }
+        group.run(milliseconds: 20_000)
+        #expect(group.member(0).changeStatus?.problem?.contains("--replication-n is 3") == true)
+    }
 }

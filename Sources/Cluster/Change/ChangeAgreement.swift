@@ -185,6 +185,12 @@ extension ChangeAgreement {
         {
             return .refused("it could not start again after this change: \(why)")
         }
+        // It looks again before the end, because it may have been restarted with other flags meanwhile.
+        if let own = roster.selfIndex, next.current == record.next, next.current.members.contains(own),
+            let why = contradiction(next)
+        {
+            return .refused("it could not start again after this change: \(why)")
+        }
         // A member that is recovering a lost disk refuses a new cluster configuration, which would list its new disk as
         // the valid one. [Otherwise: the member counts as recovered, and answers quorum reads from an empty disk.]
         if membership.own.isRecovering {
