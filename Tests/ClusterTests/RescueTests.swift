@@ -66,6 +66,24 @@ import Testing
             #expect(refusal(first.ending(cancelled: false, stores: \.storeID), second, on: "node-1") != "accepted")
         }
     }
+
+    @Test("A survivor that has repeated a rescue takes the record of one on which that rescue has ended")
+    func repeatedAfterEnd() throws {
+        let first = try rescue(old, ["node-1", "node-2", "node-3"])
+        let ended = first.ending(cancelled: false, stores: \.storeID)
+        let repeated = try rescue(first, ["node-1", "node-2"], seed: 72)
+        #expect(refusal(ended, repeated, on: "node-1").contains("make a new record here"))
+        #expect(refusal(repeated, try rescue(ended, ["node-1", "node-2"], seed: 73), on: "node-2") == "accepted")
+    }
+
+    @Test("A change of N is no rescue, and a rescue during it keeps R and W")
+    func duringQuorumChange() throws {
+        let (own, higher) = (WireSamples.quorums(3, 1, 3), WireSamples.quorums(5, 3, 3))
+        let changing = old.changingQuorums(to: own, replicas: 3, stores: \.storeID)
+            .ending(cancelled: false, stores: \.storeID).changingQuorums(to: higher, replicas: 3, stores: \.storeID)
+        #expect(ClusterRecord(decoding: changing.encoded)?.isRescue == false)
+        #expect(try rescue(changing, ["node-1", "node-2", "node-3"]).next?.quorums == own)
+    }
 }
 
 /// Tests the survivors node-1 to node-4 of a cluster of seven members.

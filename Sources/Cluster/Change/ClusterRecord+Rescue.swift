@@ -40,8 +40,9 @@ extension ClusterRecord {
             let majorities = try? Quorums(replicas: wanted, members: count)
         else { throw RescueRefusal("--survivors names no member; name some of \(Self.list(nodeIDs))") }
         let indexes = members.indices.map { MemberIndex($0) }
-        let usual = (next ?? current).quorums
-        let last = MemberSet(members: indexes, quorums: usual.replicas == majorities.replicas ? usual : majorities)
+        let known = isRescue ? [next?.quorums] : [quorums, next?.quorums]
+        let usual = known.compactMap(\.self).first { $0.replicas == majorities.replicas }
+        let last = MemberSet(members: indexes, quorums: usual ?? majorities)
         var rescue = ClusterRecord(
             clusterID: ClusterID(using: &random), epoch: isRescue ? epoch : epoch + Self.rescueEpochs,
             members: members, current: MemberSet(members: indexes, quorums: all), next: count > 1 ? last : nil,
@@ -60,9 +61,13 @@ extension ClusterRecord {
     /// list of survivors.
     package func requireReplaceable(by rescue: ClusterRecord, on node: NodeID) throws(RescueRefusal) {
         let isRepeated = isRescue && previousHash == rescue.previousHash
-        guard isRepeated || rescue.rescues(cluster: clusterID.description) else {
+        // The record may come from a survivor on which an earlier rescue has ended, and whose cluster id this directory
+        // has given up by repeating that rescue.
+        let isLater = isRescue && rescue.epoch >= epoch + Self.rescueEpochs
+        guard isRepeated || isLater || rescue.rescues(cluster: clusterID.description) else {
             throw RescueRefusal(
-                "\(node) belongs to cluster \(clusterID), and the record rescues another one; check --data-dir")
+                "\(node) belongs to cluster \(clusterID), and the record rescues another one; check --data-dir. If an "
+                    + "earlier rescue has ended on \(node), make a new record here with --survivors")
         }
         guard member(node) != nil else {
             throw RescueRefusal(
