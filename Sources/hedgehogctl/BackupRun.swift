@@ -48,6 +48,7 @@ final class BackupRun {
                 guard missing.count < cluster.writeQuorum else { throw ControlFailure.backupIncomplete(missing) }
             }
         }
+        try Self.requireSamePlacement(cluster, ClusterStatus(decodingJSON: session.answer(to: .clusterStatus).body))
         // If a table was deleted while the backup was made, the backup has only some of the table's rows. So the table
         // is left out of the backup's list of tables.
         let remaining = Set(try tableNames())
@@ -59,6 +60,12 @@ final class BackupRun {
         try write(manifest)
         try manifest.checkDuration()
         return manifest
+    }
+
+    /// Throws unless the nodes and W that were read `before` the backup have applied to all of it. [Otherwise: N is
+    /// lowered to 1, the other replicas remove their rows, and the backup succeeds without one node.]
+    static func requireSamePlacement(_ before: ClusterStatus, _ after: ClusterStatus) throws(ControlFailure) {
+        guard before.epoch == after.epoch, before.change?.phase != "rescue" else { throw .backupDuringChange }
     }
 
     private func makeFolder() throws(ControlFailure) {

@@ -31,6 +31,8 @@ enum ControlFailure: Error, Equatable {
     case backupTooLong(seconds: Int, gcGraceSeconds: Int)
     /// So many nodes did not answer that a backup could lack acknowledged strong writes.
     case backupIncomplete([String])
+    /// Rows may have moved between the nodes while a backup read them, so that it could lack some.
+    case backupDuringChange
     /// A backup was not restored, because these of its tables already have items in the cluster.
     case tablesNotEmpty([String])
     /// An import has not stored some lines of its input, because a node refused them.
@@ -88,6 +90,9 @@ extension ControlFailure: CustomStringConvertible {
         case .backupIncomplete(let nodes):
             "too many nodes are missing (\(printable(nodes.joined(separator: ", ")))): the backup could lack "
                 + "acknowledged writes; delete its folder, and repeat the command when they run"
+        case .backupDuringChange:
+            "the members or their quorums have changed meanwhile, or a rescue has not ended: the backup could lack "
+                + "items; delete its folder, and repeat the command after `hedgehogctl watch-change`"
         case .tablesNotEmpty(let names):
             "nothing was restored, because the cluster has items in \(printable(names.joined(separator: ", "))); "
                 + "delete these tables, restore into another cluster, or go on after a failure with --continue"

@@ -100,4 +100,21 @@ import Testing
         try Backup(in: folder).verify()
         try FileManager.default.removeItem(atPath: folder)
     }
+
+    @Test("A backup fails if the cluster record has changed meanwhile, and during a rescue")
+    func placement() throws {
+        func status(epoch: Int, phase: String) throws -> ClusterStatus {
+            let json = """
+                {"node_id":"a","bind_addr":"h:1","replication_n":3,"read_quorum":2,"write_quorum":2,"total_nodes":3,
+                "ring_size":256,"epoch":\(epoch),"nodes":[],
+                "change":{"joining":[],"leaving":[],"waiting_for":"","phase":"\(phase)"}}
+                """
+            return try ClusterStatus(decodingJSON: Array(json.utf8))
+        }
+        let (learning, joint) = (try status(epoch: 2, phase: "learning"), try status(epoch: 3, phase: "joint"))
+        let rescue = try status(epoch: 1_001, phase: "rescue")
+        try BackupRun.requireSamePlacement(learning, learning)
+        #expect(throws: ControlFailure.self) { try BackupRun.requireSamePlacement(learning, joint) }
+        #expect(throws: ControlFailure.self) { try BackupRun.requireSamePlacement(rescue, rescue) }
+    }
 }
