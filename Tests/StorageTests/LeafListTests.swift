@@ -134,6 +134,22 @@ import Testing
         }
     }
 
+    @Test("A row that is purged between the reading of its key and of its record is left out, and is not damage")
+    func purgedMeanwhile() throws {
+        let users = filled[0]
+        try fixture.store.reader.engine.read { database throws(StoreError) in
+            var keys = LeafKeys(of: users.id, from: LeafRequest(place, limit: 1000), in: database)
+            guard let first = try keys.next(), let item = try keys.record(at: first, database.item) else {
+                return #expect(Bool(false), "the leaf has no row")
+            }
+            let row = Purge.Row(table: users.id, key: first.key, version: item.version)
+            let purge = Purge(partition: place.partition, mark: HybridTimestamp(rawValue: 50), rows: [row])
+            #expect(fixture.submit(purge) == .committed)
+            let again = try keys.record(at: first, database.item)
+            #expect(again == nil)
+        }
+    }
+
     @Test("A list is consistent while rows are written and purged")
     func consistency() throws {
         let reader = fixture.store.reader

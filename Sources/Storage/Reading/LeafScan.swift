@@ -1,11 +1,9 @@
 internal import Cluster
 
-/// Lists the items and tombstones of one Merkle tree leaf, table by table, for anti-entropy. Reads the column families
-/// `index` and `items` from one snapshot, so that they agree even if a tombstone is removed meanwhile.
+/// Lists the items and tombstones of one Merkle tree leaf, table by table, for anti-entropy.
 struct LeafScan {
     private let request: LeafRequest
     private let database: Database
-    private let snapshot: Snapshot
     private let damage: DamageRegister
     private let limit: Int
     /// The rows of the Merkle tree leaf that the scan has read so far. The scan reads up to `limit` + 1 rows. The extra
@@ -16,7 +14,6 @@ struct LeafScan {
         self.request = request
         self.damage = damage
         self.database = database
-        snapshot = database.snapshot()
         limit = min(max(request.limit, 1), StorageLimits.leafRows)
     }
 
@@ -27,9 +24,10 @@ struct LeafScan {
     /// Adds one table's items and tombstones to this listing of a Merkle tree leaf. Requires: tables are visited in
     /// ascending order of their ids.
     mutating func visit(_ table: TableID) throws(StoreError) {
-        var keys = LeafKeys(of: table, from: request, in: database, at: snapshot)
+        var keys = LeafKeys(of: table, from: request, in: database)
         while !isFull, let place = try keys.next() {
-            rows.append(try damage.reading(place) { () throws(StoreError) in try row(place) })
+            let found = try damage.reading(place) { () throws(StoreError) in try keys.record(at: place, header) }
+            if let found { rows.append(LeafList.Row(place: place, held: found.heldVersion)) }
         }
     }
 
@@ -38,12 +36,8 @@ struct LeafScan {
         rows.removeAll { $0.place.table == table }
     }
 
-    private func row(_ place: RowPlace) throws(StoreError) -> LeafList.Row {
-        let address = ItemAddress(table: place.table, key: place.key)
-        let header = try database.header(
-            of: address, row: RowKey.item(place.table, place.key.bytes), tier: .snapshot(snapshot))
-        guard let header else { throw LeafKeys.missingRecord(of: place) }
-        return LeafList.Row(place: place, held: header.heldVersion)
+    private func header(of address: ItemAddress, tier: Database.Tier) throws(StoreError) -> EntryHeader? {
+        try database.header(of: address, row: RowKey.item(address.table, address.key.bytes), tier: tier)
     }
 }
 

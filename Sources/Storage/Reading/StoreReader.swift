@@ -2,7 +2,8 @@ internal import Base
 package import Cluster
 
 /// Reads the store for worker threads, any number of them at once. A read may block on the disk, and it blocks while
-/// the database is being reopened. Each read sees one consistent state of the database.
+/// the database is being reopened. A listing of a leaf and a page of a partition have each row as it was at some
+/// moment during the read. Every other read sees one consistent state of the database.
 package struct StoreReader: Sendable {
     let engine: Engine
     let leaves: SharedLeaves
@@ -39,7 +40,7 @@ package struct StoreReader: Sendable {
                     try scan.visit(table)
                 } catch {
                     // A table that is being dropped is left out of the returned list of rows, and errors in reading it
-                    // are ignored. Dropping unlinks its SST files, so its rows can vanish even from a RocksDB snapshot.
+                    // are ignored. Dropping unlinks its SST files, so its rows can vanish while they are being read.
                     if !engine.isDropped(table) { throw error }
                 }
                 if engine.isDropped(table) { scan.exclude(table) }

@@ -11,6 +11,8 @@ final class Database {
         /// does not wait for the disk. If the read fails with `isIncomplete`, the answer is on the disk.
         case memory
         case disk
+        /// A read of one of many rows. Its blocks do not enter the block cache, which is for lookups of single keys.
+        case scan
         /// A read from a snapshot: it sees the database as it was when the snapshot was taken.
         case snapshot(Snapshot)
     }
@@ -36,6 +38,7 @@ final class Database {
     private var copy: OpaquePointer?
     private let readMemory: OpaquePointer
     private let readDisk: OpaquePointer
+    private let readScan: OpaquePointer
     private let writeSynced: OpaquePointer
     private let writeUnsynced: OpaquePointer
     private var isOpen = true
@@ -68,6 +71,8 @@ final class Database {
         readMemory = rocksdb_readoptions_create()
         rocksdb_readoptions_set_read_tier(readMemory, 1)
         readDisk = rocksdb_readoptions_create()
+        readScan = rocksdb_readoptions_create()
+        rocksdb_readoptions_set_fill_cache(readScan, 0)
         writeSynced = rocksdb_writeoptions_create()
         rocksdb_writeoptions_set_sync(writeSynced, 1)
         writeUnsynced = rocksdb_writeoptions_create()
@@ -111,6 +116,7 @@ final class Database {
         rocksdb_close(pointer)
         rocksdb_readoptions_destroy(readMemory)
         rocksdb_readoptions_destroy(readDisk)
+        rocksdb_readoptions_destroy(readScan)
         rocksdb_writeoptions_destroy(writeSynced)
         rocksdb_writeoptions_destroy(writeUnsynced)
     }
@@ -150,6 +156,7 @@ final class Database {
         switch tier {
         case .memory: readMemory
         case .disk: readDisk
+        case .scan: readScan
         case .snapshot(let snapshot): snapshot.options
         }
     }
@@ -224,8 +231,8 @@ final class Database {
             }
     }
 
-    func rows(_ family: Family, lower: [UInt8], upper: [UInt8], at snapshot: Snapshot? = nil) -> RowIterator {
-        RowIterator(database: pointer, family: handle(family), lower: lower, upper: upper, snapshot: snapshot)
+    func rows(_ family: Family, lower: [UInt8], upper: [UInt8]) -> RowIterator {
+        RowIterator(database: pointer, family: handle(family), lower: lower, upper: upper)
     }
 
     /// Deletes the table files whose rows all lie between two keys, which frees their disk space at once.

@@ -1,8 +1,8 @@
 internal import CRocksDB
 
 /// Iterates over the rows of one family between two bounds, forwards or backwards. It reads the database as it was when
-/// the iterator, or the snapshot, was created. Iterators should be short-lived, because RocksDB keeps every row that
-/// one may still read. RocksDB keeps pointers to the bounds, so this object owns their bytes.
+/// the iterator was created. Iterators should be short-lived, because RocksDB keeps every row that one may still read.
+/// RocksDB keeps pointers to the bounds, so this object owns their bytes.
 final class RowIterator {
     private let iterator: OpaquePointer
     private let options: OpaquePointer
@@ -11,16 +11,13 @@ final class RowIterator {
 
     /// Iterates over the rows from `lower`, inclusive, to `upper`, exclusive. Blocks that an iterator reads do not
     /// enter the block cache, which is for lookups.
-    init(
-        database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8], snapshot: Snapshot? = nil
-    ) {
+    init(database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8]) {
         self.lower = Self.copy(lower)
         self.upper = Self.copy(upper)
         options = rocksdb_readoptions_create()
         rocksdb_readoptions_set_fill_cache(options, 0)
         rocksdb_readoptions_set_iterate_lower_bound(options, self.lower.baseAddress, lower.count)
         rocksdb_readoptions_set_iterate_upper_bound(options, self.upper.baseAddress, upper.count)
-        if let snapshot { rocksdb_readoptions_set_snapshot(options, snapshot.pointer) }
         iterator = rocksdb_create_iterator_cf(database, options, family)
     }
 

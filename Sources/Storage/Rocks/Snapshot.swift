@@ -4,9 +4,12 @@ internal import CRocksDB
 /// snapshot should be short-lived, because RocksDB keeps every row that it may still read. Blocks read through a
 /// snapshot do not enter the block cache, which is for lookups of single keys.
 ///
+/// Snapshots should also be rare: when one is released, RocksDB rewrites every table file that has no older file below
+/// it and was never compacted, only to clear its sequence numbers. That took 8 % of the processor time of an import.
+///
 /// When a table is deleted, its files are deleted at once, even if a snapshot could still read them.
 final class Snapshot {
-    let pointer: OpaquePointer
+    private let pointer: OpaquePointer
     let options: OpaquePointer
     private let database: OpaquePointer
 
