@@ -88,6 +88,7 @@ let package = Package(
         systemLibrary("CSSL", pkgConfig: "libssl", apt: "libssl-dev", brew: "openssl@3"),
         .target(name: "CRapidJSON"),
         .target(name: "CTableFile", dependencies: ["CRocksDB"]),
+        .target(name: "CMemtable", dependencies: ["CRocksDB"]),
         .target(name: "CBuild", cSettings: revision),
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
@@ -103,7 +104,8 @@ let package = Package(
         // Floor 2
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
-            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile"], swiftSettings: edgeSettings),
+            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable"],
+            swiftSettings: edgeSettings),
         .target(name: "Authentication", dependencies: ["Base", "CCrypto"], swiftSettings: edgeSettings),
 
         // Floor 3

@@ -9,8 +9,7 @@ internal import Cluster
 
 enum RowKey {
     static let tableBytes = 8
-    static let partitionPrefixBytes = tableBytes + 2
-    static let indexPrefixBytes = partitionPrefixBytes + 1
+    static let indexPrefixBytes = tableBytes + 3
     /// The upper end of a range of row keys: it sorts after the row keys of all tables.
     static let end = [UInt8](repeating: 0xFF, count: tableBytes + 4)
 

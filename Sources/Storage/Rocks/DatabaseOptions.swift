@@ -1,3 +1,4 @@
+internal import CMemtable
 internal import CRocksDB
 
 // RocksDB copies its options when it is opened, so each options object lives for one call of `Database.open`.
@@ -60,7 +61,7 @@ final class FamilyOptions {
     /// the family has a damaged SST file, because the compactions would fail.
     init(_ family: Family, cache: OpaquePointer, sizes: DatabaseSizes, isCompacted: Bool = true) {
         pointer = rocksdb_options_create()
-        if family == .index, !sizes.isSmall { Self.rememberInsertsByPartition(pointer) }
+        if family == .index { Self.deferSorting(pointer) }
         rocksdb_options_set_disable_auto_compactions(pointer, isCompacted ? 0 : 1)
         table = rocksdb_block_based_options_create()
         rocksdb_options_set_write_buffer_size(pointer, sizes.writeBufferBytes(family))
@@ -97,15 +98,12 @@ final class FamilyOptions {
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(pointer, 0.02)
     }
 
-    /// Speeds up inserts into the memtable of the column family `index`: RocksDB starts each search at the last insert
-    /// into the same table and partition. Without this, the search takes a third longer.
-    ///
-    /// It costs about 60 KiB of memtable for each table, so it is not used on small disks, where memtables are small.
-    /// The option is set as text, because RocksDB's C interface has no function for it.
-    private static func rememberInsertsByPartition(_ pointer: OpaquePointer?) {
+    /// Gives a column family a memtable that sorts its rows only when they are read or flushed. The option is set as
+    /// text, because RocksDB's C interface has no function for it.
+    private static func deferSorting(_ pointer: OpaquePointer?) {
         let defaults = rocksdb_options_create()
         defer { rocksdb_options_destroy(defaults) }
-        let option = "memtable_insert_with_hint_prefix_extractor=rocksdb.FixedPrefix.\(RowKey.partitionPrefixBytes)"
+        let option = "memtable_factory=" + String(cString: hedgehog_deferred_memtable_name())
         var error: UnsafeMutablePointer<CChar>?
         rocksdb_get_options_from_string(defaults, option, pointer, &error)
         precondition(error == nil, "RocksDB does not know the option \(option)")
