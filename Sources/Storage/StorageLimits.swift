@@ -29,6 +29,9 @@ enum StorageLimits {
     // The cache saves most RocksDB lookups that check whether a write is newer than the stored item.
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128
+    /// The search for the greatest key of a table gives up after this many deleted or replaced rows, because writes
+    /// wait for it.
+    static let rowsAboveCeiling: UInt64 = 1_024
 
     /// The cache of items counts this many bytes for each item beside its key and value: three heap objects.
     static let cachedItemOverheadBytes = 208

@@ -113,6 +113,7 @@ import Testing
 
     @Test("Each batch is reported with its numbers of operations, changes, bytes and lookups")
     func reports() throws {
+        _ = fixture.submit(put(users.id, "b", 1))
         _ = fixture.submit(put(users.id, "a", 1, "four"))
         let report = try #require(fixture.reports.last)
         #expect(report.operations == 1 && report.applied == 1 && report.bytes == 5 && report.lookups == 1)

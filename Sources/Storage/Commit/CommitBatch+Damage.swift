@@ -37,6 +37,7 @@ extension CommitBatch {
         let hash = encodeItemKey(of: address)
         let indexKey = RowKey.index(leaf, place.key.bytes)
         if let item = restoration.item, let header {
+            _ = ceilings.raise(to: itemKey, of: place.table, in: database)
             record.removeAll(keepingCapacity: true)
             ItemRecord.append(item, header: header, to: &record)
             rows.put(database.handle(.items), key: itemKey, value: record)

@@ -76,11 +76,13 @@ extension CommitBatch {
     }
 
     /// Looks up the version, flags and sizes of the item or tombstone at `address`, to decide whether a write replaces
-    /// it. Searches the cache of recently written versions, then the batch of writes that is being built, then RocksDB.
+    /// it. Unless the key is above all others of its table, searches the cache of recently written versions, then the
+    /// batch of writes that is being built, then RocksDB.
     /// Requires: the property `itemKey` holds the RocksDB key for `address`.
     mutating func heldHeader(
         of address: ItemAddress, hash: UInt64, in database: Database
     ) throws(StoreError) -> EntryHeader? {
+        if ceilings.raise(to: itemKey, of: address.table, in: database) { return nil }
         if let header = versions.header(of: address, hash: hash) ?? staged.header(of: address) { return header }
         report.lookups += 1
         return try database.header(of: address, row: itemKey, tier: .disk)

@@ -22,6 +22,7 @@ struct CommitBatch {
     /// A cache of the versions of recently written items and tombstones, including those in the current RocksDB write
     /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
     var versions = VersionTable()
+    var ceilings = KeyCeilings()
     /// A buffer for the RocksDB key, in the column family `items`, of the item that is being read or written. It is
     /// reused for every item to save allocations.
     var itemKey: [UInt8] = []

@@ -274,6 +274,7 @@ extension Committer {
 
     private func removeFiles(of table: TableID, in database: Database) {
         journal.drop(table)
+        batch.ceilings.remove(table)
         compactions.countUnknown()
         do throws(RocksFailure) {
             try DroppedTableCleanup.unlinkFiles(table, database)

@@ -231,8 +231,8 @@ final class Database {
             }
     }
 
-    func rows(_ family: Family, lower: [UInt8], upper: [UInt8]) -> RowIterator {
-        RowIterator(database: pointer, family: handle(family), lower: lower, upper: upper)
+    func rows(_ family: Family, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64? = nil) -> RowIterator {
+        RowIterator(database: pointer, family: handle(family), lower: lower, upper: upper, skippingAtMost: skipped)
     }
 
     /// Deletes the table files whose rows all lie between two keys, which frees their disk space at once.

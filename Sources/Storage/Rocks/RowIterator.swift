@@ -10,14 +10,18 @@ final class RowIterator {
     private let upper: UnsafeMutableBufferPointer<CChar>
 
     /// Iterates over the rows from `lower`, inclusive, to `upper`, exclusive. Blocks that an iterator reads do not
-    /// enter the block cache, which is for lookups.
-    init(database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8]) {
+    /// enter the block cache, which is for lookups. A move that passes more than `skipped` deleted or replaced rows
+    /// fails.
+    init(
+        database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64?
+    ) {
         self.lower = Self.copy(lower)
         self.upper = Self.copy(upper)
         options = rocksdb_readoptions_create()
         rocksdb_readoptions_set_fill_cache(options, 0)
         rocksdb_readoptions_set_iterate_lower_bound(options, self.lower.baseAddress, lower.count)
         rocksdb_readoptions_set_iterate_upper_bound(options, self.upper.baseAddress, upper.count)
+        if let skipped { rocksdb_readoptions_set_max_skippable_internal_keys(options, skipped) }
         iterator = rocksdb_create_iterator_cf(database, options, family)
     }
 
