@@ -195,7 +195,7 @@ rolling-restart: ## nodes restart one by one behind haproxy, and reload their se
 container: ## a node as process 1, with little memory and a read-only root file system, under load (SECONDS=20)
 	$(call system_test,SECONDS MEBIBYTES)
 
-bulk-import: ## imports of a table, cut, repeated and while a node is killed, and their speed (ITEMS=1000000 FACTOR=2)
+bulk-import: ## imports of a table, cut, repeated and while a node is killed, and their speed (ITEMS=1000000 FACTOR=8)
 	$(call system_test,ITEMS FACTOR)
 
 cli: ## the commands of docs/cli.md, also while one of three nodes is dead and one is frozen (LIMIT=5)
