@@ -29,21 +29,21 @@ final class ReplicationOperator {
                 if member.record != nil { command(member, of: node.id) }
             }
         }
-        world.after(world.random.within(20...600) * 1000) { [self] in act() }
+        world.after(world.random.within(10...200) * 1000) { [self] in act() }
     }
 
     private func command(_ member: ClusterNode, of id: NodeID) {
         let status = member.changeStatus
         if status?.pace.isPaused == true {
-            if !isInterfering || world.random.chance(60) { setPaused(false, at: member, of: id) }
+            if !isInterfering || world.random.chance(40) { setPaused(false, at: member, of: id) }
             return
         }
         guard isInterfering else { return }
         if status == nil {
             if world.random.chance(50) { request(.setQuorums(world.random.pick(choices)), at: member, of: id) }
-        } else if world.random.chance(20) {
+        } else if world.random.chance(6) {
             setPaused(true, at: member, of: id)
-        } else if world.random.chance(5) {
+        } else if world.random.chance(2) {
             request(.cancel, at: member, of: id)
         }
     }

@@ -21,6 +21,9 @@ extension Scenario {
         }
         zones = random.pick([0, 0, 2, 3])
         workMilliseconds = max(workMilliseconds, 8_000)
+        // A change begins only while all members answer, so the faults must leave gaps.
+        guard faults.intervalMilliseconds != nil else { return }
+        (faults.intervalMilliseconds, faults.durationMilliseconds) = (200...2_500, 50...1_500)
     }
 
     /// Returns the zone of the node with this index; nil in a run without zones.
