@@ -465,6 +465,8 @@ extension Committer {
         state.reload(loaded)
         journal = loaded.journal
         batch.versions.removeAll()
+        // The removal of a damaged file may have uncovered rows that were deleted in it.
+        batch.ceilings = KeyCeilings()
         unsyncedSinceNanoseconds = nil
         reopens += 1
         cannotReopen = false
