@@ -106,4 +106,36 @@ import Testing
         group.settle()
         #expect(ends() && group.holds("k0")[3] == "0")
     }
+
+    @Test("Row pages bring a learner the older rows, also after many writes, and none that it was sent already")
+    func rowPages() throws {
+        stayInLearning()
+        for number in 0..<200 { _ = group.write("new", "later-\(number)", at: 0) }
+        let before = group.nodes[3].store.committed.count
+        var gets = 0
+        group.losesMessage = { _, bytes in
+            let calls = (try? CallBatch(decoding: bytes))?.calls ?? []
+            gets += calls.count { if case .get = $0.operation { true } else { false } }
+            return false
+        }
+        try #require(group.run(until: { group.member(3).record?.epoch == 4 }, atMost: 20_000) != nil)
+        #expect(gets == 0 && group.nodes[3].store.committed.count - before == 20)
+    }
+
+    @Test("A replica leaves the rows that a learner was sent out of its pages")
+    func pagesWithoutNewRows() throws {
+        stayInLearning()
+        _ = group.write("new", "k0", at: 0)
+        let place = KeyPlace(key: itemKey("k0"), partitions: 16)
+        let start = LeafRequest(KeyPlace(partition: place.partition, leaf: 0), limit: 256)
+        let call = PeerCall(.rowPage(start, heldBytes: 0), remainingMilliseconds: 1_000, trace: .none)
+        let replica = try #require(group.member(0).active).replica
+        for (sender, isSent) in [(1, true), (3, false)] as [(MemberIndex, Bool)] {
+            let answer = Answer<PeerAnswer>()
+            replica.answer(call, of: sender) { answer.set($0) }
+            group.settle()
+            guard case .rowPage(let page)? = answer.value else { return _ = Issue.record("no page") }
+            #expect(page.rows.contains { $0.place.key == itemKey("k0") } == isSent)
+        }
+    }
 }

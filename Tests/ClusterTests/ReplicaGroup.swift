@@ -74,6 +74,7 @@ final class ReplicaGroup {
         func sharedPartitions(with member: MemberIndex) -> [PartitionID] {
             shared ?? group.sharedPartitions(index, member)
         }
+        func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64? { nil }
         func hasPendingHints(for member: MemberIndex) -> Bool { false }
         func objection(toPurging mark: HybridTimestamp) -> String? { objection(mark) }
     }

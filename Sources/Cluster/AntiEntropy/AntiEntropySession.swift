@@ -77,6 +77,8 @@ final class AntiEntropySession {
     var onRepaired: (LeafComparison.Outcome) -> Void = { _ in }
     /// Whether the rows that this session copies are stored in spite of newer pending conditional writes.
     var passesFences = false
+    /// Returns the size of this node's rows of a partition that row pages would repeat; nil if that is all its rows.
+    var heldBytes: (PartitionID) -> UInt64? = { _ in nil }
     /// The partitions whose Merkle trees have different roots on the two nodes, and whose leaves are still to be
     /// compared.
     private var differing: [PartitionID] = []
@@ -283,7 +285,8 @@ final class AntiEntropySession {
         let different = differentLeaves(theirs)
         guard !different.isEmpty else { return completePartition(theirs) }
         guard usesRowPages, mayStream else { return compareRows(in: different, of: theirs) }
-        streams.append((PartitionStream(theirs.partition, in: store), theirs, different))
+        let held = heldBytes(theirs.partition) ?? store.bytes(of: theirs.partition)
+        streams.append((PartitionStream(theirs.partition, heldBytes: held), theirs, different))
     }
 
     private func compareRows(in different: [Int], of theirs: PartitionLeaves) {
@@ -419,7 +422,7 @@ extension AntiEntropySession {
                 outcome.pulled += stored.count
                 outcome.pulledBytes += stored.bytes
                 keepRate(afterRows: received.count, bytes: received.bytes)
-                if !received.isEmpty { yieldToClients(afterPageSince: began) }
+                yieldToClients(afterPageSince: began)
                 if stream.wasRejected { usesRowPages = false }
                 if stream.hasEnded, stream.hasReceivedRows { return compareStreamed(stream.partition) }
                 if stream.hasEnded { compareRows(in: different, of: theirs) } else { streams.append(waiting) }

@@ -14,9 +14,9 @@ final class PartitionStream {
     /// Whether the peer has rejected a message with a request for a page, as a program version without pages does.
     private(set) var wasRejected = false
 
-    init(_ partition: PartitionID, in store: any ReplicaStore) {
+    init(_ partition: PartitionID, heldBytes: UInt64) {
         self.partition = partition
-        heldBytes = store.bytes(of: partition)
+        self.heldBytes = heldBytes
     }
 
     var hasEnded: Bool { position == nil }
@@ -31,8 +31,8 @@ final class PartitionStream {
         let start = LeafRequest(KeyPlace(partition: partition, leaf: leaf), after: after, limit: limit)
         session.call(.rowPage(start, heldBytes: heldBytes)) { [self] answer in
             if case .failure(.rejected) = answer { wasRejected = true }
-            guard case .success(.rowPage(let page)) = answer, !page.rows.isEmpty else { return completion([], []) }
-            hasReceivedRows = true
+            guard case .success(.rowPage(let page)) = answer else { return completion([], []) }
+            if !page.rows.isEmpty { hasReceivedRows = true }
             if let next = page.next {
                 position = (KeyPlace(key: next.key, partitions: session.replica.policy.partitions).leaf, next)
             }

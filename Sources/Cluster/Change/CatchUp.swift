@@ -33,6 +33,10 @@ final class CatchUp {
     private var copied = CopyProgress()
     /// How far the node had got under the earlier records of the same change.
     private let earlier: CopyProgress
+    /// The size that each partition had here when the learning began, until it is first copied. The writes that arrive
+    /// afterwards do not count, because row pages leave them out. [Otherwise: after a long time of learning, the node
+    /// seems to hold much of its last partitions, and fetches their rows one by one.]
+    private var initialBytes: [PartitionID: UInt64] = [:]
     private var beganAt: UInt64?
     /// The most bytes per second that this node copies now; 0 if there is no limit.
     private var bytesPerSecond: Int
@@ -74,6 +78,7 @@ final class CatchUp {
         }
         partitions = isLearning ? newPartitions : future
         if partitions.isEmpty { problem = nil }
+        for partition in partitions where isLearning { initialBytes[partition] = replica.store.bytes(of: partition) }
         // A joining node that has lost its disk copies nothing until all operations have ended that may still count an
         // acknowledgement of the lost disk. Otherwise the copy could miss their writes.
         if !isLearning, let own = roster.selfIndex, roster.record.members[own].storeID != roster.storeID(of: own) {
@@ -170,6 +175,7 @@ final class CatchUp {
         ) { [self] in ended($0, with: peer) }
         // A learner may have fences from an earlier joint record. They protect nothing now, and nobody settles them.
         session.passesFences = isLearning || fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
+        session.heldBytes = { [weak self] in self?.initialBytes.removeValue(forKey: $0) }
         sessionStartNanoseconds = clock.monotonicNanoseconds
         self.session = session
         session.start()

@@ -174,6 +174,7 @@ extension ActiveMember {
 
     /// If `continuesChange`, the progress that operators see goes on from that under the previous record.
     private func useRecord(continuesChange: Bool = false) {
+        policy.recordUsedSince = dependencies.time.milliseconds
         if replica.recentWrites == nil, record.memberIndexes.count > 1 {
             replica.recentWrites = RecentWrites(
                 clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)

@@ -6,6 +6,8 @@ final class MemberPolicy: ReplicaPolicy {
     private let time: ClusterTime
     /// The running recovery of this node's disk; nil if there is none.
     var recovery: Recovery?
+    /// The cluster time at which this node began to use its cluster record, in milliseconds.
+    var recordUsedSince: UInt64 = 0
 
     init(roster: MemberRoster, pendingHints: PendingHints, time: ClusterTime) {
         self.roster = roster
@@ -28,6 +30,10 @@ final class MemberPolicy: ReplicaPolicy {
     func sharedPartitions(with member: MemberIndex) -> [PartitionID] { roster.sharedPartitions(with: member) }
 
     func hasPendingHints(for member: MemberIndex) -> Bool { pendingHints.exist(for: member) }
+
+    func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64? {
+        roster.replicas(of: partition).learners.contains(member) ? recordUsedSince : nil
+    }
 
     func objection(toPurging mark: HybridTimestamp) -> String? {
         if recovery != nil { return "it is recovering from the loss of its disk" }

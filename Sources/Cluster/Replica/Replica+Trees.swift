@@ -25,6 +25,9 @@ protocol ReplicaPolicy: AnyObject {
     /// The reason why this replica cannot now take part in purging tombstones up to the timestamp `mark`; nil if it
     /// can.
     func objection(toPurging mark: HybridTimestamp) -> String?
+    /// The cluster time, in milliseconds, since which `member` is sent the writes of `partition` as a learner; nil if
+    /// it is no learner of the partition.
+    func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64?
 }
 
 extension Replica {
@@ -63,8 +66,11 @@ extension Replica {
     }
 
     /// Reads one page of a partition's rows with their items, for a peer that holds `heldBytes` of the partition. The
-    /// page is empty if the peer holds so much that a comparison of the leaves transfers less.
-    func rowPage(from start: LeafRequest, heldBytes: UInt64, completion: @escaping (PeerAnswer) -> Void) {
+    /// page is empty if the peer holds so much that a comparison of the leaves transfers less. A learner does not get
+    /// the rows that were written since it began to learn, because it was sent those already.
+    func rowPage(
+        from start: LeafRequest, heldBytes: UInt64, for sender: MemberIndex, completion: @escaping (PeerAnswer) -> Void
+    ) {
         guard start.place.partition.index < policy.partitions else {
             return completion(.refused("there are \(policy.partitions) partitions"))
         }
@@ -72,9 +78,12 @@ extension Replica {
         guard heldBytes <= store.bytes(of: start.place.partition) / AntiEntropyLimits.rowPageSizeFactor else {
             return completion(.rowPage(RowPage(rows: [], next: nil)))
         }
+        let end = policy.learningStart(of: sender, in: start.place.partition) ?? .max
         store.rowPage(from: start) { result in
             switch result {
-            case .success(let page): completion(.rowPage(page))
+            case .success(let page):
+                let older = page.rows.filter { $0.item.version.clock.milliseconds <= end }
+                completion(.rowPage(RowPage(rows: older, next: page.next)))
             case .failure(let error): completion(PeerAnswer(error))
             }
         }

@@ -54,7 +54,8 @@ final class Replica {
         case .compare(let digest): completion(compare(digest, with: sender))
         case .leaves(let partitions): leaves(of: partitions, completion: completion)
         case .list(let request): list(request, completion: completion)
-        case .rowPage(let start, let heldBytes): rowPage(from: start, heldBytes: heldBytes, completion: completion)
+        case .rowPage(let start, let heldBytes):
+            rowPage(from: start, heldBytes: heldBytes, for: sender, completion: completion)
         case .promise(let partition, let mark): promise(mark, of: partition, completion: completion)
         case .purge(let partition, let mark): purge(partition, upTo: mark, completion: completion)
         case .change(let change):
