@@ -31,10 +31,11 @@ import Testing
         return group.run(until: { group.member(3).record.map { $0.next == nil } ?? false }, atMost: 20_000) != nil
     }
 
-    @Test("Operations survive the failure of a learner and of one member, and no hint is kept for the learner")
+    @Test("Operations survive the failure of a learner and of one member, and a dead learner gets no hints")
     func deadLearner() {
         stayInLearning()
         for index in [1, 3] { group.stop(index) }
+        group.run(milliseconds: 12_000)
         #expect(group.write("a", at: 0)?.version != nil)
         #expect(group.read(at: 2) == "a")
         #expect(Array(group.nodes[0].store.hintTotals.keys) == [1])
@@ -53,6 +54,16 @@ import Testing
         #expect(group.holds()[3] == "a")
     }
 
+    @Test("A learner that restarts gets the writes that it has missed as hints")
+    func hints() throws {
+        stayInLearning()
+        group.stop(3)
+        _ = group.write("a", at: 0)
+        try group.start(group.nodes[3])
+        group.run(milliseconds: 10_000)
+        #expect(group.holds()[3] == "a" && group.holds("k0")[3] == "-")
+    }
+
     @Test("A learner gets the items of a bulk write")
     func forwardingInBulk() {
         stayInLearning()
@@ -69,6 +80,7 @@ import Testing
         let status = try #require(group.member(3).changeStatus)
         try #require(status.isLearning && status.isReady)
         group.loses = { $0 == "node-4" || $1 == "node-4" }
+        group.run(milliseconds: 12_000)
         _ = group.write("late", at: 0)
         group.loses = { _, _ in false }
         #expect(ends() && group.holds()[3] == "late")

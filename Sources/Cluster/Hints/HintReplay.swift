@@ -99,7 +99,8 @@ final class HintReplay {
     private func targetHolds(_ key: ItemKey) -> Bool {
         let roster = calls.roster
         let partition = KeyPlace(key: key, partitions: roster.record.partitions).partition
-        return roster.replicas(of: partition).members.contains(target)
+        let replicas = roster.replicas(of: partition)
+        return replicas.members.contains(target) || replicas.learners.contains(target)
     }
 
     private func send(_ hint: Hint, _ table: TableState) {
