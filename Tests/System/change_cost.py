@@ -10,6 +10,7 @@ of its partitions. The test fails if
 A factor of 0 prints the figure without judging it.
 """
 
+import gc
 import json
 import os
 import statistics
@@ -17,7 +18,7 @@ import subprocess
 import time
 
 from faults.network import Host
-from harness.checks import require, wait_until
+from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.member_changes import begin_adding, wait_for_membership
 from harness.node_queries import count_of, metric
@@ -30,6 +31,8 @@ QUIET_SECONDS = 15
 LONGEST_SECONDS = 1800
 TIMEOUT_SECONDS = 5
 REPEATED_SHARE = 0.05
+# The load runs in this process, so all other work of the test delays its writes.
+POLL_SECONDS = 1
 RECEIVED = "hedgehog_peer_received_bytes_total"
 
 
@@ -49,6 +52,7 @@ class ChangeCost:
         for table in (TABLE, LOAD_TABLE):
             self.cluster.make_table(table)
         self._import()
+        gc.disable()  # a collection would stop the load while it visits a million answers
         self.load.start()
         try:
             usual = self._add_fourth()
@@ -93,8 +97,11 @@ class ChangeCost:
     def _add_fifth(self, usual_ratio):
         node, written = self._begin_adding()
         name = "hedgehog_change_partitions"
-        wait_until(lambda: metric(node, name, state="copied") >= metric(node, name, state="left") > 0,
-                   f"{node.node_id} has copied half of its partitions", LONGEST_SECONDS)
+        deadline = time.monotonic() + LONGEST_SECONDS
+        while not metric(node, name, state="copied") >= metric(node, name, state="left") > 0:
+            if time.monotonic() > deadline:
+                raise CheckFailed(f"{node.node_id} has not copied half of its partitions in {LONGEST_SECONDS} s")
+            time.sleep(POLL_SECONDS)
         node_received = metric(node, RECEIVED)
         node.kill()
         node.start()
@@ -111,7 +118,7 @@ class ChangeCost:
         return node, self.load.sent
 
     def _finish_adding(self, node):
-        wait_for_membership(self.cluster.nodes[:1], node, True, LONGEST_SECONDS)
+        wait_for_membership(self.cluster.nodes[:1], node, True, LONGEST_SECONDS, POLL_SECONDS)
         node.wait_until_ready()
 
     def _moved(self, node, written):

@@ -47,7 +47,7 @@ def set_replication(asked, members, replicas, read, write):
                f"all members have {wanted}", CHANGE_SECONDS)
 
 
-def wait_for_membership(members, node, is_member, seconds=CHANGE_SECONDS):
+def wait_for_membership(members, node, is_member, seconds=CHANGE_SECONDS, poll_seconds=POLL_SECONDS):
     """Waits until each of `members` knows that no change is under way, and that `node` is a member or not."""
     deadline = time.monotonic() + seconds
     for asked in members:
@@ -58,4 +58,4 @@ def wait_for_membership(members, node, is_member, seconds=CHANGE_SECONDS):
                 break
             if time.monotonic() > deadline:
                 raise NodeFailure(f"the members have not changed after {seconds} s: {status['change']}")
-            time.sleep(POLL_SECONDS)
+            time.sleep(poll_seconds)
