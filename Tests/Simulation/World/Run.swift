@@ -181,6 +181,9 @@ extension Run {
         }
         run(microseconds: scenario.timing.operationMilliseconds * 2_500 + 3_000_000)
         waitUntil("the cluster has not bootstrapped after all faults ended") { $0.member?.record != nil }
+        if scenario.recreatesTables {
+            waitUntil("a table is not created again") { _ in self.tableClients.allSatisfy(\.isFinished) }
+        }
         waitUntil("a member does not see all others alive after all faults ended") { node in
             node.member?.members.allSatisfy { $0.state == .alive } ?? false
         }

@@ -11,6 +11,8 @@ final class TableClient {
     private var random: SeededRandom
     private var attempts = 0
     private var isRunning = true
+    /// Whether the client has created its table for the last time, and sends no further request.
+    private(set) var isFinished = false
 
     init(_ name: TableName, _ world: World, _ nodes: [SimulatedNode], _ checker: InvariantChecker, deletes: Bool) {
         self.name = name
@@ -48,7 +50,7 @@ final class TableClient {
     }
 
     private func delete() {
-        guard deletes, isRunning else { return }
+        guard deletes, isRunning else { return isFinished = true }
         request("delete") { [self] member, done in
             let known = member.catalog.live(name)
             member.deleteTable(name, trace: .none) { [self] answer in
