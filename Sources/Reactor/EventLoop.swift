@@ -1,3 +1,4 @@
+internal import Base
 internal import CLibuv
 #if canImport(Glibc)
 internal import Glibc
@@ -20,8 +21,7 @@ package final class EventLoop {
     private let idle: UnsafeMutablePointer<uv_idle_t>
     private var thread = pthread_self()
     private var isRunning = false
-    private var queue: [() -> Void] = []
-    private var batch: [() -> Void] = []
+    private let queue = DeferredWork()
     private var iterationHooks: [(LoopIteration) -> Void] = []
     private var iterationTimer = IterationTimer()
 
@@ -141,9 +141,7 @@ extension EventLoop {
     /// libuv's idle handle is active while work is enqueued for the end of the loop iteration: it keeps libuv from
     /// sleeping and `run` from returning.
     private func runEnqueued() {
-        swap(&queue, &batch)
-        for work in batch { work() }
-        batch.removeAll(keepingCapacity: true)
+        queue.run()
         if queue.isEmpty { uv_idle_stop(idle) }
     }
 }

@@ -1,3 +1,5 @@
+internal import Base
+
 /// Runs the timers of the operations that this node coordinates, such as timeouts and the delays before hedged
 /// requests. If an operation finishes while it is still being started, the scheduler defers its completion handler to
 /// the end of the event loop iteration. Must be used only on the event loop's thread.
@@ -12,8 +14,9 @@ final class OperationScheduler {
     /// The client operations that are backing off after a conflict with another node's conditional write. Each element
     /// has the time at which to resume and the closure that does so. The list is not sorted.
     private var pauses: [(due: UInt64, work: () -> Void)] = []
-    private var isStarting = false
-    private var enqueued: [() -> Void] = []
+    /// Whether an operation is being started, so that it must not report its result yet.
+    private(set) var isStarting = false
+    private let enqueued = DeferredWork()
 
     init(_ dependencies: MemberDependencies) {
         clock = dependencies.clock
@@ -128,11 +131,7 @@ extension OperationScheduler {
     /// Runs the work that operations have put off to the end of the loop iteration, such as reports of their results.
     /// Work that is put off meanwhile is run, too.
     func runEnqueued() {
-        while !enqueued.isEmpty {
-            let work = enqueued
-            enqueued.removeAll(keepingCapacity: true)
-            for item in work { item() }
-        }
+        while !enqueued.isEmpty { enqueued.run() }
     }
 
     /// Reports the result of an operation to the code that requested it. While the operation is still being started,
