@@ -6,8 +6,7 @@
 extension Array where Element == UInt8 {
     @inlinable
     package mutating func appendBigEndian<Integer: FixedWidthInteger & UnsignedInteger>(_ value: Integer) {
-        var bytes = value.bigEndian
-        unsafe Swift.withUnsafeBytes(of: &bytes) { unsafe append(contentsOf: $0) }
+        append(addingCapacity: Integer.bitWidth / 8) { $0.appendBigEndian(value) }
     }
 }
 

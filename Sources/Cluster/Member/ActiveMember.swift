@@ -450,6 +450,7 @@ extension CallBatch {
     fileprivate func puts(from start: Int) -> (TableState, [ReplicaWrite])? {
         guard case .put(let table, _, _) = calls[start].operation else { return nil }
         var writes: [ReplicaWrite] = []
+        writes.reserveCapacity(calls.count - start)
         for call in calls[start...] {
             guard case .put(table, let key, let item) = call.operation, !item.isTombstone, !call.trace.isRecorded,
                 call.remainingMilliseconds > 0

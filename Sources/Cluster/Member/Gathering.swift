@@ -16,6 +16,10 @@ final class Gathering<Element> {
         precondition(results[index] == nil, "a result was set twice")
         results[index] = result
         missing -= 1
-        if missing == 0 { completion(results.compactMap(\.self)) }
+        guard missing == 0 else { return }
+        var all: [Element] = []
+        all.reserveCapacity(results.count)
+        for case let result? in results { all.append(result) }
+        completion(all)
     }
 }

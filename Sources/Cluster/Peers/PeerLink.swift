@@ -4,14 +4,8 @@ internal import DequeModule
 /// A batch in flight occupies one connection, because HTTP/1.1 does not multiplex. If a connection is free, queued
 /// requests are sent at the end of the event loop iteration. Otherwise they accumulate, so batches grow with load.
 final class PeerLink {
-    fileprivate struct Waiting {
-        enum Content {
-            case one(PeerCall, (Result<PeerAnswer, PeerFailure>) -> Void)
-            /// Puts that go to the peer in one message, and one callback that receives all their responses.
-            case puts([ReplicaWrite], TableState, RequestTrace, (Result<[PeerAnswer], PeerFailure>) -> Void)
-        }
-
-        let content: Content
+    private struct Waiting {
+        let calls: any QueuedCalls
         let bytes: Int
         let deadlineMilliseconds: UInt64
         /// The hash of the cluster configuration, including the member list, for which this queued request was made.
@@ -52,7 +46,8 @@ final class PeerLink {
     ) {
         let call = PeerCall(
             operation, remainingMilliseconds: UInt32(clamping: timeoutMilliseconds), trace: trace)
-        enqueue(.one(call, completion), bytes: call.weightBytes, over: lane, timeoutMilliseconds)
+        let bytes = call.weightBytes
+        enqueue(QueuedCall(call, completion: completion), bytes: bytes, over: lane, timeoutMilliseconds)
     }
 
     /// Sends several puts to the peer in one message and passes their answers to `completion` together. Requires: at
@@ -63,19 +58,18 @@ final class PeerLink {
         completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void
     ) {
         let bytes = PeerCall.weightBytes(ofPuts: writes, in: table, trace: trace)
-        enqueue(.puts(writes, table, trace, completion), bytes: bytes, over: .writes, timeoutMilliseconds)
+        let puts = QueuedPuts(writes, in: table, trace: trace, completion: completion)
+        enqueue(puts, bytes: bytes, over: .writes, timeoutMilliseconds)
     }
 
-    private func enqueue(
-        _ content: Waiting.Content, bytes: Int, over lane: PeerLane, _ timeoutMilliseconds: UInt64
-    ) {
+    private func enqueue(_ calls: any QueuedCalls, bytes: Int, over lane: PeerLane, _ timeoutMilliseconds: UInt64) {
         let new = Waiting(
-            content: content, bytes: bytes, deadlineMilliseconds: links.nowMilliseconds + timeoutMilliseconds,
+            calls: calls, bytes: bytes, deadlineMilliseconds: links.nowMilliseconds + timeoutMilliseconds,
             recordHash: links.roster.recordHash)
         let waiting = lanes[lane.rawValue].waitingBytes
         // An empty send queue accepts a request of any size, because a single item may exceed the queue's byte limit.
         guard waiting == 0 || waiting + bytes <= links.laneBytes else {
-            return links.enqueue { new.fail(.unreachable("it is behind: \(waiting) bytes wait to be sent to it")) }
+            return links.enqueue { calls.fail(.unreachable("it is behind: \(waiting) bytes wait to be sent to it")) }
         }
         lanes[lane.rawValue].waitingBytes += bytes
         lanes[lane.rawValue].waiting.append(new)
@@ -104,7 +98,7 @@ final class PeerLink {
                 links.list(self)
             }
             while let first = lanes[lane.rawValue].waiting.first, first.deadlineMilliseconds <= now {
-                take(from: lane).fail(first.wasSent ? .timedOut : .unreachable("timed out in the send queue"))
+                take(from: lane).calls.fail(first.wasSent ? .timedOut : .unreachable("timed out in the send queue"))
             }
         }
     }
@@ -117,6 +111,7 @@ final class PeerLink {
 
     private func sendBatch(over lane: PeerLane) {
         var batch: [Waiting] = []
+        batch.reserveCapacity(min(lanes[lane.rawValue].waiting.count, LinkLimits.callsPerBatch))
         var calls = CallBatchWriter(reserving: min(lanes[lane.rawValue].waitingBytes, LinkLimits.bytesPerBatch))
         var spans: [UInt64] = []
         var outdated: [Waiting] = []
@@ -125,7 +120,7 @@ final class PeerLink {
         // request with an earlier deadline may therefore time out late.
         var timeout: UInt32 = 1
         let now = links.nowMilliseconds
-        defer { for waiting in outdated { waiting.fail(Self.membersChanged) } }
+        defer { for waiting in outdated { waiting.calls.fail(Self.membersChanged) } }
         while calls.count < LinkLimits.callsPerBatch, bytes < LinkLimits.bytesPerBatch,
             !lanes[lane.rawValue].waiting.isEmpty {
             let waiting = take(from: lane)
@@ -136,14 +131,9 @@ final class PeerLink {
             bytes += waiting.bytes
             let remaining = UInt32(clamping: waiting.deadlineMilliseconds.subtractingToZero(now))
             timeout = max(timeout, remaining)
-            switch waiting.content {
-            case .one(let call, _):
-                calls.append(call, remainingMilliseconds: remaining)
-                bytes += call.answerBytes
-                if call.trace.isRecorded { spans.append(call.trace.spanID) }
-            case .puts(let writes, let table, let trace, _):
-                calls.append(puts: writes, in: table, trace: trace, remainingMilliseconds: remaining)
-            }
+            waiting.calls.append(to: &calls, remainingMilliseconds: remaining)
+            bytes += waiting.calls.answerBytes
+            if let span = waiting.calls.spanID { spans.append(span) }
             batch.append(waiting)
         }
         guard !batch.isEmpty else { return }
@@ -159,7 +149,7 @@ final class PeerLink {
         switch result {
         case .success(let answers?):
             var rest = answers[...]
-            for waiting in batch { waiting.complete(with: &rest) }
+            for waiting in batch { waiting.calls.complete(with: &rest) }
             precondition(rest.isEmpty, "a batch has more answers than calls")
         case .success(nil):
             for var waiting in batch {
@@ -168,28 +158,7 @@ final class PeerLink {
                 lanes[lane.rawValue].waitingBytes += waiting.bytes
             }
         case .failure(let failure):
-            for waiting in batch { waiting.fail(failure) }
-        }
-    }
-}
-
-extension PeerLink.Waiting {
-    /// Passes the peer's answers to the completion handler of these queued requests. Takes one answer per request from
-    /// the front of `answers`, and leaves the rest for the other requests of the same message.
-    func complete(with answers: inout ArraySlice<PeerAnswer>) {
-        switch content {
-        case .one(_, let completion): completion(.success(answers.removeFirst()))
-        case .puts(let writes, _, _, let completion):
-            let own = Array(answers.prefix(writes.count))
-            answers.removeFirst(writes.count)
-            completion(.success(own))
-        }
-    }
-
-    func fail(_ failure: PeerFailure) {
-        switch content {
-        case .one(_, let completion): completion(.failure(failure))
-        case .puts(_, _, _, let completion): completion(.failure(failure))
+            for waiting in batch { waiting.calls.fail(failure) }
         }
     }
 }
@@ -240,14 +209,6 @@ extension PeerLink {
         } catch {
             return .failure(.broken("\(error)"))
         }
-    }
-}
-
-extension PeerCall {
-    /// The maximum size in bytes of the answer if this request reads a page of a scan; otherwise 0. It limits how many
-    /// requests are sent to a peer together, because all their answers must fit into one message.
-    fileprivate var answerBytes: Int {
-        if case .page(let request) = operation { request.maximumBytes } else { 0 }
     }
 }
 

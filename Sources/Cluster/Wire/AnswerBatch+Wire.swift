@@ -27,9 +27,9 @@ extension AnswerBatch {
     /// not displace the others.
     private var fitting: (answers: [PeerAnswer], weightBytes: Int) {
         let smallBytes = 3 + WireLimits.reasonBytes
-        var weight = Envelope.maximumWireBytes + 4
-        var room = WireLimits.messageBytes - WireFormat.headerBytes - WireFormat.checksumBytes - weight
-            - smallBytes * answers.count
+        var weight = Envelope.maximumWireBytes(replacements: envelope.replacements.count) + 4
+        var room = WireLimits.messageBytes - WireFormat.headerBytes - WireFormat.checksumBytes
+            - Envelope.maximumWireBytes - 4 - smallBytes * answers.count
         var fitting = answers
         for (index, answer) in answers.enumerated() {
             let bytes = answer.weightBytes

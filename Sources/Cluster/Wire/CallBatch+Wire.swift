@@ -64,7 +64,8 @@ struct CallBatchWriter {
     /// Returns the message. Requires: the requests are within a message's limits on their number and their bytes.
     func message(with envelope: Envelope) -> [UInt8] {
         precondition(count <= WireLimits.callsPerBatch, "a batch has more calls than the wire format allows")
-        return WireFormat.message(.calls, reserving: Envelope.maximumWireBytes + tables.wireBytes + 2 + calls.count) {
+        let envelopeBytes = Envelope.maximumWireBytes(replacements: envelope.replacements.count)
+        return WireFormat.message(.calls, reserving: envelopeBytes + tables.wireBytes + 2 + calls.count) {
             envelope.append(to: &$0)
             tables.append(to: &$0)
             $0.appendBigEndian(UInt16(count))

@@ -5,8 +5,11 @@ internal import Base
 // id, id of the sender's data directory (16), random id of the sender's process (8), number of members whose data
 // directory was replaced (2), and for each such member its index (2) and the id of its new directory (16).
 extension Envelope {
-    static let maximumWireBytes = 2 * StoreID.byteCount + 16 + 2 * (1 + NodeID.maximumBytes) + 2
-        + WireLimits.knownNodes * Replacement.wireBytes
+    static let maximumWireBytes = maximumWireBytes(replacements: WireLimits.knownNodes)
+
+    static func maximumWireBytes(replacements: Int) -> Int {
+        2 * StoreID.byteCount + 16 + 2 * (1 + NodeID.maximumBytes) + 2 + replacements * Replacement.wireBytes
+    }
 
     func append(to bytes: inout [UInt8]) {
         clusterID.append(to: &bytes)

@@ -7,12 +7,14 @@ extension RequestTrace {
 
     func append(to bytes: inout [UInt8]) {
         precondition(requestID.count <= WireLimits.requestIDBytes, "a request id is longer than the wire format allows")
-        bytes.append(UInt8(requestID.count))
-        bytes.append(contentsOf: requestID)
-        bytes.appendBigEndian(traceHigh)
-        bytes.appendBigEndian(traceLow)
-        bytes.appendBigEndian(spanID)
-        bytes.append(traceFlags)
+        bytes.append(addingCapacity: 1 + requestID.count + 25) { fields in
+            fields.append(UInt8(requestID.count))
+            fields.append(requestID.span)
+            fields.appendBigEndian(traceHigh)
+            fields.appendBigEndian(traceLow)
+            fields.appendBigEndian(spanID)
+            fields.append(traceFlags)
+        }
     }
 
     init(reading reader: inout WireReader) throws(WireError) {

@@ -1,0 +1,71 @@
+/// Calls that wait in the send queue to a peer or for its answer, with their completion handler. They are objects, so
+/// that moving them from the queue to a message copies no key, item or trace.
+protocol QueuedCalls: AnyObject {
+    /// The most bytes that the answer can have if the call reads a page of a scan; otherwise 0. It limits how many
+    /// calls are sent to a peer together, because all their answers must fit into one message.
+    var answerBytes: Int { get }
+    /// The span of the call; nil if its trace is not recorded.
+    var spanID: UInt64? { get }
+    func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32)
+    /// Takes one answer for each call from the front of `answers`, and passes them to the completion handler.
+    func complete(with answers: inout ArraySlice<PeerAnswer>)
+    func fail(_ failure: PeerFailure)
+}
+
+final class QueuedCall: QueuedCalls {
+    private let call: PeerCall
+    private let completion: (Result<PeerAnswer, PeerFailure>) -> Void
+
+    init(_ call: consuming PeerCall, completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void) {
+        self.call = call
+        self.completion = completion
+    }
+
+    var answerBytes: Int {
+        if case .page(let request) = call.operation { request.maximumBytes } else { 0 }
+    }
+
+    var spanID: UInt64? { call.trace.isRecorded ? call.trace.spanID : nil }
+
+    func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32) {
+        message.append(call, remainingMilliseconds: remainingMilliseconds)
+    }
+
+    func complete(with answers: inout ArraySlice<PeerAnswer>) { completion(.success(answers.removeFirst())) }
+
+    func fail(_ failure: PeerFailure) { completion(.failure(failure)) }
+}
+
+/// Puts that go to the peer in one message, with one completion handler for all their answers.
+final class QueuedPuts: QueuedCalls {
+    private let writes: [ReplicaWrite]
+    private let table: TableState
+    private let trace: RequestTrace
+    private let completion: (Result<[PeerAnswer], PeerFailure>) -> Void
+
+    init(
+        _ writes: [ReplicaWrite], in table: TableState, trace: RequestTrace,
+        completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void
+    ) {
+        self.writes = writes
+        self.table = table
+        self.trace = trace
+        self.completion = completion
+    }
+
+    var answerBytes: Int { 0 }
+
+    var spanID: UInt64? { nil }
+
+    func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32) {
+        message.append(puts: writes, in: table, trace: trace, remainingMilliseconds: remainingMilliseconds)
+    }
+
+    func complete(with answers: inout ArraySlice<PeerAnswer>) {
+        let own = Array(answers.prefix(writes.count))
+        answers.removeFirst(writes.count)
+        completion(.success(own))
+    }
+
+    func fail(_ failure: PeerFailure) { completion(.failure(failure)) }
+}
