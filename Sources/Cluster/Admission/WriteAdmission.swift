@@ -72,8 +72,10 @@ final class WriteAdmission {
 // Granting room.
 extension WriteAdmission {
     private func grant(_ room: WriteRoom, nowNanoseconds now: UInt64) {
-        room.occupied = roster.takingWrites(of: room.replicas.members)
-        for member in room.occupied { windows[member].enter(room.bytes, nowNanoseconds: now) }
+        for member in room.replicas.members where roster.liveness(of: member).takesWrites {
+            room.occupied.insert(member)
+            windows[member].enter(room.bytes, nowNanoseconds: now)
+        }
     }
 
     private func grantWaiting() {
@@ -161,7 +163,7 @@ final class WriteRoom {
     fileprivate let quorum: Quorum
     /// The coordinator limits the bytes of unanswered writes per replica. This lists the replicas whose totals
     /// currently include this write.
-    fileprivate var occupied: [MemberIndex] = []
+    fileprivate var occupied = MemberMask()
     fileprivate private(set) var waitingSince: UInt64 = 0
     /// Called when a write that was held back because its replicas are busy stops waiting: with true if it may begin,
     /// with false if it has waited for too long. Nil while the write does not wait.
@@ -200,15 +202,16 @@ final class WriteRoom {
     /// Stops counting the write against one replica's limit for unanswered writes, because the replica has answered or
     /// its answer is no longer expected. No effect if the write is not counted for that replica.
     func leave(_ member: MemberIndex, isAnswered: Bool) {
-        guard let index = occupied.firstIndex(of: member) else { return }
-        occupied.remove(at: index)
+        guard occupied.contains(member) else { return }
+        occupied.remove(member)
         admission.leave(member, bytes, isAnswered: isAnswered)
     }
 
     /// Releases the capacity that admission control has reserved for this write at each replica, except at `members`.
     /// If the write has not been admitted yet, removes it from the admission queue.
-    func leaveAll(except members: [MemberIndex] = []) {
+    func leaveAll(except members: MemberMask = MemberMask()) {
         if completion.take() != nil { admission.withdraw(self) }
-        for member in occupied where !members.contains(member) { leave(member, isAnswered: false) }
+        guard !occupied.isEmpty else { return }
+        for member in replicas.members where !members.contains(member) { leave(member, isAnswered: false) }
     }
 }

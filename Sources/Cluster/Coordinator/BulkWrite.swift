@@ -104,7 +104,7 @@ final class BulkWrite: Operation {
     private func send() {
         sentAt = context.services.nowNanoseconds
         let live = replicas.members.filter { context.roster.liveness(of: $0).takesWrites }
-        room?.leaveAll(except: live)
+        room?.leaveAll(except: MemberMask(live))
         pending = live.count
         for member in replicas.members where !live.contains(member) { note(nil, of: member) }
         for member in live {

@@ -95,9 +95,12 @@ extension OperationContext {
     func readers(of replicas: ReplicaSet) -> [MemberIndex] {
         let own = ownReplica(in: replicas)
         var ordered: [MemberIndex] = []
+        ordered.reserveCapacity(replicas.members.count)
         if let own, ownReplicaVotes(in: replicas) { ordered.append(own) }
         for wanted in [Liveness.alive, .suspect] {
-            ordered += replicas.members.filter { $0 != own && roster.liveness(of: $0) == wanted }
+            for member in replicas.members where member != own && roster.liveness(of: member) == wanted {
+                ordered.append(member)
+            }
         }
         return ordered
     }

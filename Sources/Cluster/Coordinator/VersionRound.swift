@@ -36,10 +36,12 @@ final class VersionRound {
     private let context: OperationContext
     private(set) var quorum: Quorum
     private let exempt: MemberIndex?
-    private var unasked: [MemberIndex]
-    private var pending: [MemberIndex] = []
+    /// The replicas in the order in which they are asked, and how many of them were asked so far.
+    private let members: [MemberIndex]
+    private var askedCount = 0
+    private var pending = MemberMask()
     /// The replicas that had been asked and had not answered when the hedged requests were sent.
-    private var late: [MemberIndex] = []
+    private var late = MemberMask()
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
     private var asksForItem: Bool
@@ -54,8 +56,11 @@ final class VersionRound {
         exempt = options.exempt
         asksForItem = options.asksForItem
         self.completion = completion
-        unasked = options.members.reversed()
+        members = options.members
+        held.reserveCapacity(members.count)
     }
+
+    private var hasAskedAll: Bool { askedCount == members.count }
 
     var isFinished: Bool { completion == nil }
 
@@ -63,15 +68,23 @@ final class VersionRound {
     /// that holds the item with its lineage (the list of its latest conditional writes) is preferred to one that was
     /// restored from a backup, which lacks the lineage.
     var newest: HeldVersion? {
-        held.compactMap(\.version).max {
-            ($0.version, $0.checksum, $0.isConditional ? 1 : 0) < ($1.version, $1.checksum, $1.isConditional ? 1 : 0)
+        func rank(_ held: HeldVersion) -> (Version, UInt64, Int) {
+            (held.version, held.checksum, held.isConditional ? 1 : 0)
         }
+        var newest: HeldVersion?
+        for case (_, let version?) in held where newest.map({ rank($0) < rank(version) }) ?? true { newest = version }
+        return newest
     }
 
     /// The replicas that have reported that they hold `version`. A replica whose disk was replaced after its answer is
     /// not among them.
     func holders(of version: Version) -> [Holder] {
-        held.filter { $0.version?.version == version && context.isCurrent($0.holder) }.map(\.holder)
+        var holders: [Holder] = []
+        holders.reserveCapacity(held.count)
+        for (holder, reported) in held where reported?.version == version && context.isCurrent(holder) {
+            holders.append(holder)
+        }
+        return holders
     }
 
     func start() {
@@ -95,10 +108,10 @@ final class VersionRound {
 
     /// Asks all replicas that were not asked yet, because one of those asked is slow.
     func hedge() {
-        guard !isFinished, !unasked.isEmpty else { return }
+        guard !isFinished, !hasAskedAll else { return }
         context.note(.hedged)
         late = pending
-        while !unasked.isEmpty { askNext() }
+        while !hasAskedAll { askNext() }
     }
 
     /// Records the item that a replica returned. A strong read asks most replicas for their version only, and fetches
@@ -135,12 +148,13 @@ final class VersionRound {
     /// Asks further replicas until the answers received and those still expected are enough for a quorum, or until no
     /// replica is left to ask.
     private func askMore() {
-        while !isQuorumPossible, !unasked.isEmpty { askNext() }
+        while !isQuorumPossible, !hasAskedAll { askNext() }
     }
 
     private func askNext() {
-        guard let member = unasked.popLast() else { return }
-        pending.append(member)
+        let member = members[askedCount]
+        askedCount += 1
+        pending.insert(member)
         if asksForItem {
             asksForItem = false
             context.call(member, .get(replicas.table, replicas.key), over: .reads) { self.answered($0, by: member) }
@@ -150,7 +164,7 @@ final class VersionRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
-        pending.removeAll { $0 == member }
+        pending.remove(member)
         switch answer {
         case .success(.version(let version, let floor)):
             self.floor = max(self.floor, floor)
@@ -159,21 +173,25 @@ final class VersionRound {
         default: failures.add(answer) { context.explain($0, of: member) }
         }
         guard !isFinished else { return }
-        if answer == .success(.tableDeleted) { return finish(.tableDeleted) }
+        if case .success(.tableDeleted) = answer { return finish(.tableDeleted) }
         if isQuorum(quorum) {
             let required = replicas.size(of: quorum) - (exempt == nil ? 0 : 1)
             context.note(.versionsKnown(answers: held.count, required: required))
-            for member in late where pending.contains(member) && member != context.roster.selfIndex {
-                context.services.outrunReaders.note(member)
-            }
+            if !late.isEmpty { noteOutrun() }
             return finish(.answered)
         }
         askMore()
         failIfQuorumImpossible()
     }
 
+    private func noteOutrun() {
+        for member in members where late.contains(member) && pending.contains(member) {
+            if member != context.roster.selfIndex { context.services.outrunReaders.note(member) }
+        }
+    }
+
     private func failIfQuorumImpossible() {
-        guard !isFinished, !isQuorumPossible, unasked.isEmpty else { return }
+        guard !isFinished, !isQuorumPossible, hasAskedAll else { return }
         context.enqueue { self.finish(.short(last: self.failures.text)) }
     }
 

@@ -146,7 +146,9 @@ extension WriteOperation {
         let own = floorCoversOwnReplica() ? context.ownReplica(in: replicas) : nil
         let quorum = PlantedFault.firstRoundOfR.isPlanted ? Quorum.read : .fence
         if replicas.isQuorum(quorum, where: { $0 == own }) { return write(above: nil) }
-        ask(context.strongReaders(of: replicas).filter { $0 != own }, for: quorum, exempt: own)
+        var others = context.strongReaders(of: replicas)
+        others.removeAll { $0 == own }
+        ask(others, for: quorum, exempt: own)
     }
 
     /// Returns whether this write can skip reading the key's version from the local replica. A put can, by choosing a
@@ -289,20 +291,22 @@ extension WriteOperation {
         sent = item
         var options = WriteRound.Options(quorum: quorum, awaited: awaited, room: room.take())
         if PlantedFault.acksKeptAcrossRecords.isPlanted { options.knownHolders = self.round?.holders ?? [] }
-        let round = WriteRound(replicas, context, item: item, options) { [self] outcome in
-            guard state == .writing else { return }
-            switch outcome {
-            case .acknowledged:
-                if expireIfLate() { return }
-                if consistency == .eventual { context.services.acknowledgedWrites.note(replicas.place) }
-                answer(.done(item.version))
-            case .overtaken(let version): overtaken(item, by: version)
-            case .tableDeleted: answer(.noTable)
-            case .short(let last): fail(replicas.tooFewReplicas(last))
-            }
-        }
+        let round = WriteRound(replicas, context, item: item, options) { [self] in roundEnded($0) }
         self.round = round
         round.start()
+    }
+
+    private func roundEnded(_ outcome: WriteRound.Outcome) {
+        guard state == .writing, let item = sent else { return }
+        switch outcome {
+        case .acknowledged:
+            if expireIfLate() { return }
+            if consistency == .eventual { context.services.acknowledgedWrites.note(replicas.place) }
+            answer(.done(item.version))
+        case .overtaken(let version): overtaken(item, by: version)
+        case .tableDeleted: answer(.noTable)
+        case .short(let last): fail(replicas.tooFewReplicas(last))
+        }
     }
 
     /// Handles a write that missed its quorum because replicas refused its version as too old. With strong consistency
@@ -339,9 +343,11 @@ extension WriteOperation {
         state = .finished
         sent = nil
         room?.leaveAll()
-        guard let completion = completion.take() else { preconditionFailure("a write was answered twice") }
+        // `take()` would wrap the closure in others on the heap.
+        guard let completion else { preconditionFailure("a write was answered twice") }
+        self.completion = nil
         context.end(ClusterWorkEnd(answer))
-        context.scheduler.complete { completion(answer) }
+        if context.scheduler.isStarting { context.enqueue { completion(answer) } } else { completion(answer) }
     }
 }
 

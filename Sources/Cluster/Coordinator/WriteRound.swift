@@ -54,7 +54,7 @@ final class WriteRound {
     /// a newer write of the key, or has prepared a newer conditional write.
     private var refusals: (members: [MemberIndex], by: Version) = ([], .zero)
     private let room: WriteRoom?
-    private var pending: [MemberIndex] = []
+    private var pending = MemberMask()
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
     /// The replicas that did not acknowledge the write while it had not reached its quorum. Once it has, hints are
@@ -85,7 +85,7 @@ final class WriteRound {
         let (table, key) = (replicas.table, replicas.key)
         let operation: PeerCall.Operation = isRepair ? .repair(table, key, item) : .put(table, key, item)
         sentAt = context.services.nowNanoseconds
-        pending = context.roster.takingWrites(of: members)
+        pending = MemberMask(context.roster.takingWrites(of: members))
         room?.leaveAll(except: pending)
         holders.reserveCapacity(replicas.members.count)
         for member in members {
@@ -132,7 +132,7 @@ final class WriteRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
-        pending.removeAll { $0 == member }
+        pending.remove(member)
         if member == awaited { awaited = nil }
         room?.leave(member, isAnswered: answer.isAnswer)
         var result = SendResult.success
@@ -171,11 +171,7 @@ final class WriteRound {
         }
         context.count(item, of: replicas.table, to: member, result, sentAt: sentAt)
         if result == .failure, !isOwn { missed.append((member, result)) }
-        if replicas.isQuorum(quorum, where: hasHeldItem) {
-            keepHints()
-        } else if pending.isEmpty {
-            dropHints()
-        }
+        if !missed.isEmpty { decideHints() }
         guard !isFinished else { return }
         finishIfAcknowledged()
         failIfQuorumImpossible()
@@ -186,6 +182,14 @@ final class WriteRound {
         context.note(.quorumReached(acks: acks, required: replicas.size(of: quorum)))
         if !isRepair, !replicas.learners.isEmpty { context.forward(item, toLearnersOf: replicas) }
         finish(.acknowledged)
+    }
+
+    private func decideHints() {
+        if replicas.isQuorum(quorum, where: hasHeldItem) {
+            keepHints()
+        } else if pending.isEmpty {
+            dropHints()
+        }
     }
 
     private func keepHints() {

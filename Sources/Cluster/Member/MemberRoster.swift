@@ -10,6 +10,8 @@ final class MemberRoster: Roster {
     private var preferenceLists: PreferenceLists
     /// The placement of the partitions after the change of the members that is under way; nil while there is none.
     private var nextLists: PreferenceLists?
+    /// The replicas of each partition; nil until they are first needed with this record.
+    private var knownReplicas: [PartitionReplicas?] = []
     private var indexes: [NodeID: MemberIndex] = [:]
     /// The liveness of each member (alive or dead, for example), cached from `Membership` for fast lookups. The cache
     /// is refreshed whenever a member's liveness may have changed or its disk may have been replaced.
@@ -43,6 +45,7 @@ final class MemberRoster: Roster {
         let pairs = record.memberIndexes.map { (record.members[$0].nodeID, $0) }
         indexes = Dictionary(pairs) { first, _ in first }
         selfIndex = indexes[membership.own.nodeID]
+        knownReplicas = Array(repeating: nil, count: record.partitions)
         shared = [:]
         knownChange = -1
     }
@@ -59,6 +62,13 @@ final class MemberRoster: Roster {
 
     func nextPreferenceList(partition: PartitionID) -> [MemberIndex]? {
         nextLists?.preferenceList(partition: partition)
+    }
+
+    func replicas(of partition: PartitionID) -> PartitionReplicas {
+        if let known = knownReplicas[partition] { return known }
+        let replicas = computeReplicas(of: partition)
+        knownReplicas[partition] = replicas
+        return replicas
     }
 
     /// The partitions that both this node and `member` hold, in ascending order: those that anti-entropy between the

@@ -30,6 +30,8 @@ protocol Roster: AnyObject {
     /// The members that will hold the partition after the change of the members that is under way; nil while there is
     /// none.
     func nextPreferenceList(partition: PartitionID) -> [MemberIndex]?
+    /// The replicas of the partition in both preference lists, and their quorums.
+    func replicas(of partition: PartitionID) -> PartitionReplicas
     func liveness(of member: MemberIndex) -> Liveness
     /// Returns the id of the member's current data directory, as far as this node knows. A replaced disk has a new id,
     /// so the caller can recognise answers that the member gave before its disk was replaced.

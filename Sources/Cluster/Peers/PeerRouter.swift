@@ -24,7 +24,8 @@ final class PeerRouter: PeerCalls {
         guard member != roster.selfIndex else {
             let call = PeerCall(
                 operation, remainingMilliseconds: UInt32(clamping: timeoutMilliseconds), trace: trace)
-            return scheduler.enqueue { [replica] in replica.answer(call, of: member) { completion(.success($0)) } }
+            let own = OwnCall(call, of: member, to: replica, completion: completion)
+            return scheduler.enqueue { own.start() }
         }
         guard trace.isRecorded else {
             return links[member].call(
@@ -51,4 +52,24 @@ final class PeerRouter: PeerCalls {
             writes, in: table, trace: trace.unrecorded, timeoutMilliseconds: timeoutMilliseconds,
             completion: completion)
     }
+}
+
+/// A call of this node to its own replica. A closure that captures only this object needs no heap memory of its own.
+private final class OwnCall {
+    private let call: PeerCall
+    private let member: MemberIndex
+    private let replica: Replica
+    private let completion: (Result<PeerAnswer, PeerFailure>) -> Void
+
+    init(
+        _ call: PeerCall, of member: MemberIndex, to replica: Replica,
+        completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
+    ) {
+        self.call = call
+        self.member = member
+        self.replica = replica
+        self.completion = completion
+    }
+
+    func start() { replica.answer(call, of: member) { self.completion(.success($0)) } }
 }

@@ -26,7 +26,7 @@ enum Quorum {
 /// While the members of the cluster change, a partition has two preference lists: the current one and the future one.
 /// Writes go to the replicas of both, and an operation needs a quorum in each list. A replica that is in both lists
 /// counts in both. While the record is learning, operations use the current list alone.
-struct PartitionReplicas: Sendable {
+final class PartitionReplicas: Sendable {
     /// The members that receive the partition's writes: its preference list, with the primary first. During a
     /// membership change, the partition's future replicas are included too.
     let members: [MemberIndex]
@@ -40,8 +40,11 @@ struct PartitionReplicas: Sendable {
 
     init(members: [MemberIndex], quorums: Quorums, learners: [MemberIndex] = []) {
         self.learners = learners
-        (self.members, current, self.quorums) = (members, members, quorums)
-        (next, nextQuorums) = ([], nil)
+        self.members = members
+        self.quorums = quorums
+        current = members
+        next = []
+        nextQuorums = nil
     }
 
     /// Describes which members hold a partition during a change of the members: `current` now, and `next` after it.
@@ -104,7 +107,9 @@ extension Roster {
         return members.allSatisfy(takesWrites) ? members : members.filter(takesWrites)
     }
 
-    func replicas(of partition: PartitionID) -> PartitionReplicas {
+    func replicas(of partition: PartitionID) -> PartitionReplicas { computeReplicas(of: partition) }
+
+    func computeReplicas(of partition: PartitionID) -> PartitionReplicas {
         let current = preferenceList(partition: partition)
         guard let next = record.next, let list = nextPreferenceList(partition: partition) else {
             return PartitionReplicas(members: current, quorums: record.quorums)

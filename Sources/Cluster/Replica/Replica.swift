@@ -99,15 +99,19 @@ final class Replica {
     ) {
         guard takes(write) else { return completion(.recovering) }
         guard !catalog.isSealed(table.id) else { return completion(.sealed) }
-        require(table, otherwise: completion) { [self] in
-            let work = tracer.begin(.writeStore(valueBytes: write.item.value.count), parent: trace)
-            store.submit(write) { [self] result in
-                tracer.end(work, .written(result, store.lastCommit))
-                if result == .committed { noteStored(write) }
-                completion(answer(result, to: write))
-            }
-            fences.holdOff.ended(write.item.version, at: write.place)
+        // The usual case needs no closure on the heap.
+        if catalog.catalog.status(of: table) == .live { return submit(write, trace, completion: completion) }
+        require(table, otherwise: completion) { [self] in submit(write, trace, completion: completion) }
+    }
+
+    private func submit(_ write: ReplicaWrite, _ trace: RequestTrace, completion: @escaping (PeerAnswer) -> Void) {
+        let work = tracer.begin(.writeStore(valueBytes: write.item.value.count), parent: trace)
+        store.submit(write) { [self] result in
+            tracer.end(work, .written(result, store.lastCommit))
+            if result.isCommitted { noteStored(write) }
+            completion(answer(result, to: write))
         }
+        fences.holdOff.ended(write.item.version, at: write.place)
     }
 
     private func takes(_ write: ReplicaWrite) -> Bool {
@@ -196,7 +200,7 @@ final class Replica {
     ) {
         let work = tracer.begin(.readStore, parent: trace)
         let peek = store.peek(id, key)
-        if peek != .needsDisk { tracer.end(work, ClusterWorkEnd(peek)) }
+        if work.isRecorded, peek != .needsDisk { tracer.end(work, ClusterWorkEnd(peek)) }
         switch peek {
         case .found(let item): completion(item)
         case .absent: completion(deletion(of: key))
