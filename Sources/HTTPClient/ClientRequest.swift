@@ -71,15 +71,21 @@ extension ClientRequest {
         precondition(
             connectTimeoutMilliseconds > 0 && timeoutMilliseconds > 0, "curl takes a timeout of 0 ms for no timeout")
         precondition(body.isEmpty || [.put, .post, .patch].contains(method), "only PUT, POST and PATCH may have a body")
-        let scheme = url.lowercased()
-        guard scheme.hasPrefix("http://") || scheme.hasPrefix("https://"), url.utf8.count <= HTTPClientLimits.urlBytes,
-            url.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        let text = Array(url.utf8)
+        guard Self.starts(text, with: "http://") || Self.starts(text, with: "https://"),
+            text.count <= HTTPClientLimits.urlBytes, text.allSatisfy({ (0x21...0x7E).contains($0) })
         else { throw .badURL(url) }
         for line in headerLines {
-            let isPrintable = line.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == UInt8(ascii: "\t") }
-            guard isPrintable, let colon = line.firstIndex(of: ":"), colon > line.startIndex else {
+            let text = Array(line.utf8)
+            let isPrintable = text.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == UInt8(ascii: "\t") }
+            guard isPrintable, let colon = text.firstIndex(of: UInt8(ascii: ":")), colon > 0 else {
                 throw .badHeaderLine(line)
             }
         }
+    }
+
+    /// Whether a URL begins with `scheme`, ignoring case. Requires: `scheme` is in lower case.
+    private static func starts(_ url: [UInt8], with scheme: String) -> Bool {
+        url.starts(with: scheme.utf8) { (UInt8(ascii: "A")...UInt8(ascii: "Z") ~= $0 ? $0 | 0x20 : $0) == $1 }
     }
 }

@@ -1,6 +1,8 @@
 /// Collects the head of a response from the lines that curl passes on. An interim response (1xx) has a head of its own,
 /// which the final one replaces. Lines after the head are a trailer section, which is ignored.
 struct ResponseHead {
+    private static let usualFieldBytes = 384
+
     private(set) var status = 0
     private(set) var fields: [UInt8] = []
     private var isComplete = false
@@ -10,6 +12,7 @@ struct ResponseHead {
         if line.starts(with: "HTTP/".utf8) {
             self = ResponseHead()
             status = Self.status(in: line)
+            fields.reserveCapacity(Self.usualFieldBytes)
         } else if !isComplete {
             isComplete = line.first == UInt8(ascii: "\r") || line.first == UInt8(ascii: "\n")
             if !isComplete { fields.append(contentsOf: line) }

@@ -24,6 +24,8 @@ final class HTTPPeerTransport: PeerTransport {
     /// Returns the HTTP header lines that forward clients' `tracestate` and `baggage` headers to another node. One
     /// message to that node holds several replica operations; the argument lists their span ids.
     var traceHeaderLines: (([UInt64]) -> [String])?
+    /// The parsed addresses of peers, at most `TransportLimits.countedAddresses` of them.
+    private var endpoints: [String: Endpoint] = [:]
     private var requestsByPeer: [String: Int] = [:]
     private(set) var bytesInFlight = 0
     /// The bytes sent to and received from each peer, by its address. The number of addresses is limited by
@@ -202,7 +204,7 @@ final class HTTPPeerTransport: PeerTransport {
     /// Returns the parsed address of a peer. Throws the reason if a message cannot be sent to it now, such as an
     /// invalid address or too many bytes in flight.
     private func accept(_ message: [UInt8], to address: String) throws(PeerFailure) -> Endpoint {
-        guard let endpoint = try? Endpoint(address), endpoint.isDialable else {
+        guard let endpoint = dialableEndpoint(address) else {
             throw .unreachable("\"\(address)\" is not an IP address or host name with a port")
         }
         if message.count > TransportLimits.messageBytes {
@@ -218,6 +220,13 @@ final class HTTPPeerTransport: PeerTransport {
             throw .unreachable(
                 "\(TransportLimits.requestsPerPeer) requests to this peer are running, the most allowed")
         }
+        return endpoint
+    }
+
+    private func dialableEndpoint(_ address: String) -> Endpoint? {
+        if let known = endpoints[address] { return known }
+        guard let endpoint = try? Endpoint(address), endpoint.isDialable else { return nil }
+        if endpoints.count < TransportLimits.countedAddresses { endpoints[address] = endpoint }
         return endpoint
     }
 
