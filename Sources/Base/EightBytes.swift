@@ -28,11 +28,21 @@ package struct EightBytes: Sendable {
         ((word &+ Self.repeating(127 - limit)) | word) & Self.repeating(0x80)
     }
 
+    /// A bitmask that is non-zero if and only if one of the eight bytes is a double quote or a backslash.
+    @inlinable @inline(__always)
+    package var quoteMarks: UInt64 { bitmask(of: UInt8(ascii: "\"")) | bitmask(of: UInt8(ascii: "\\")) }
+
     @inlinable @inline(__always)
     static func repeating(_ byte: UInt8) -> UInt64 { UInt64(byte) &* 0x0101_0101_0101_0101 }
 }
 
 extension Span where Element == UInt8 {
+    /// Whether the text is printable ASCII without quotes and backslashes, which needs no escape in a quoted string.
+    @inlinable @inline(__always)
+    package var isPlain: Bool {
+        allSatisfy { $0.quoteMarks | $0.bitmask(below: 0x20) | $0.bitmask(above: 0x7E) == 0 }
+    }
+
     /// Returns whether every byte of a text meets `condition`, which tests eight bytes at a time. The bytes are tested
     /// in no fixed order, and some of them more than once.
     @inlinable @inline(__always)

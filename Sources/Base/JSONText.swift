@@ -5,7 +5,9 @@ extension Array where Element == UInt8 {
     /// Appends `text` as a JSON string: escaped, in double quotes.
     package mutating func appendJSONString(_ text: Span<UInt8>) {
         append(UInt8(ascii: "\""))
-        if (try? UTF8Span(validating: text)) != nil {
+        if text.isPlain {
+            append(text)
+        } else if (try? UTF8Span(validating: text)) != nil {
             appendJSONEscaped(text)
         } else {
             appendJSONEscaped(Array(String(repairing: text).utf8).span)

@@ -84,6 +84,7 @@ extension Span where Element == UInt8 {
     }
 
     /// Whether this sequence of bytes equals `text`. The comparison is case-sensitive.
+    @inlinable @inline(__always)
     package func equals(_ text: StaticString) -> Bool {
         guard count == text.utf8CodeUnitCount else { return false }
         let expected = unsafe text.utf8Start

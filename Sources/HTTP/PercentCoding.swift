@@ -9,11 +9,13 @@ package enum PercentError: Error, Equatable, Sendable {
 /// Decodes percent-encoded `text`. `+` stays a plus sign, as in a path. The result may be any bytes, valid UTF-8 or
 /// not.
 package func percentDecode(_ text: Span<UInt8>) throws(PercentError) -> [UInt8] {
-    guard text.firstIndex(of: UInt8(ascii: "%"), in: text.indices) != nil else { return Array(copying: text) }
-    return try percentDecode(text, plusAsSpace: false)
+    try percentDecode(text, plusAsSpace: false)
 }
 
 func percentDecode(_ text: Span<UInt8>, plusAsSpace: Bool) throws(PercentError) -> [UInt8] {
+    if text.allSatisfy({ $0.bitmask(of: UInt8(ascii: "%")) | $0.bitmask(of: UInt8(ascii: "+")) == 0 }) {
+        return Array(copying: text)
+    }
     var decoded: [UInt8] = []
     decoded.reserveCapacity(text.count)
     var index = 0

@@ -157,6 +157,10 @@ extension API {
     private func put(_ request: ItemRequest) throws(Failure) {
         try rejectDotSegments(request)
         let conditions = try conditions(of: request)
+        // The usual case needs no closures on the heap.
+        if conditions == nil, request.exchange.body.count <= Self.largeBodyBytes {
+            return save(try Self.checked(takeBody(request.exchange)), request)
+        }
         try withBody(of: request, Self.checked) { [self] value, request in
             if let conditions {
                 edit(request, .put(value), conditions, body: value)

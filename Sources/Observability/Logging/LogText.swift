@@ -68,12 +68,6 @@ extension OutputSpan where Element == UInt8 {
 }
 
 extension Span where Element == UInt8 {
-    /// Whether the text is printable ASCII without quotes and backslashes, which needs no escape in a quoted string.
-    @inline(__always)
-    fileprivate var isPlain: Bool {
-        allSatisfy { $0.quoteMarks | $0.bitmask(below: 0x20) | $0.bitmask(above: 0x7E) == 0 }
-    }
-
     @inline(__always)
     fileprivate var isWord: Bool {
         !isEmpty && allSatisfy {
@@ -89,10 +83,4 @@ extension Span where Element == UInt8 {
         while end > 0, limit - end < 4, self[end] & 0xC0 == 0x80 { end -= 1 }
         return end
     }
-}
-
-extension EightBytes {
-    /// A bit mask that marks the quotes and backslashes among eight bytes of text, to find quickly where a quoted
-    /// string needs an escape.
-    fileprivate var quoteMarks: UInt64 { bitmask(of: UInt8(ascii: "\"")) | bitmask(of: UInt8(ascii: "\\")) }
 }
