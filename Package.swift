@@ -104,7 +104,7 @@ let package = Package(
         // Floor 2
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
-            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable"],
+            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable", collections],
             swiftSettings: edgeSettings),
         .target(name: "Authentication", dependencies: ["Base", "CCrypto"], swiftSettings: edgeSettings),
 

@@ -1,10 +1,16 @@
 internal import Base
 package import Cluster
+internal import DequeModule
 
 /// A node's data on its disk. Bound to the event loop: every call comes from the loop, and every closure is called on
 /// the loop, from within `deliverCompletions`. Only `init` and `close` wait for the disk; worker threads read the disk
 /// through `reader`.
 package final class Store {
+    /// A collection of closures would wrap each of them in a second one on the heap. One of structs does not.
+    private struct Completion {
+        let call: (WriteResult) -> Void
+    }
+
     package private(set) var storeID: StoreID
     package let bootCounter: UInt64
     /// The table catalog as it was on the disk when the store was opened, deleted tables included. It is read again
@@ -47,7 +53,7 @@ package final class Store {
     private let thread: WorkerThread
     /// The completion handlers of the writes that were queued for the commit thread and have no result yet, oldest
     /// first.
-    private var completions: [(WriteResult) -> Void] = []
+    private var completions: Deque<Completion> = []
     /// The writes that were refused because the commit queue was full or the store closing. The next
     /// `deliverCompletions` calls their completion handlers.
     private var refused: [(refusal: WriteRefusal, completion: (WriteResult) -> Void)] = []
@@ -156,7 +162,7 @@ package final class Store {
             results.append(result)
             if results.count == writes.count { completion(results) }
         }
-        completions.append(contentsOf: repeatElement(next, count: writes.count))
+        completions.append(contentsOf: repeatElement(Completion(call: next), count: writes.count))
     }
 
     /// Stores the creation or deletion of a table, `state`, in the table catalog. The result `.committed` means that
@@ -253,7 +259,7 @@ package final class Store {
     func post(_ command: CommitCommand, _ completion: @escaping (WriteResult) -> Void) {
         if commands.post(command, weight: command.weightBytes) {
             cache.queued(command)
-            completions.append(completion)
+            completions.append(Completion(call: completion))
         } else {
             refused.append((isOpen ? .queueFull : .closing, completion))
             wake()
@@ -272,9 +278,7 @@ extension Store {
         self.refused.removeAll()
         let answered = outcomes.reduce(0) { $0 + $1.results.count }
         precondition(answered <= completions.count, "the commit thread returned more results than were asked for")
-        let ready = Array(completions.prefix(answered))
-        completions.removeFirst(answered)
-        cache.answered(count: answered)
+        let ready = (0..<answered).map { _ in completions.removeFirst() }
         for outcome in outcomes { apply(outcome) }
         if let state = outcomes.last(where: { $0.state != nil })?.state {
             self.state = state
@@ -288,6 +292,7 @@ extension Store {
 
     private func apply(_ outcome: CommitOutcome) {
         if outcome.state != nil || outcome.reopened != nil { cache.removeAll() }
+        cache.answered(outcome.results)
         if let sequence = outcome.durableSequence { durableSequence = sequence }
         if let reopened = outcome.reopened {
             tables = reopened.tables
@@ -298,12 +303,12 @@ extension Store {
         storeID = outcome.changes.storeID ?? storeID
     }
 
-    private func complete(_ completions: [(WriteResult) -> Void], _ outcomes: [CommitOutcome]) {
+    private func complete(_ completions: [Completion], _ outcomes: [CommitOutcome]) {
         var next = 0
         for outcome in outcomes {
             lastCommit = outcome.report
             for result in outcome.results {
-                completions[next](result)
+                completions[next].call(result)
                 next += 1
             }
         }

@@ -21,10 +21,43 @@ struct ItemCacheTests {
         #expect(cache.item(at: old.place) == old.item)
         cache.queued(.shared(.item(new)))
         cache.keep(old.item, at: old.place)
-        cache.answered(count: 1)
         #expect(cache.item(at: old.place) == nil)
-        cache.keep(new.item, at: new.place)
+        cache.answered([.committed])
         #expect(cache.item(at: new.place) == new.item)
+    }
+
+    @Test("A write is not cached unless its key was read since the write before", arguments: [false, true])
+    func unreadWrite(wasReadEarlier: Bool) {
+        let (cache, old) = (ItemCache(budgetBytes: 1 << 20), put(TableID(rawValue: 1), "k", 1))
+        if wasReadEarlier { cache.keep(old.item, at: old.place) }
+        for clock in UInt64(2)...3 {
+            cache.queued(.shared(.item(put(old.table, "k", clock))))
+            cache.answered([.committed])
+        }
+        #expect(cache.item(at: old.place) == nil)
+    }
+
+    @Test(
+        "A write replaces a cached item only if it is committed and no later write of the key is queued",
+        arguments: [
+            [.superseded(by: .zero)], [.failed("disk")], [.refused(.diskFull)], [.committed, .committed],
+        ] as [[WriteResult]])
+    func replacedItem(results: [WriteResult]) {
+        let (cache, old) = (ItemCache(budgetBytes: 1 << 20), put(TableID(rawValue: 1), "k", 1))
+        cache.keep(old.item, at: old.place)
+        for index in results.indices { cache.queued(.shared(.item(put(old.table, "k", UInt64(index) + 2)))) }
+        cache.answered(results)
+        #expect(cache.item(at: old.place) == nil)
+    }
+
+    @Test("A write does not replace a cached item if the cache was emptied meanwhile, as after a failure of the disk")
+    func emptiedDuringWrite() {
+        let (cache, old) = (ItemCache(budgetBytes: 1 << 20), put(TableID(rawValue: 1), "k", 1))
+        cache.keep(old.item, at: old.place)
+        cache.queued(.shared(.item(put(old.table, "k", 2))))
+        cache.removeAll()
+        cache.answered([.committed])
+        #expect(cache.item(at: old.place) == nil)
     }
 
     @Test("The items of a deleted table are not read from the cache")

@@ -1,12 +1,13 @@
 internal import Base
 internal import Cluster
+internal import DequeModule
 
 /// Keeps recently read items in memory, so that reading one again needs no lookup in RocksDB. Event loop only.
 ///
-/// Invariant: a cached item equals its row in the database. Only reads of the database fill the cache. A write evicts
-/// its key when it is queued for the commit thread, and the key is not cached again until the write has its result.
-/// [Otherwise: a read caches the old item while the write waits for its sync, and later reads return the old item
-/// although the write was acknowledged.]
+/// Invariant: a cached item equals its row in the database. A write evicts its key when it is queued for the commit
+/// thread, and the key is not cached again until the write has its result. [Otherwise: a read caches the old item while
+/// the write waits for its sync, and later reads return the old item although the write was acknowledged.] If the item
+/// was read, the write takes its place once it is committed. Other writes are not cached: perhaps nobody reads them.
 ///
 /// The cache is four-way set-associative. It evicts from its slots in turn, without regard to recent reads.
 final class ItemCache {
@@ -14,8 +15,10 @@ final class ItemCache {
         let place: RowPlace
         let item: StoredItem
         let bytes: Int
+        var wasRead: Bool
 
-        init(_ item: StoredItem, at place: RowPlace) {
+        init(_ item: StoredItem, at place: RowPlace, wasRead: Bool) {
+            self.wasRead = wasRead
             self.place = place
             self.item = item
             bytes = place.key.bytes.capacity + item.value.capacity + StorageLimits.cachedItemOverheadBytes
@@ -45,18 +48,23 @@ final class ItemCache {
     private var lastChangeOfAll: UInt64 = 0
     private var queuedCount: UInt64 = 0
     private var answeredCount: UInt64 = 0
+    /// The queued writes that have evicted an item that was read, with their numbers, oldest first.
+    private var successors: Deque<(number: UInt64, write: ReplicaWrite)> = []
 
     /// Creates an empty cache of items. A budget of 0 turns caching off.
     init(budgetBytes: Int) { self.budgetBytes = budgetBytes }
 
     func item(at place: RowPlace) -> StoredItem? {
         guard usedBytes > 0, let slot = slot(of: place, hash: Self.hash(place)) else { return nil }
+        slots[slot]?.wasRead = true
         return slots[slot]?.item
     }
 
     /// Caches an item that was read from the database in this callback of the event loop. Does nothing if the item is
     /// large, or if a queued write may be changing it.
-    func keep(_ item: StoredItem, at place: RowPlace) {
+    func keep(_ item: StoredItem, at place: RowPlace) { keep(item, at: place, wasRead: true) }
+
+    private func keep(_ item: StoredItem, at place: RowPlace, wasRead: Bool) {
         let hash = Self.hash(place)
         guard item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
             max(lastChanges[group(of: hash)], lastChangeOfAll) <= answeredCount, slot(of: place, hash: hash) == nil
@@ -65,7 +73,7 @@ final class ItemCache {
         let set = set(of: hash)
         let slot = set.first { slots[$0] == nil } ?? set.lowerBound + takeVictim() % Self.ways
         evict(slot)
-        let entry = Entry(item, at: place)
+        let entry = Entry(item, at: place, wasRead: wasRead)
         (slots[slot], hashes[slot]) = (entry, hash)
         usedBytes += entry.bytes
         while usedBytes > budgetBytes { evict(takeVictim()) }
@@ -76,7 +84,7 @@ final class ItemCache {
     func queued(_ command: CommitCommand) {
         queuedCount += 1
         switch command {
-        case .shared(.item(let write)): willChange(write.place)
+        case .shared(.item(let write)): if willChange(write.place) { successors.append((queuedCount, write)) }
         case .exclusive(.restoration(let restoration)): willChange(restoration.place)
         case .exclusive(.purge(let purge)):
             for row in purge.rows { willChange(RowPlace(table: row.table, key: row.key)) }
@@ -89,18 +97,33 @@ final class ItemCache {
         }
     }
 
-    /// Notes that the `count` oldest queued storage operations have their results, so their keys may be cached again.
-    func answered(count: Int) { answeredCount += UInt64(count) }
+    /// Notes the results of the oldest queued storage operations, whose keys may now be cached again.
+    func answered(_ results: [WriteResult]) {
+        let first = answeredCount + 1
+        answeredCount += UInt64(results.count)
+        while let number = successors.first?.number, number <= answeredCount {
+            let write = successors.removeFirst().write
+            guard case .committed = results[Int(number - first)],
+                lastChanges[group(of: Self.hash(write.place))] == number
+            else { continue }
+            keep(write.item, at: write.place, wasRead: false)
+        }
+    }
 
     func removeAll() {
+        successors.removeAll()
         guard usedBytes > 0 else { return }
         (slots, hashes, usedBytes) = ([], [], 0)
     }
 
-    private func willChange(_ place: RowPlace) {
+    /// Evicts the item of a key. Returns whether there was one that has been read.
+    @discardableResult
+    private func willChange(_ place: RowPlace) -> Bool {
         let hash = Self.hash(place)
         lastChanges[group(of: hash)] = queuedCount
-        if let slot = slot(of: place, hash: hash) { evict(slot) }
+        guard let slot = slot(of: place, hash: hash) else { return false }
+        defer { evict(slot) }
+        return slots[slot]?.wasRead == true
     }
 
     private func allocate() {
