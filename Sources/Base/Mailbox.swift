@@ -53,18 +53,25 @@ internal import Darwin
     /// Queues `element` and wakes the consumer thread. `weight` is how much of the queue's capacity the element takes,
     /// for example its size in bytes. Returns false and queues nothing if the queue is closed or the element does not
     /// fit. May be called on any thread, and never waits for the consumer.
-    package func post(_ element: Element, weight: Int) -> Bool {
-        post(weight: weight) { $0.append(element) }
+    ///
+    /// If `wakes` is false, a sleeping consumer is not woken until `wakeConsumer` is called.
+    package func post(_ element: Element, weight: Int, wakes: Bool = true) -> Bool {
+        post(weight: weight, wakes: wakes) { $0.append(element) }
     }
 
     /// Appends all `elements` to the queue and wakes the consumer thread. `weight` is the amount of the queue's
     /// capacity that they take together. Returns false and appends nothing if the queue is closed or they do not fit.
-    package func post(all elements: [Element], weight: Int) -> Bool {
-        post(weight: weight) { $0 += elements }
+    package func post(all elements: [Element], weight: Int, wakes: Bool = true) -> Bool {
+        post(weight: weight, wakes: wakes) { $0 += elements }
+    }
+
+    /// Wakes the consumer thread if it sleeps although elements are queued.
+    package func wakeConsumer() {
+        _ = post(weight: 0, wakes: true) { _ in }
     }
 
     @inline(__always)
-    private func post(weight: Int, _ add: (inout [Element]) -> Void) -> Bool {
+    private func post(weight: Int, wakes: Bool, _ add: (inout [Element]) -> Void) -> Bool {
         unsafe pthread_mutex_lock(mutex)
         guard unsafe !state.isClosed, unsafe state.weight + weight <= capacity else {
             unsafe pthread_mutex_unlock(mutex)
@@ -72,12 +79,12 @@ internal import Darwin
         }
         unsafe add(&state.elements)
         unsafe state.weight += weight
-        let wakes = unsafe state.isConsumerAsleep
-        unsafe state.isConsumerAsleep = false
+        let signals = unsafe wakes && state.isConsumerAsleep && !state.elements.isEmpty
+        if signals { unsafe state.isConsumerAsleep = false }
         unsafe pthread_mutex_unlock(mutex)
         // The condition variable is signalled after unlocking. Otherwise the woken thread might have to wait for the
         // lock: on one core, that costs two needless context switches.
-        if wakes { unsafe pthread_cond_signal(condition) }
+        if signals { unsafe pthread_cond_signal(condition) }
         return true
     }
 

@@ -1,5 +1,6 @@
 internal import HTTPServer
 internal import Reactor
+internal import Storage
 
 /// Runs an initialized node: accepts requests from clients and peers, and triggers periodic work such as heartbeats.
 /// Only the event loop may use it.
@@ -24,6 +25,9 @@ final class Service {
         tickDriver = TickDriver(
             services.member, heartbeatMilliseconds: services.configuration.cluster.heartbeatIntervalMilliseconds,
             loop: services.loop)
+        // This hook must follow that of the tick driver, which submits the writes to this node's own replica.
+        services.store.gathersWrites = true
+        services.loop.addIterationHook { [store = services.store] _ in store.commitQueued() }
     }
 
     func start() { tickDriver.start() }

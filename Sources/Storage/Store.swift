@@ -42,6 +42,9 @@ package final class Store {
     /// writes read them for tracing. Nil outside these handlers, and if every write of the batch was refused.
     package private(set) var lastCommit: CommitReport?
 
+    /// Whether the commit thread is woken only by `commitQueued`, and not by each write that is submitted.
+    package var gathersWrites = false
+
     private let engine: Engine
     private let commands: Mailbox<CommitCommand>
     private let outcomes: CommitOutcomeMailbox
@@ -149,7 +152,7 @@ package final class Store {
             all.append(.shared(.item(write)))
             weight += all[all.count - 1].weightBytes
         }
-        guard commands.post(all: all, weight: weight) else {
+        guard commands.post(all: all, weight: weight, wakes: !gathersWrites) else {
             refused.append((isOpen ? .queueFull : .closing, { completion(Array(repeating: $0, count: writes.count)) }))
             return wake()
         }
@@ -163,6 +166,12 @@ package final class Store {
             if results.count == writes.count { completion(results) }
         }
         completions.append(contentsOf: repeatElement(Completion(call: next), count: writes.count))
+    }
+
+    /// Wakes the commit thread for the writes that were submitted since the last call. If `gathersWrites` is set, this
+    /// must be called at the end of every loop iteration, so that the writes of an iteration share one sync.
+    package func commitQueued() {
+        if !completions.isEmpty { commands.wakeConsumer() }
     }
 
     /// Stores the creation or deletion of a table, `state`, in the table catalog. The result `.committed` means that
@@ -257,7 +266,7 @@ package final class Store {
     func raiseHighestClock(to clock: HybridTimestamp) { highestClock = max(highestClock, clock) }
 
     func post(_ command: CommitCommand, _ completion: @escaping (WriteResult) -> Void) {
-        if commands.post(command, weight: command.weightBytes) {
+        if commands.post(command, weight: command.weightBytes, wakes: !gathersWrites) {
             cache.queued(command)
             completions.append(Completion(call: completion))
         } else {

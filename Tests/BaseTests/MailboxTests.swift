@@ -34,6 +34,25 @@ import Testing
         #expect(batch == [1, 2, 3] && mailbox.weight == 0)
     }
 
+    @Test("Elements that were posted without waking the consumer reach it when it is woken")
+    func wokenLater() throws {
+        let (mailbox, replies) = (Mailbox<Int>(capacity: 10), Mailbox<Int>(capacity: 10))
+        let started = WorkerThread {
+            var batch: [Int] = []
+            while mailbox.takeAll(into: &batch) { _ = replies.post(all: batch, weight: 0) }
+        }
+        let consumer = try #require(started)
+        var batch: [Int] = []
+        for value in 0..<1_000 {
+            #expect(mailbox.post(value, weight: 1, wakes: false))
+            mailbox.wakeConsumer()
+            try #require(replies.takeAll(into: &batch, waitingAtMostMilliseconds: 60_000) == .elements)
+            #expect(batch == [value])
+        }
+        mailbox.close()
+        consumer.join()
+    }
+
     @Test("A closed mailbox returns its remaining elements, then ends")
     func closing() {
         let mailbox = Mailbox<Int>(capacity: 10)
