@@ -122,6 +122,7 @@ def three_of_five(test):
     require(watch.returncode == 0, "hedgehogctl watch-change returns when the rows are copied")
     for node in survivors:
         node.wait_until_ready()
+    wait_until(lambda: survivors[0].has_logged("the rescue has ended"), "the log tells the end of the rescue")
     wait_until(lambda: count_of(survivors[0], TABLE) == (len(held), True), "all replicas have the surviving items")
     expect_answers(survivors, "GET", held, "items that a survivor held are read")
     expect_answers(survivors, "PUT", KEYS, "strong writes succeed")

@@ -109,11 +109,8 @@ final class ClusterEventRecorder: ClusterObserver {
 
     private func changed(_ record: ClusterRecord) {
         let summary = record.summary(after: self.record)
-        let subject = (record.change ?? self.record?.change)?.keepsMembers == true ? "N, R and W" : "the members"
+        let line = line(announcing: record)
         useMembers(of: record)
-        let line = record.nodeIDs.contains(nodeID)
-            ? record.next == nil ? "\(subject) have changed" : "\(subject) are changing"
-            : "this node has left the cluster and can be stopped"
         let names = { (nodes: [NodeID]) in LogField.Value.text(nodes.map(\.description).joined(separator: ",")) }
         var fields = [
             LogField("summary", .text(summary)), LogField("epoch", .integer(Int(record.epoch))),
@@ -125,6 +122,13 @@ final class ClusterEventRecorder: ClusterObserver {
             if let failed = change.failed { fields.append(LogField("failed", names([failed]))) }
         }
         log.info(line, fields)
+    }
+
+    private func line(announcing next: ClusterRecord) -> String {
+        guard next.nodeIDs.contains(nodeID) else { return "this node has left the cluster and can be stopped" }
+        if record?.isRescue == true, next.next == nil { return "the rescue has ended" }
+        let subject = (next.change ?? record?.change)?.keepsMembers == true ? "N, R and W" : "the members"
+        return next.next == nil ? "\(subject) have changed" : "\(subject) are changing"
     }
 
     func noted(_ event: ClusterEvent) {
