@@ -90,6 +90,8 @@ class ChangeCost:
         ratio = metric(node, RECEIVED) / moved
         self._expect_at_most(ratio, self.values.bytes_factor, f"{node.node_id} received {ratio:.2f} times these bytes")
         before, during = statistics.median(before), statistics.median(self.load.windows(began, ended))
+        parts = ", ".join(f"{p99:.0f}" for p99 in self.load.windows(began, ended, count=12))
+        self.test.say(f"  p99 in ms in twelve equal parts of the change: {parts}")
         self._expect_at_most(during / before, self.values.p99_factor, (
             f"p99 was {during:.1f} ms meanwhile and {before:.1f} ms before: {during / before:.2f} times"))
         return ratio
