@@ -21,6 +21,7 @@ class Run:
     p99_milliseconds: float
     p999_milliseconds: float
     cpu_microseconds: float = 0.0
+    stolen_percent: float = 0.0
 
     @property
     def rate(self):

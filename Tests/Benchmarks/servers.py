@@ -20,6 +20,7 @@ from harness.checks import CheckFailed, wait_until
 from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.http_client import Unanswered, ask_once, request
+from harness.machine_load import processor_ticks, stolen_percent
 from harness.node import TICKS, free_port
 from harness.node_queries import sum_of_samples
 from machine import compiled, pinned
@@ -97,7 +98,7 @@ class Server:
     def measure(self, traffic, seconds, connections=64, rate=None):
         """Runs the generator once: with a constant `rate` if there is one, else as fast as the server responds."""
         path = requests_file(self.test_folder, traffic)
-        before = self.cpu_seconds()
+        before, ticks = self.cpu_seconds(), processor_ticks()
         if rate is None:
             run = self.saturate(traffic, path, connections, seconds)
         else:
@@ -105,6 +106,7 @@ class Server:
         if run.rate == 0:
             raise CheckFailed(f"no request to the server in {self.folder} succeeded: {traffic}, {run}")
         run.cpu_microseconds = 1e6 * (self.cpu_seconds() - before) / run.responses
+        run.stolen_percent = stolen_percent(ticks)
         # An access log grows by tens of MiB per second, and its write-back would delay the syncs of later runs.
         for log in self.access_logs if not run.failures else ():
             os.truncate(log, 0)

@@ -16,11 +16,14 @@ SHARE_AT_512_CONNECTIONS = 0.9
 COUNTS = [("GET", "instructions", 15_000), ("GET", "allocations", 2), ("PUT", "allocations", 8)]
 FAST_SYNC_MILLISECONDS = 0.5
 IDLE_CONNECTION_KIBIBYTES = 8
+NOTABLE_STOLEN_PERCENT = 1  # pauses of this much in all decide a p99 alone
 HEADINGS = ("target", "measured", "limit", "verdict")
 
 
-class Target(namedtuple("Target", "name spread limit is_minimum form excuse", defaults=(False, ".2f", None))):
-    """`spread` is None if nothing was measured. `excuse` is the reason why the target does not apply."""
+class Target(namedtuple("Target", "name spread limit is_minimum form excuse stolen",
+                        defaults=(False, ".2f", None, None))):
+    """`spread` is None if nothing was measured. `excuse` is the reason why the target does not apply. `stolen` is the
+    spread of the percentages of the time for which a hypervisor has stopped the machine."""
 
     @property
     def verdict(self):
@@ -29,6 +32,8 @@ class Target(namedtuple("Target", "name spread limit is_minimum form excuse", de
         if self.excuse:
             return f"not judged: {self.excuse}"
         is_met = self.spread.median >= self.limit if self.is_minimum else self.spread.median <= self.limit
+        if not is_met and self.stolen and self.stolen.median >= NOTABLE_STOLEN_PERCENT:
+            return f"not met; the machine was stopped {self.stolen.median:.0f} % of the time"
         return "met" if is_met else "not met"
 
     @property
@@ -57,9 +62,11 @@ def ratio_targets(comparison):
 def other_targets(comparison, costs, sync_milliseconds, idle_connections, idle_kibibytes):
     slow_disk = f"fdatasync takes over {FAST_SYNC_MILLISECONDS} ms"
     return [
-        Target("GET at half the maximum: p99 in ms", comparison.spread(OPEN_GET, "p99_milliseconds"), 1),
+        Target("GET at half the maximum: p99 in ms", comparison.spread(OPEN_GET, "p99_milliseconds"), 1,
+               stolen=comparison.spread(OPEN_GET, "stolen_percent")),
         Target("PUT at half the maximum: p99 in ms", comparison.spread(OPEN_PUT, "p99_milliseconds"), 5,
-               excuse=slow_disk if sync_milliseconds > FAST_SYNC_MILLISECONDS else None),
+               excuse=slow_disk if sync_milliseconds > FAST_SYNC_MILLISECONDS else None,
+               stolen=comparison.spread(OPEN_PUT, "stolen_percent")),
         *(Target(f"{name} per {operation}", Spread.of([costs[operation][name]]), limit, form=",g")
           for operation, name, limit in COUNTS),
         Target(f"KiB per connection, with {idle_connections:,} idle ones", Spread.of([idle_kibibytes]),
@@ -70,4 +77,5 @@ def other_targets(comparison, costs, sync_milliseconds, idle_connections, idle_k
 def stall_target(comparison, beside_writers, bare):
     limit = max(10, 3 * comparison.spread(bare, "p999_milliseconds").median)
     return Target("GET at half the maximum, beside writers: p99.9 in ms",
-                  comparison.spread(beside_writers, "p999_milliseconds"), limit)
+                  comparison.spread(beside_writers, "p999_milliseconds"), limit,
+                  stolen=comparison.spread(beside_writers, "stolen_percent"))

@@ -6,13 +6,24 @@ import time
 from harness.node import TICKS
 
 IDLE_FIELDS = (3, 4)  # of /proc/stat: idle, and idle while waiting for a disk
+STOLEN_FIELD = 7
+
+
+def processor_ticks():
+    with open("/proc/stat", encoding="ascii") as file:
+        return [int(field) for field in file.readline().split()[1:9]]
 
 
 def busy_seconds():
     """Returns the busy CPU seconds of all processors since the machine started."""
-    with open("/proc/stat", encoding="ascii") as file:
-        fields = [int(field) for field in file.readline().split()[1:9]]
+    fields = processor_ticks()
     return (sum(fields) - sum(fields[index] for index in IDLE_FIELDS)) / TICKS
+
+
+def stolen_percent(before):
+    """Returns the share of the time since the ticks `before` in which a hypervisor has stopped the processors."""
+    passed = [now - then for now, then in zip(processor_ticks(), before)]
+    return 100 * passed[STOLEN_FIELD] / max(1, sum(passed))
 
 
 class OtherProcesses:
