@@ -50,6 +50,7 @@ final class Database {
         directory: String, cache: BlockCache, openFiles: Int, mode: Mode = .create, log: LogReplay = .complete,
         damagedFamilies: Set<Family> = []
     ) throws(RocksFailure) {
+        BackgroundThreads.start()
         self.cache = cache
         self.damagedFamilies = damagedFamilies
         sizes = DatabaseSizes(directory: directory)
