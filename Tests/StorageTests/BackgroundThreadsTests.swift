@@ -9,12 +9,12 @@ import Testing
     func priority() throws {
         let fixture = try StoreFixture()
         defer { withExtendedLifetime(fixture) {} }
-        var values: [String: [Int32]] = [:]
+        var values: [String: Set<Int32>] = [:]
         for thread in try FileManager.default.contentsOfDirectory(atPath: "/proc/self/task") {
             guard let name = try? String(contentsOfFile: "/proc/self/task/\(thread)/comm", encoding: .utf8),
                 name.hasPrefix("rocksdb:"), let id = id_t(thread)
             else { continue }
-            values[name, default: []].append(getpriority(__priority_which_t(PRIO_PROCESS.rawValue), id))
+            values[name, default: []].insert(getpriority(__priority_which_t(PRIO_PROCESS.rawValue), id))
         }
         let own = getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0)
         let lower = min(own + StorageLimits.backgroundNiceness, 19)

@@ -7,7 +7,8 @@ internal import DequeModule
 /// Invariant: a cached item equals its row in the database. A write evicts its key when it is queued for the commit
 /// thread, and the key is not cached again until the write has its result. [Otherwise: a read caches the old item while
 /// the write waits for its sync, and later reads return the old item although the write was acknowledged.] If the item
-/// was read, the write takes its place once it is committed. Other writes are not cached: perhaps nobody reads them.
+/// was read, for a client or for the first round of a strong write, the write takes its place once it is committed.
+/// Other writes are not cached: perhaps nobody reads them.
 ///
 /// The cache is four-way set-associative. It evicts from its slots in turn, without regard to recent reads.
 final class ItemCache {
