@@ -62,10 +62,17 @@ final class TestServer: Sendable {
         return false
     }
 
+    /// Begins to drain the server, and returns when the drain has begun. The returned closure waits for its end.
+    func drain() -> @Sendable () -> Void {
+        let drained = drain {}
+        inside { _, _ in }
+        return drained
+    }
+
     /// Runs `first` on the test server's event loop, and then begins to drain the server. The server
     /// notices clients that connect or send during `first` only after the drain has begun. The returned closure waits
     /// for the end of the drain.
-    func drain(after first: @escaping @Sendable () -> Void = {}) -> @Sendable () -> Void {
+    func drain(after first: @escaping @Sendable () -> Void) -> @Sendable () -> Void {
         let done = Mailbox<Bool>(capacity: 1)
         visit { server, _, _ in
             first()
