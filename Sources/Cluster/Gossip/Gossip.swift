@@ -157,15 +157,13 @@ final class Gossip {
     /// deleted tables expire. Only the first member in the cluster's configuration does so, and only while it knows the
     /// members' shared time and is sure that its disk has lost no data.
     private var countsPeriods: Bool {
-        bootstrap.bootstrapped?.nodeIDs.first == settings.nodeID && time.problem == nil
-            && membership.ownIsConfirmed && !membership.own.isRecovering
+        bootstrap.bootstrapped?.nodeIDs.first == settings.nodeID && time.problem == nil && membership.ownIsIntact
     }
 
     /// Whether all other members are alive and have reported the same hash of the table catalog as this node has. If
     /// so, every table deletion in this node's catalog has reached all members.
     private var allHaveThisCatalog: Bool {
-        guard let record = bootstrap.bootstrapped, membership.ownIsConfirmed, !membership.own.isRecovering
-        else { return false }
+        guard let record = bootstrap.bootstrapped, membership.ownIsIntact else { return false }
         return record.nodeIDs.allSatisfy { member in
             member == settings.nodeID
                 || membership.liveness(of: member) == .alive && digests[member] == tables.catalog.digest
@@ -266,7 +264,11 @@ extension Gossip {
         if message.seen == nil {
             // Peers detect a rollback of this node's disk by comparing its boot and write counters with values that
             // they stored earlier. A peer that lost its own disk lacks those values, so it cannot rule out a rollback.
-            if !message.sender.isRecovering { membership.confirmed(by: message.sender.nodeID) }
+            if message.sender.isRecovering {
+                membership.cannotConfirm(message.sender.nodeID)
+            } else {
+                membership.confirmed(by: message.sender.nodeID)
+            }
         } else {
             onContradiction?(message.sender.nodeID)
         }
@@ -324,10 +326,18 @@ extension Gossip {
         for node in message.known where isKnownMember(node) { membership.apply(node, nowMilliseconds: now) }
         digests[message.sender.nodeID] = message.catalogDigest
         epochs[message.sender.nodeID] = message.bootstrap.isBootstrapped ? message.bootstrap.record?.epoch : nil
-        for state in message.catalog where !(message.sender.isRecovering && tables.catalog.mayHaveForgotten(state)) {
+        for state in message.catalog where !(message.sender.isRecovering && mayHaveBeenDeleted(state)) {
             tables.adopt(state) { _ in }
         }
         return applied
+    }
+
+    /// Whether a table that a recovering member reports may be one that was deleted long ago, and that a rollback of
+    /// that member's disk has brought back. Only a node with an intact disk knows the age of a table. [Otherwise: B's
+    /// disk is rolled back, and A's is empty. A takes a deleted table from B, and passes it on in its recovery.]
+    private func mayHaveBeenDeleted(_ table: TableState) -> Bool {
+        guard membership.ownIsIntact || PlantedFault.emptyDiskTakesOldTable.isPlanted else { return !table.isDeleted }
+        return tables.catalog.mayHaveForgotten(table)
     }
 
     private func rejectionReason(_ message: GossipMessage) -> String? {

@@ -51,6 +51,9 @@ final class Membership {
     private var isConfirmed = false
     /// The members that have answered this process under the same cluster configuration while it was not confirmed.
     private var confirmers: Set<NodeID> = []
+    /// The members that have answered this process while they were recovering their own disks, and so cannot check
+    /// this node's disk.
+    private var unableToConfirm: Set<NodeID> = []
     /// A counter that increases whenever a member may have changed its liveness or replaced its data directory. Code
     /// that caches this information refreshes its cache when the counter has changed.
     private(set) var changes = 0
@@ -140,6 +143,9 @@ extension Membership {
 
     /// Whether this node's disk is known not to have been rolled back.
     var ownIsConfirmed: Bool { isConfirmed }
+
+    /// Whether this node's disk is known to hold all that it has acknowledged.
+    var ownIsIntact: Bool { isConfirmed && !own.isRecovering }
 
     func setOwn(storeID: StoreID? = nil, isRecovering: Bool) {
         own = NodeDescription(
@@ -317,6 +323,19 @@ extension Membership {
         guard !mayHaveJoinedAlready else { return }
         isConfirmed = true
         changes += 1
+    }
+
+    /// Records that `member` has found no sign of a rollback of this node's disk, but has lost its own record of that
+    /// disk. If this is true of all other members, nobody can ever make the check, and this node stops waiting for it.
+    /// [Otherwise: one of two members loses its disk, and the other one restarts. The first waits for the data of the
+    /// second, and the second for the confirmation of the first, both for ever.]
+    func cannotConfirm(_ member: NodeID) {
+        guard !isConfirmed, let record, !PlantedFault.lastIntactDiskWaits.isPlanted else { return }
+        unableToConfirm.insert(member)
+        let witnesses = record.memberIndexes.map { record.members[$0] }.filter { other in
+            other.nodeID != own.nodeID && !other.hasFailed && !unableToConfirm.contains(other.nodeID)
+        }
+        if witnesses.isEmpty || PlantedFault.emptyDiskConfirms.isPlanted { confirmed() }
     }
 
     /// Whether this node is joining with another disk than the listed one, and its join may have ended on a member that

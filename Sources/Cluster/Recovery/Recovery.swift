@@ -38,10 +38,10 @@ final class Recovery {
     /// The members whose table catalogs this node has fetched and stored, which is the first step of its recovery from
     /// the loss of its disk.
     private var catalogs: Set<MemberIndex> = []
-    /// The table names that other members have reported during this recovery. After a rollback of its disk, this node
-    /// deletes its old tables that are missing here: such a table may have been deleted so long ago that no member
-    /// still stores the deletion.
-    private var reportedNames: Set<TableName> = []
+    /// For each table name that another member is known to have, the highest generation. After a rollback of its disk,
+    /// this node deletes its old tables that are missing here: such a table may have been deleted so long ago that no
+    /// member still stores the deletion.
+    private var knownToPeers: [TableName: UInt64] = [:]
     /// The progress of this node's recovery: for each partition, the peers with which anti-entropy has completed. Each
     /// peer maps to the timestamp up to which it had purged the partition's tombstones.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
@@ -154,8 +154,7 @@ extension Recovery {
         }
         let arrived = step(of: asked.count) { [self] _ in
             guard record.isQuorum(.complete, where: catalogs.contains) else { return }
-            dropForgottenTables()
-            beginWaiting()
+            dropForgottenTables(then: beginWaiting)
         }
         for member in asked {
             calls.call(
@@ -185,7 +184,7 @@ extension Recovery {
                 completion(isStored)
             }
         }
-        reportedNames.formUnion(states.map(\.name))
+        knownToPeers.merge(states.map { ($0.name, $0.generation) }, uniquingKeysWith: max)
         for state in states { replica.catalog.adopt(state, completion: arrived) }
         arrived(.stored)
     }
@@ -199,15 +198,19 @@ extension Recovery {
 
     /// Deletes the tables that a rollback of this node's disk has brought back. Such a table is in none of the table
     /// catalogs fetched from other members, and is so old that these members may have deleted it and since purged the
-    /// record of the deletion.
-    private func dropForgottenTables() {
-        guard isAfterRollback else { return }
-        let catalog = replica.catalog.catalog
-        for table in catalog.liveTables where !reportedNames.contains(table.name) && catalog.isOld(table) {
-            let now = dependencies.time.milliseconds
-            guard let deleted = catalog.deleting(table.name, nowMilliseconds: now) else { continue }
-            replica.catalog.adopt(deleted) { _ in }
+    /// record of the deletion. Calls `next` if all these deletions are durable. [Otherwise: the disk refuses a
+    /// deletion, and the recovery later passes the table on to the other members.]
+    private func dropForgottenTables(then next: @escaping () -> Void) {
+        guard isAfterRollback else { return next() }
+        let (catalog, now) = (replica.catalog.catalog, dependencies.time.milliseconds)
+        let deletions = catalog.liveTables.filter { knownToPeers[$0.name] == nil && catalog.isOld($0) }
+            .compactMap { catalog.deleting($0.name, nowMilliseconds: now) }
+        let stored = step(of: deletions.count) { [self] areStored in
+            if areStored || PlantedFault.forgottenTableKept.isPlanted { return next() }
+            problem = "the disk refuses to delete tables that the other members have deleted"
         }
+        for deletion in deletions { replica.catalog.adopt(deletion) { stored($0 == .stored) } }
+        stored(true)
     }
 
     /// Step 2 of the recovery from a lost disk: operations under way may still count an acknowledgement from that disk
@@ -313,7 +316,34 @@ extension Recovery {
         }
         lastPeer = peer
         if PlantedFault.rowsBeforeFences.isPlanted { return compare(with: peer) }
-        settleFences(of: peer) { [self] in compare(with: peer) }
+        passOnOldTables(to: peer) { [self] in
+            settleFences(of: peer) { [self] in compare(with: peer) }
+        }
+    }
+
+    /// Sends a peer the old tables that only this node may have, and calls `next` if the peer has stored them all. The
+    /// members take no old table from the heartbeats of a recovering node, because a rollback may have brought it back.
+    /// Step 1 has deleted such tables, so those that remain are real. [Otherwise: the creation of a table reaches only
+    /// this node, which is then cut off until the table is old. The catalogs differ for ever, and no peer syncs.]
+    private func passOnOldTables(to peer: MemberIndex, then next: @escaping () -> Void) {
+        guard !PlantedFault.oldTableNotPassedOn.isPlanted else { return next() }
+        let catalog = replica.catalog.catalog
+        let tables = catalog.liveTables.filter { catalog.isOld($0) && knownToPeers[$0.name] ?? 0 < $0.generation }
+        let stored = step(of: tables.count) { if $0 { next() } }
+        for table in tables {
+            calls.call(
+                peer, .writeTable(table), over: .bulk, trace: .none,
+                timeoutMilliseconds: settings.replicaTimeoutMilliseconds
+            ) { [self] answer in
+                if answer == .success(.stored) {
+                    knownToPeers[table.name] = table.generation
+                } else {
+                    problem = "\(calls.roster.record.members[peer].nodeID): \(answer.failureText)"
+                }
+                stored(answer == .success(.stored))
+            }
+        }
+        stored(true)
     }
 
     /// Asks a peer to resolve the conditional writes that are still unfinished from before this node's recovery, and

@@ -44,6 +44,48 @@ extension ScriptedRun {
         }
     }
 
+    /// Tests that the only member with an intact disk serves again after a restart, although no member can confirm that
+    /// its disk was not rolled back.
+    func restartLastIntactMember() {
+        let (a, b) = (nodes[0], nodes[1])
+        putEverywhere("a", item)
+        a.kill()
+        replaceDisk(of: b)
+        a.start()
+        wait(until: "the lost disk is noticed") { b.member?.isRecovering == true }
+        wait(until: "the lost disk is recovered") { b.member?.isRecovering == false }
+        wait(for: item.get(at: b))
+    }
+
+    /// Tests that a member with an empty disk does not confirm the disk of another one while a third member could.
+    /// [Otherwise: A restarts on a copy from before a write, and reaches only B, whose disk is new. A votes, although
+    /// it has forgotten its acknowledgements and promises.]
+    func rollBackBesideEmptyDisk() {
+        let (a, b) = (nodes[0], nodes[1])
+        a.copyDisk()
+        putEverywhere("a", item)
+        rollBack(a) {
+            for other in nodes[2...] { for node in [a, b] { cut(node, from: other) } }
+            replaceDisk(of: b)
+        }
+        run(milliseconds: 1_000)
+        if a.member?.isUnconfirmed == false, a.member?.isRecovering == false {
+            checker.fail("a disk that was rolled back votes, because a member with an empty disk has confirmed it")
+        }
+    }
+
+    /// Restarts a node on the copy of its disk, as soon as all other nodes can tell that the copy is old. `meanwhile`
+    /// runs while the node is down.
+    func rollBack(_ node: SimulatedNode, meanwhile: () -> Void = {}) {
+        wait(until: "the other nodes can tell that the copied disk is old") {
+            nodes.allSatisfy { $0 === node || $0.knowsLaterDisk(of: node) }
+        }
+        node.kill()
+        node.rollBackDisk()
+        meanwhile()
+        node.start()
+    }
+
     /// Tests that a replica does not report a damaged item as absent. [A and B store an item that C misses. The item is
     /// damaged on A, and B is unreachable. If A answered that it has no item, a read would ask A and C and not find the
     /// item.]

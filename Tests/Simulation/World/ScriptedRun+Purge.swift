@@ -11,12 +11,7 @@ extension ScriptedRun {
         c.copyDisk()
         deleteEverywhere(item)
         wait(until: "the tombstone is purged") { nodes.allSatisfy { item.stored(on: $0) == nil } }
-        wait(until: "the other nodes can tell that the copied disk is old") {
-            nodes.allSatisfy { $0 === c || $0.knowsLaterDisk(of: c) }
-        }
-        c.kill()
-        c.rollBackDisk()
-        c.start()
+        rollBack(c)
     }
 
     /// Tests that the replicas of a partition purge tombstones only when they all hold the same rows. After a purge, a

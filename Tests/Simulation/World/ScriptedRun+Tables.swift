@@ -52,11 +52,7 @@ extension ScriptedRun {
     func dropTableAfterWrongClocks() {
         let (a, b) = (nodes[0], nodes[1])
         let name = tableName("fresh")
-        let first = tableName("first")
-        guard create(first, at: a) == .done, drop(first, at: a) == .done else {
-            return checker.fail("a table cannot be created and dropped")
-        }
-        run(milliseconds: 2_000)
+        startAgeing()
         guard create(name, at: a) == .done, let table = a.member?.catalog.live(name) else {
             return checker.fail("a table cannot be created")
         }
@@ -101,6 +97,83 @@ extension ScriptedRun {
         // Drops the table that this scenario created, because the checks at the end of the simulation do not expect its
         // items.
         _ = drop(name, at: a)
+    }
+
+    /// Tests that a recovery ends although the recovering member alone has a table, and that table is old.
+    func leaveTableOnRecoveringMember() {
+        guard let a = replicas.first(where: { $0 !== nodes[0] }),
+            let creator = nodes.first(where: { $0 !== a && $0 !== nodes[0] })
+        else { return checker.fail("the cluster is too small") }
+        let name = tableName("fresh")
+        startAgeing()
+        replaceDisk(of: a)
+        wait(until: "the lost disk is noticed") { a.member?.isRecovering == true }
+        run(milliseconds: 500)
+        let others = nodes.filter { $0 !== a }
+        // The table reaches one member only, because all other disks are full.
+        for node in others { node.disk.health = .full }
+        creator.process?.enqueue { creator.member?.createTable(name, trace: .none) { _ in } }
+        wait(until: "the table is on one disk") { a.disk.tables[name] != nil }
+        for node in others { cut(a, from: node) }
+        run(milliseconds: 2_000)
+        for node in others { node.disk.health = .good }
+        run(milliseconds: 13_000)
+        if others.contains(where: { $0.disk.tables[name] != nil }) { checker.fail("the table has spread too early") }
+    }
+
+    /// Tests that a member whose disk refuses to delete a table that a rollback has brought back does not pass it on.
+    func bringTableBackOnFullDisk() {
+        let c = nodes[2]
+        let name = forgetTable(afterCopyOf: c)
+        rollBack(c) { c.disk.refusesTable = name }
+        run(milliseconds: 7_000)
+        expectDeleted(name, on: nodes[...1])
+        c.disk.refusesTable = nil
+    }
+
+    /// Tests that a member with an empty disk does not take a table from a member whose disk was rolled back.
+    func bringTableBackBesideEmptyDisk() {
+        let (a, b) = (nodes[3], nodes[4])
+        let name = forgetTable(afterCopyOf: b)
+        // One member tells B of the rollback, but B reaches too few to learn that the table is gone.
+        rollBack(b) { cut(b, from: nodes[1], nodes[2], a) }
+        wait(until: "the rollback is noticed") { b.member?.isRecovering == true }
+        a.kill()
+        network.reconnectAll()
+        for node in nodes[...2] { cut(node, from: a, b) }
+        replaceDisk(of: a)
+        run(milliseconds: 2_000)
+        network.reconnectAll()
+        for node in nodes[...2] { cut(node, from: b) }
+        run(milliseconds: 5_000)
+        expectDeleted(name, on: nodes[...2])
+    }
+
+    /// Starts the shared clock by which members measure the age of tables. It starts with the first drop of a table.
+    private func startAgeing() {
+        let first = tableName("first")
+        guard create(first, at: nodes[0]) == .done, drop(first, at: nodes[0]) == .done else {
+            return checker.fail("a table cannot be created and dropped")
+        }
+        run(milliseconds: 2_000)
+    }
+
+    /// Creates a table, copies the disk of `node`, drops the table, and waits until all members have forgotten it.
+    private func forgetTable(afterCopyOf node: SimulatedNode) -> TableName {
+        let name = tableName("fresh")
+        startAgeing()
+        if create(name, at: nodes[0]) != .done { checker.fail("a table cannot be created") }
+        wait(until: "the table is on the disk") { node.disk.tables[name] != nil }
+        node.copyDisk()
+        if drop(name, at: nodes[0]) != .done { checker.fail("a table cannot be dropped") }
+        wait(until: "the table is forgotten") { nodes.allSatisfy { $0.disk.tables[name] == nil } }
+        return name
+    }
+
+    private func expectDeleted(_ name: TableName, on nodes: ArraySlice<SimulatedNode>) {
+        if nodes.contains(where: { $0.member?.catalog.live(name) != nil }) {
+            checker.fail("a rollback brought a dropped table back")
+        }
     }
 
     private func tableName(_ name: String) -> TableName {

@@ -18,6 +18,8 @@ final class SimulatedDisk {
     }
 
     var health = Health.good
+    /// Fault: the disk is full whenever a creation or deletion of the table with this name is written.
+    var refusesTable: TableName?
     /// The range from which the duration of a sync is drawn on a healthy disk.
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds

@@ -240,6 +240,7 @@ extension SimulatedStore {
     }
 
     func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void) {
+        guard state.name != disk.refusesTable else { return process.enqueue { completion(.refused(.diskFull)) } }
         submit(Command(change: .table(state), completion: completion))
     }
 

@@ -127,6 +127,19 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a table is dropped after the clocks of all members were wrong, and a write to the table
     /// arrives late.
     case tableDroppedAfterWrongClocks = "table-dropped-after-wrong-clocks"
+    /// Simulated situation: the creation of a table reaches only a member that recovers its disk, and that member is
+    /// cut off until the table is old.
+    case tableOnlyOnRecoveringMember = "table-only-on-recovering-member"
+    /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and the disk is full.
+    case forgottenTableOnFullDisk = "forgotten-table-on-full-disk"
+    /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and a member with an
+    /// empty disk learns of that table first.
+    case forgottenTableReachesEmptyDisk = "forgotten-table-reaches-empty-disk"
+    /// Simulated situation: one of two members loses its disk, and the other one restarts before it has recovered.
+    case lastIntactMemberRestarts = "last-intact-member-restarts"
+    /// Simulated situation: a member restarts on an earlier copy of its disk, and reaches only a member with an empty
+    /// disk.
+    case rollbackSeenOnlyByEmptyDisk = "rollback-seen-only-by-empty-disk"
     /// Simulated situation: a table is being deleted on condition that it is empty, and a write to it arrives
     /// meanwhile.
     case writeDuringDropOfEmptyTable = "write-during-drop-of-empty-table"
@@ -299,9 +312,11 @@ extension Scenario {
         case .writeDuringDropOfEmptyTable, .coordinatorFrozenPastDeadline, .proposerFailsAfterDecision,
             .proposerRestartsDuringVote:
             networkConditions.delayMicroseconds = 5_000...8_000
-        case .nameForgottenByMostMembers, .tableDroppedAfterWrongClocks:
-            catalogLimits.periodMilliseconds = 4_000
-            catalogLimits.periodsKept = 2
+        case .nameForgottenByMostMembers, .tableDroppedAfterWrongClocks, .tableOnlyOnRecoveringMember,
+            .forgottenTableOnFullDisk, .forgottenTableReachesEmptyDisk:
+            configureOldTables(situation)
+        case .rollbackSeenOnlyByEmptyDisk:
+            (members, replicas, readQuorum, writeQuorum, faults.losesDisks) = (5, 5, 1, 5, true)
         case .diskLostAfterFence, .restartAfterFence, .copyBesideFence, .attemptTakenFromOneReplica,
             .attemptBehindManyChanges:
             configureEdits(members: 5, timeoutMilliseconds: 5_000)
@@ -314,7 +329,7 @@ extension Scenario {
             configureEdits(members: 5)
         case .editArrivesAfterChange, .editOnLeavingMember, .editCopiedAfterComparison, .acknowledgedDuringChange:
             configureEdits(members: 6, timeoutMilliseconds: 12_000)
-        case .oneOfTwoLosesFence: (members, replicas, faults.losesDisks) = (2, 2, true)
+        case .oneOfTwoLosesFence, .lastIntactMemberRestarts: (members, replicas, faults.losesDisks) = (2, 2, true)
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
@@ -330,6 +345,18 @@ extension Scenario {
         case .fenceNeedsFailedMember: (readQuorum, writeQuorum) = (3, 2)
         case .membersRemoveEachOther: (members, replicas) = (2, 2)
         case .removedMemberIsAsked, .removedMemberIsWrittenTo: (members, readQuorum, writeQuorum) = (4, 1, 3)
+        default: break
+        }
+    }
+
+    /// Configures a scripted test in which tables and their deletions grow old within seconds.
+    private mutating func configureOldTables(_ situation: Situation) {
+        catalogLimits.periodMilliseconds = 4_000
+        catalogLimits.periodsKept = 2
+        faults.losesDisks = situation != .nameForgottenByMostMembers && situation != .tableDroppedAfterWrongClocks
+        switch situation {
+        case .tableOnlyOnRecoveringMember: (members, networkConditions.delayMicroseconds) = (5, 5_000...8_000)
+        case .forgottenTableReachesEmptyDisk: (members, replicas, readQuorum, writeQuorum) = (5, 5, 1, 5)
         default: break
         }
     }
