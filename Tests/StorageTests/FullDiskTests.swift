@@ -78,7 +78,10 @@ struct FullDiskTests {
     private func isCommittedAtLast(_ write: ReplicaWrite, _ fixture: StoreFixture) -> Bool {
         let start = ContinuousClock.now
         while fixture.submit(write) != .committed {
-            guard start.duration(to: .now) < .seconds(60) else { return false }
+            guard start.duration(to: .now) < .seconds(60) else {
+                Issue.record("the store is \(fixture.store.state), with \(fixture.store.gauges)")
+                return false
+            }
         }
         return true
     }

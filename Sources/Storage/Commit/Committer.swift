@@ -371,8 +371,10 @@ extension Committer {
         }
         if harmlessErrors == 0 { compact(nowNanoseconds: now) }
         // The store reserves disk space with placeholder files, which it deletes when the disk is full. It does not
-        // create them again while a compaction runs on a full disk, because the compaction needs that space.
-        if engine.isInPlace, !(compactions.isUnderWay && health.isShortOfSpace) {
+        // create them again while a compaction runs on a full disk, because the compaction needs that space. That holds
+        // also for one that RocksDB began by itself. [Otherwise: a compaction fails for lack of space, and the database
+        // is reopened. RocksDB begins it again, the store takes the space back, and it fails again, for ever.]
+        if engine.isInPlace, !(health.isShortOfSpace && mayGainRoom) {
             health.holdReserve(unflushedBytes: engine.commitThreadDatabase?.unflushedBytes ?? 0)
         }
         publishGauges()
