@@ -271,8 +271,9 @@ import Testing
             #expect(answer?.status == 200 || index == 2 && answer?.status == 409, "\(answer?.text ?? "")")
         }
         for index in 0..<3 { cluster.poll(index, "is ready") { $0.get("/readyz")?.status == 200 } }
+        // A node learns only from the next heartbeat that the others vote again.
         for number in 0..<5 {
-            #expect(cluster.client(number % 3).get(item(number) + "?consistency=strong")?.status == 200)
+            cluster.poll(number % 3, "has the item") { $0.get(item(number) + "?consistency=strong")?.status == 200 }
         }
     }
 
