@@ -3,13 +3,13 @@
 // any. RocksDB accepts such an extension only through its C++ interface.
 
 #include "hedgehog_memtable.h"
+#include "skip_list.h"
 
 #include <algorithm>
 #include <atomic>
 #include <memory>
 #include <mutex>
 #include <rocksdb/memtablerep.h>
-#include <rocksdb/utilities/object_registry.h>
 #include <tuple>
 #include <vector>
 
@@ -112,8 +112,7 @@ private:
     mutable void *position = nullptr;
 };
 
-/// Keeps the name of the skip list in RocksDB's file `OPTIONS`, so that RocksDB's own tools can open the database.
-class DeferredMemtableFactory final : public rocksdb::SkipListFactory {
+class DeferredMemtableFactory final : public hedgehog::BytewiseSkipListFactory {
 public:
     using SkipListFactory::CreateMemTableRep;
 
@@ -121,7 +120,7 @@ public:
         const MemTableRep::KeyComparator &keys, rocksdb::Allocator *allocator, const rocksdb::SliceTransform *prefixes,
         rocksdb::Logger *logger
     ) override {
-        MemTableRep *skipList = SkipListFactory::CreateMemTableRep(keys, allocator, prefixes, logger);
+        MemTableRep *skipList = BytewiseSkipListFactory::CreateMemTableRep(keys, allocator, prefixes, logger);
         return new DeferredMemtable(skipList, keys, allocator);
     }
 
@@ -131,15 +130,6 @@ public:
 }  // namespace
 
 const char *hedgehog_deferred_memtable_name(void) {
-    static const char name[] = "hedgehog_deferred";
-    static std::once_flag registration;
-    std::call_once(registration, [] {
-        using Factory = rocksdb::MemTableRepFactory;
-        rocksdb::ObjectLibrary::Default()->AddFactory<Factory>(
-            name, [](const std::string &, std::unique_ptr<Factory> *owner, std::string *) {
-                owner->reset(new DeferredMemtableFactory());
-                return owner->get();
-            });
-    });
+    static const char *const name = hedgehog::registered<DeferredMemtableFactory>("hedgehog_deferred");
     return name;
 }

@@ -61,7 +61,7 @@ final class FamilyOptions {
     /// the family has a damaged SST file, because the compactions would fail.
     init(_ family: Family, cache: OpaquePointer, sizes: DatabaseSizes, isCompacted: Bool = true) {
         pointer = rocksdb_options_create()
-        if family == .index { Self.deferSorting(pointer) }
+        Self.setMemtable(of: family, in: pointer)
         rocksdb_options_set_disable_auto_compactions(pointer, isCompacted ? 0 : 1)
         table = rocksdb_block_based_options_create()
         rocksdb_options_set_write_buffer_size(pointer, sizes.writeBufferBytes(family))
@@ -98,12 +98,14 @@ final class FamilyOptions {
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(pointer, 0.02)
     }
 
-    /// Gives a column family a memtable that sorts its rows only when they are read or flushed. The option is set as
-    /// text, because RocksDB's C interface has no function for it.
-    private static func deferSorting(_ pointer: OpaquePointer?) {
+    /// Chooses the memtable of a column family. That of the index sorts its rows only when they are read or flushed.
+    /// The option is set as text, because RocksDB's C interface has no function for it.
+    private static func setMemtable(of family: Family, in pointer: OpaquePointer?) {
         let defaults = rocksdb_options_create()
         defer { rocksdb_options_destroy(defaults) }
-        let option = "memtable_factory=" + String(cString: hedgehog_deferred_memtable_name())
+        let name: UnsafePointer<CChar> =
+            family == .index ? hedgehog_deferred_memtable_name() : hedgehog_bytewise_memtable_name()
+        let option = "memtable_factory=" + String(cString: name)
         var error: UnsafeMutablePointer<CChar>?
         rocksdb_get_options_from_string(defaults, option, pointer, &error)
         precondition(error == nil, "RocksDB does not know the option \(option)")

@@ -3,8 +3,9 @@ import Testing
 
 @testable import Storage
 
-/// Tests the memtable of the column family `index`, which sorts its rows only when they are read or flushed.
-@Suite struct DeferredMemtableTests {
+/// Tests the memtables, which compare keys with code of our own. That of the column family `index` sorts its rows only
+/// when they are read or flushed.
+@Suite struct MemtableTests {
     enum FirstUse: CaseIterable { case iteration, lookup, flush }
 
     /// Keys are scattered, have different lengths, and many are equal in the 16 bytes by which new rows are sorted.
@@ -13,8 +14,8 @@ import Testing
         return [UInt8(scattered % 5)] + Array(repeating: 0, count: scattered % 3 * 9) + "\(scattered)".utf8
     }
 
-    private func keys(in database: Database) throws -> [[UInt8]] {
-        let rows = database.rows(.index, lower: [0], upper: RowKey.end)
+    private func keys(of family: Family, in database: Database) throws -> [[UInt8]] {
+        let rows = database.rows(family, lower: [0], upper: RowKey.end)
         var keys: [[UInt8]] = []
         rows.seekToFirst()
         while rows.isAtRow {
@@ -23,6 +24,34 @@ import Testing
         }
         try rows.check()
         return keys
+    }
+
+    @Test("Keys are in the order of their bytes, and the last write of a key counts", arguments: [Family.items, .index])
+    func comparison(family: Family) throws {
+        // The keys differ at every position of a word, end there, or have a length that takes two bytes.
+        let endings: [[UInt8]] = [[], [0], [0, 0], [1], [0x7F], [0x80], [0xFF], [0xFF, 0]]
+        let all = (Array(1...18) + [119, 120, 300]).flatMap { count in
+            endings.map { Array(repeating: UInt8(1), count: count) + $0 }
+        }
+        let sorted = Set(all).sorted { $0.lexicographicallyPrecedes($1) }
+        let scratch = try Scratch()
+        defer { withExtendedLifetime(scratch) {} }
+        try withDatabase(scratch.path) { database in
+            for round: UInt8 in 1...3 {
+                let batch = WriteBatch()
+                for key in round == 2 ? all.reversed() : all {
+                    batch.put(database.handle(family), key: key, value: [round])
+                }
+                try database.write(batch, synced: false)
+                // A flush checks the order of the rows with RocksDB's own comparison.
+                if round == 3 { try database.flush([family]) }
+                #expect(try keys(of: family, in: database) == sorted)
+                for key in sorted {
+                    let value = try database.get(family, key, tier: .disk, failed: { $0 as any Error }) { $0[0] }
+                    #expect(value == round)
+                }
+            }
+        }
     }
 
     @Test("Each read and each flush has all earlier puts and deletes, in order", arguments: FirstUse.allCases)
@@ -49,11 +78,11 @@ import Testing
                     let found = try database.get(.index, last, tier: .disk, failed: { $0 as any Error }) { _ in true }
                     #expect(found == true)
                 }
-                #expect(try keys(in: database) == expected.sorted { $0.lexicographicallyPrecedes($1) })
+                #expect(try keys(of: .index, in: database) == expected.sorted { $0.lexicographicallyPrecedes($1) })
             }
         }
         try withDatabase(scratch.path) { database in
-            let reopened = try keys(in: database)
+            let reopened = try keys(of: .index, in: database)
             #expect(Set(reopened) == expected)
         }
     }
