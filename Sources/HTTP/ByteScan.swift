@@ -21,6 +21,7 @@ private func flagBelow(_ bound: UInt8, in word: UInt64) -> UInt64 {
 }
 
 extension Span where Element == UInt8 {
+    @inline(__always)
     func firstIndex(of byte: UInt8, in range: Range<Int>) -> Int? {
         first(in: range, flags: { flag(byte, in: $0) }, where: { $0 == byte })
     }
@@ -53,19 +54,21 @@ extension Span where Element == UInt8 {
     ) -> Int? {
         precondition(range.lowerBound >= 0 && range.upperBound <= count, "a search left its bytes")
         var index = range.lowerBound
-        while index + 8 <= range.upperBound {
+        // A word may reach beyond the end of the range, which saves testing the last bytes one by one.
+        let wordsEnd = Swift.min(range.upperBound, count &- 7)
+        while index < wordsEnd {
             let word = unsafe bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self)
             let flagged = flags(UInt64(littleEndian: word))
             // Skips all eight bytes if none of them can satisfy `condition`. This branch is faster than always
             // computing the step from `flagged`, because the processor predicts it and loads the next eight bytes
             // early.
             guard flagged != 0 else {
-                index += 8
+                index &+= 8
                 continue
             }
-            index += flagged.trailingZeroBitCount / 8
-            if condition(self[index]) { return index }
-            index += 1
+            index &+= flagged.trailingZeroBitCount / 8
+            if index < range.upperBound, condition(self[index]) { return index }
+            index &+= 1
         }
         while index < range.upperBound {
             if condition(self[index]) { return index }

@@ -3,6 +3,7 @@
 /// `/a/b` has two segments. `/a/b/` has the same two and a trailing slash; `/` has none, and no trailing slash. `/a//b`
 /// has an empty segment in the middle. Splitting does not allocate. Segments beyond `capacity` are counted but their
 /// positions are not kept; no route has so many.
+@usableFromInline
 package struct PathSegments: Sendable {
     package static let capacity = 8
 

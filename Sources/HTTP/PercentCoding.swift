@@ -12,10 +12,13 @@ package func percentDecode(_ text: Span<UInt8>) throws(PercentError) -> [UInt8] 
     try percentDecode(text, plusAsSpace: false)
 }
 
+/// Whether `text` has neither `%` nor `+`, so that decoding would not change it.
+package func isPercentDecoded(_ text: Span<UInt8>) -> Bool {
+    text.allSatisfy { $0.bitmask(of: UInt8(ascii: "%")) | $0.bitmask(of: UInt8(ascii: "+")) == 0 }
+}
+
 func percentDecode(_ text: Span<UInt8>, plusAsSpace: Bool) throws(PercentError) -> [UInt8] {
-    if text.allSatisfy({ $0.bitmask(of: UInt8(ascii: "%")) | $0.bitmask(of: UInt8(ascii: "+")) == 0 }) {
-        return Array(copying: text)
-    }
+    if isPercentDecoded(text) { return Array(copying: text) }
     var decoded: [UInt8] = []
     decoded.reserveCapacity(text.count)
     var index = 0

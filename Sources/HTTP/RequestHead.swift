@@ -46,6 +46,9 @@ package struct RequestHead: Sendable {
         return repeated & bit == 0 ? .single(first) : .repeated(first: first)
     }
 
+    /// Whether the request has at least one line of a header field.
+    package func has(_ header: KnownHeader) -> Bool { present & 1 << UInt32(header.rawValue) != 0 }
+
     /// Passes the value of each line of a header field to the closure `body`, in the order in which the lines were
     /// received. Meant for fields that may be spread over several lines, which together form one list.
     package func forEachValue<Failure: Error>(

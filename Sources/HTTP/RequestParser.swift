@@ -111,7 +111,11 @@ package struct RequestParser: Sendable {
 extension RequestParser {
     private mutating func readRequestLine(_ input: Span<UInt8>, _ offset: inout Int) throws(Refusal) -> Event? {
         let limit = limits.maximumRequestLineBytes
-        if head.bytes.isEmpty, offset < input.count { try checkFirst(input[offset]) }
+        if head.bytes.isEmpty {
+            guard offset < input.count else { return .needsInput }
+            try checkFirst(input[offset])
+            _ = collect(input, &offset, limit: limit)
+        }
         let line = try nextLine(
             limit: limit, tooLong: .requestLine(.targetTooLong(limitBytes: limits.maximumTargetBytes)))
         guard let line else {

@@ -33,25 +33,26 @@ extension Array where Element == UInt8 {
         append("\r\n")
     }
 
-    /// Appends the Content-Length field. `byteCount` is the length of the body; in a response to HEAD, of the body that
-    /// GET would return.
-    package mutating func appendContentLength(_ byteCount: Int) {
-        precondition(byteCount >= 0, "a body has a negative length")
-        write(atMost: 40) { line in
-            line.append("Content-Length: ")
-            line.appendDecimal(byteCount)
-            line.append("\r\n")
-        }
-    }
-
     /// Appends the field that announces a chunked body, in place of Content-Length. Only HTTP/1.1 clients understand
     /// it.
     package mutating func appendChunkedEncoding() {
         append("Transfer-Encoding: chunked\r\n")
     }
 
-    package mutating func appendEndOfHead() {
-        append("\r\n")
+    /// Appends `fields`, which are encoded header lines, then Content-Length, then the empty line that ends the head.
+    /// `contentLength` is the length of the body; in a response to HEAD, of the body that GET would return. It is nil
+    /// if the response has no such field.
+    package mutating func appendEndOfHead(after fields: Span<UInt8> = Span(), contentLength: Int?) {
+        precondition(contentLength ?? 0 >= 0, "a body has a negative length")
+        append(addingCapacity: fields.count + 42) { lines in
+            lines.append(fields)
+            if let contentLength {
+                lines.append("Content-Length: ")
+                lines.appendDecimal(contentLength)
+                lines.append("\r\n")
+            }
+            lines.append("\r\n")
+        }
     }
 
     /// Appends `bytes` as one chunk of a chunked body. Empty `bytes` append nothing, since an empty chunk ends the

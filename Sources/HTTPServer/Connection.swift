@@ -253,11 +253,7 @@ extension Connection {
 
     private func makeExchange(isLast: Bool, streamsBody: Bool = false) -> Exchange {
         _ = apply(streamsBody ? .streamBegan : .requestBegan)
-        let exchange = Exchange(
-            .init(
-                head: reader.head, body: reader.takeBody(), receivedAtNanoseconds: reader.startedAtNanoseconds,
-                byteCount: reader.requestBytes),
-            over: self, isLast: isLast, streamsBody: streamsBody)
+        let exchange = Exchange(from: &reader, over: self, isLast: isLast, streamsBody: streamsBody)
         self.exchange = exchange
         server.tally.requestsInFlight += 1
         return exchange
@@ -316,10 +312,10 @@ extension Connection {
         }
     }
 
-    /// Appends the header lines that the server adds to each response: the date, and whether the connection is kept.
-    func appendConnectionFields(keepsAlive: Bool, to output: inout [UInt8]) {
-        server.dateLine.append(to: &output, loop: server.loop)
-        if keepsAlive { output += server.keepAliveFields } else { output.append("Connection: close\r\n") }
+    /// Appends the header lines that the server adds to each response, and the end of the head.
+    func appendEndOfHead(keepsAlive: Bool, contentLength: Int?, to output: inout [UInt8]) {
+        let lines = server.fields.lines(keepsAlive: keepsAlive, nowMilliseconds: server.loop.nowMilliseconds)
+        output.appendEndOfHead(after: lines.span, contentLength: contentLength)
     }
 
     func flush(followedBy body: Span<UInt8> = Span()) {

@@ -230,9 +230,10 @@ extension ConnectionState.Work {
 
 extension ConnectionState {
     /// Applies `event` to the state of the connection and returns the actions that the connection must perform.
-    /// `buffers` are the numbers of buffered bytes before the event. An event that cannot happen in the current state
-    /// is a bug and ends the process. A closed connection ignores events that were scheduled before it closed.
-    mutating func apply(_ event: Event, _ buffers: Buffers, _ limits: HTTPServerLimits) -> Actions {
+    /// `buffers` are the numbers of buffered bytes before the event; most events do not need them. An event that cannot
+    /// happen in the current state is a bug and ends the process. A closed connection ignores events that were
+    /// scheduled before it closed.
+    mutating func apply(_ event: Event, _ buffers: @autoclosure () -> Buffers, _ limits: HTTPServerLimits) -> Actions {
         guard case .open(let phase, let input, let work) = self else {
             switch event {
             case .bytesArrived, .requestBegan, .streamBegan, .responseFinished:
@@ -241,7 +242,7 @@ extension ConnectionState {
             }
         }
         switch event {
-        case .bytesArrived(let count): return accept(count, buffers, limits)
+        case .bytesArrived(let count): return accept(count, buffers(), limits)
         case .inputEnded:
             self = .open(phase, .ended, work)
             return .settle
@@ -270,12 +271,14 @@ extension ConnectionState {
         case .resumeDue:
             precondition(work.hasResume, "a resume was due that was not scheduled")
             self = .open(phase, input, work.with(resume: false))
+            let buffers = buffers()
             guard phase.takesInput, buffers.backlogBytes > 0, !limits.areExceeded(by: buffers) else { return [] }
             self = .open(phase, input, work.with(parsing: true, resume: false))
             return [.parse, .settle]
-        case .settle: return settle(buffers, limits)
-        case .tick(let expired): return tick(expired, buffers)
+        case .settle: return work.isParsing ? [] : settle(buffers(), limits)
+        case .tick(let expired): return tick(expired, buffers())
         case .drainIdle:
+            let buffers = buffers()
             guard phase == .receiving, buffers.isBetweenRequests, buffers.backlogBytes == 0 else { return [] }
             if buffers.waitingBytes == 0 { return drop(.close) }
             self = .open(.lingering(discardedBytes: 0), input, work)
@@ -311,7 +314,7 @@ extension ConnectionState {
     }
 
     private mutating func settle(_ buffers: Buffers, _ limits: HTTPServerLimits) -> Actions {
-        guard case .open(let phase, let input, let work) = self, !work.isParsing else { return [] }
+        guard case .open(let phase, let input, let work) = self else { return [] }
         if buffers.outputBytes > 0 {
             self = .open(phase, input, work.with(flush: true))
             return work.hasFlush ? [] : .scheduleFlush

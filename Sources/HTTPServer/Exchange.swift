@@ -31,17 +31,6 @@ package final class Exchange {
         case failed(Rejection)
     }
 
-    /// The part of a request that has arrived when the server passes the request to the handler. The body of a streamed
-    /// request follows later.
-    struct Received {
-        let head: RequestHead
-        /// The request's body without its framing; empty if the handler receives the body in pieces.
-        let body: [UInt8]
-        let receivedAtNanoseconds: UInt64
-        /// The size of the received part of the request in bytes: head and body, with their framing.
-        let byteCount: Int
-    }
-
     package let head: RequestHead
     /// The request body without chunk framing. It is empty if the handler receives the body in pieces. The handler may
     /// move the bytes out of this property to avoid a copy.
@@ -78,19 +67,19 @@ package final class Exchange {
     /// Whether the connection stays open after this exchange. Known once the head of the response is written.
     private var keepsAlive = false
 
-    /// Creates the state of one HTTP request and its response. If `isLast` is true, the connection closes after the
+    /// Takes the part of a request that `reader` has received. If `isLast` is true, the connection closes after the
     /// response, even if the request asks to keep it open. If `streamsBody` is true, the handler receives the request
     /// body later, in pieces.
-    init(_ request: Received, over connection: Connection, isLast: Bool, streamsBody: Bool) {
+    init(from reader: inout RequestReader, over connection: Connection, isLast: Bool, streamsBody: Bool) {
         self.connection = connection
-        head = request.head
-        body = request.body
-        receivedAtNanoseconds = request.receivedAtNanoseconds
+        head = reader.head
+        body = reader.takeBody()
+        receivedAtNanoseconds = reader.startedAtNanoseconds
         self.isLast = isLast
         hasWholeBody = !streamsBody
         peer = connection.peer
         isEncrypted = connection.stream.isEncrypted
-        outcome = Outcome(requestBytes: request.byteCount)
+        outcome = Outcome(requestBytes: reader.requestBytes)
     }
 
     /// Whether the client has proved with a trusted TLS certificate that its name is `name`, such as a node id.
@@ -153,9 +142,8 @@ extension Exchange {
         connection.write { output in
             output.appendStatusLine(status)
             appendFields(&output)
-            connection.appendConnectionFields(keepsAlive: keepsAlive, to: &output)
-            if status.allowsBody { output.appendContentLength(body.count) }
-            output.appendEndOfHead()
+            let contentLength = status.allowsBody ? body.count : nil
+            connection.appendEndOfHead(keepsAlive: keepsAlive, contentLength: contentLength, to: &output)
         }
         if status.allowsBody, head.method != .head {
             outcome.responseBodyBytes = body.count
@@ -203,9 +191,8 @@ extension Exchange {
         connection.write { output in
             output.appendStatusLine(status)
             output.append(fields.span)
-            connection.appendConnectionFields(keepsAlive: keepsAlive, to: &output)
             if isChunked { output.appendChunkedEncoding() }
-            output.appendEndOfHead()
+            connection.appendEndOfHead(keepsAlive: keepsAlive, contentLength: nil, to: &output)
         }
     }
 

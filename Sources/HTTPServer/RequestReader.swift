@@ -101,9 +101,10 @@ struct RequestReader {
             switch parser.advance(input, from: &offset) {
             case .needsInput: return needsInput()
             case .head:
-                let isStreamed = handler.streamsBody(of: parser.head)
-                parser.maximumBodyBytes = isStreamed ? .max : handler.maximumBodyBytes(for: parser.head)
-                needsContinue = parser.head.expectsContinue && parser.head.framing != .none
+                let head = parser.head
+                let isStreamed = handler.streamsBody(of: head)
+                parser.maximumBodyBytes = isStreamed ? .max : handler.maximumBodyBytes(for: head)
+                needsContinue = head.expectsContinue && head.framing != .none
                 isInBody = true
                 startWindow(nowNanoseconds: now, receivedBytes: requestBytes + offset - start)
                 if isStreamed { return .stream }

@@ -7,12 +7,9 @@ package final class Server {
     let limits: HTTPServerLimits
     let parserLimits: HTTPLimits
     let handler: any RequestHandler
-    /// The encoded Connection and Keep-Alive fields of a response, which tell the client that the connection stays
-    /// open.
-    let keepAliveFields: [UInt8]
     /// Makes the object that encrypts one new connection; nil if the server does not encrypt connections.
     package var makeCipher: (() -> any StreamCipher)?
-    var dateLine = DateLine()
+    var fields: ServerFields
     var outputBuffers = OutputBuffers()
     var tally = ServerCounters()
 
@@ -42,8 +39,7 @@ package final class Server {
         self.limits = limits
         self.parserLimits = parserLimits
         self.handler = handler
-        let idleSeconds = limits.idleMilliseconds / 1_000
-        keepAliveFields = Array("Connection: keep-alive\r\nKeep-Alive: timeout=\(idleSeconds)\r\n".utf8)
+        fields = ServerFields(idleSeconds: limits.idleMilliseconds / 1_000)
         ticker = Timer(loop: loop)
         let period = limits.tickMilliseconds
         ticker.start(afterMilliseconds: period, repeatMilliseconds: period) { [weak self] in self?.tick() }
@@ -123,7 +119,7 @@ extension Server {
 
     private func flushAll() {
         swap(&unflushed, &flushing)
-        for connection in flushing { connection.flushDue() }
+        for index in flushing.indices { flushing[index].flushDue() }
         flushing.removeAll(keepingCapacity: true)
     }
 

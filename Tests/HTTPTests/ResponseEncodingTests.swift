@@ -9,11 +9,10 @@ import Testing
         response.appendField("Content-Type", "application/json")
         response.appendField("X-Request-ID", bytes("r-1").span)
         response.appendField("Retry-After", decimal: 1)
-        response.appendContentLength(3)
-        response.appendEndOfHead()
+        response.appendEndOfHead(after: bytes("Connection: close↵").span, contentLength: 3)
         response += bytes("{}␊")
         #expect(response == bytes("HTTP/1.1 200 OK↵Content-Type: application/json↵X-Request-ID: r-1↵Retry-After: 1↵"
-            + "Content-Length: 3↵↵{}␊"))
+            + "Connection: close↵Content-Length: 3↵↵{}␊"))
     }
 
     static let statuses: [Status] = [
@@ -49,7 +48,7 @@ import Testing
     func chunksReadBack() {
         var request = bytes("PUT / HTTP/1.1↵Host: h↵")
         request.appendChunkedEncoding()
-        request.appendEndOfHead()
+        request.appendEndOfHead(contentLength: nil)
         for part in ["one ", "", "two and three ", String(repeating: "4", count: 300)] {
             request.appendChunk(bytes(part).span)
         }

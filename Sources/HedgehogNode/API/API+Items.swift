@@ -12,7 +12,8 @@ extension API {
     ) throws(Failure) {
         let consistency = try consistency(exchange) ?? .eventual
         let table = try self.table(table, exchange, context)
-        let request = ItemRequest(exchange, table.state, try itemKey(key, exchange.head), consistency)
+        let key = try exchange.head.method == .get ? readKey(key, exchange.head) : itemKey(key, exchange.head)
+        let request = ItemRequest(exchange, table.state, key, consistency)
         switch exchange.head.method {
         case .put: try put(request)
         case .post: try increment(request)
@@ -34,6 +35,18 @@ extension API {
     func itemKey(_ segment: Range<Int>, _ head: RequestHead) throws(Failure) -> ItemKey {
         try ItemKey(ofRequest: try decode(segment, head, "key", .invalidKey))
     }
+
+    /// Returns the key of a read, like `itemKey`. A short key without escapes usually needs no allocation.
+    private func readKey(_ segment: Range<Int>, _ head: RequestHead) throws(Failure) -> ItemKey {
+        let text = head.bytes.span.extracting(segment)
+        guard text.count <= Self.spareKeyBytes, isPercentDecoded(text) else { return try itemKey(segment, head) }
+        spareKey.removeAll(keepingCapacity: true)
+        spareKey.append(text)
+        return try ItemKey(ofRequest: spareKey)
+    }
+
+    /// The longest key that is put into the reused buffer. A cached item keeps the whole buffer of its key.
+    private static let spareKeyBytes = 64
 
     /// Returns the consistency that the client has chosen in the query or in a header field; nil if it has not.
     func consistency(_ exchange: Exchange) throws(Failure) -> Consistency? {

@@ -19,6 +19,10 @@ final class API: RequestHandler {
     var random: IdentifierGenerator
     /// The buffer in which the body of the last answer about an item was written, kept to save an allocation.
     var spareBody: [UInt8] = []
+    /// The key of the last read. Its memory is reused for the next one unless an operation or the cache still has it.
+    var spareKey: [UInt8] = []
+    /// The query that was parsed last, with its text. Most clients repeat theirs, such as `consistency=strong`.
+    private var lastQuery: (text: ArraySlice<UInt8>, parsed: Query) = ([], .none)
     private let observer: RequestObserver
     private let spans: RequestSpans
 
@@ -66,7 +70,7 @@ final class API: RequestHandler {
             try node.access.admit(exchange, context)
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
             try requireMethod(exchange.head.method, of: route)
-            context.query = try query(exchange.head, of: route)
+            if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
             let isCompressed = try isCompressed(exchange.head)
             try requireCluster(of: route)
             if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, context) }
@@ -97,16 +101,16 @@ final class API: RequestHandler {
 
     @discardableResult
     private func begin(_ exchange: Exchange, route: Route, as known: RequestOperation? = nil) -> RequestContext {
-        let identity = RequestIdentity(
-            of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
-            readsBaggage: node.configuration.tracing.readsBaggage, using: &random)
         let method = exchange.head.method
         let context = RequestContext(
-            identity: identity, method: RequestMethod(of: exchange.head), route: route,
+            identity: RequestIdentity(
+                of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
+                readsBaggage: node.configuration.tracing.readsBaggage, using: &random),
+            method: RequestMethod(of: exchange.head), route: route,
             operation: known ?? (method == .options ? .preflight : route.operation(method)))
         context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
         context.workers = node.workers
-        context.span = spans.begin(exchange, identity.trace, route: route, operation: context.operation)
+        context.span = spans.begin(exchange, context.identity.trace, route: route, operation: context.operation)
         exchange.attachment = context
         return context
     }
@@ -229,14 +233,15 @@ final class API: RequestHandler {
     /// Parses the query of a request. Throws if it has a parameter that the route does not know. Such a parameter is
     /// probably misspelled, and ignoring it would do harm: a scan without its cursor never ends, and a write without
     /// its consistency is weaker than intended.
-    private func query(_ head: RequestHead, of route: Route) throws(Failure) -> Query {
-        guard head.query != nil else { return .none }
-        let query: Query
-        do {
-            query = try Query(head.query, in: head.bytes)
-        } catch {
-            throw .badEncoding("query", .invalidParameter)
+    private func query(_ text: Range<Int>, _ head: RequestHead, of route: Route) throws(Failure) -> Query {
+        if head.bytes[text] != lastQuery.text {
+            do {
+                lastQuery = (Array(head.bytes[text])[...], try Query(text, in: head.bytes))
+            } catch {
+                throw .badEncoding("query", .invalidParameter)
+            }
         }
+        let query = lastQuery.parsed
         let known = route.parameters(of: head.method)
         for parameter in query.parameters where !known.contains(where: { parameter.name.span.equals($0) }) {
             throw .unknownParameter(parameter.name, allowed: known.map { "\($0)" })

@@ -39,14 +39,14 @@ final class AccessControl {
     /// Identifies the client by its token and stores it in `context.client`. Throws if access control refuses the
     /// request.
     func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
-        let (head, route) = (exchange.head, context.route)
-        if let tokens { context.client = client(head, tokens) }
+        let route = context.route
+        if let tokens { context.client = client(exchange.head, tokens) }
         // The checks of the Host and Origin fields keep foreign web pages from using the node through a browser. A
         // request with a valid token skips them, because a foreign page has no token. So do health checks, and the
         // routes for nodes and operators, whose handlers refuse all browsers.
-        if context.client == nil, !route.isHealthCheck, !route.isInternal { try browsers.check(head) }
-        guard tokens != nil, head.method != .options else { return }
-        guard let failure = refusal(head, context) else { return }
+        if context.client == nil, !route.isHealthCheck, !route.isInternal { try browsers.check(exchange.head) }
+        guard tokens != nil, exchange.head.method != .options else { return }
+        guard let failure = refusal(exchange.head, context) else { return }
         if settings.isEnforced { throw failure }
         tolerate(failure, exchange)
     }

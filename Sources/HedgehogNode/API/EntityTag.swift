@@ -37,7 +37,7 @@ extension RequestHead {
     /// has changed the item, so that the client has the item already. A malformed field is ignored: the client then
     /// receives the item once more.
     func ifNoneMatchLists(_ item: StoredItem) -> Bool {
-        guard let condition = try? entityTags(of: .ifNoneMatch) else { return false }
+        guard has(.ifNoneMatch), let condition = try? entityTags(of: .ifNoneMatch) else { return false }
         return item.equivalentVersions.contains { condition.lists(EntityTag($0)) }
     }
 }

@@ -8,6 +8,10 @@ extension RequestIdentity {
     init(
         of head: RequestHead, readsTrace: Bool, readsBaggage: Bool, using random: inout IdentifierGenerator
     ) {
+        guard head.has(.xRequestID) || head.has(.xTraceID) || head.has(.traceparent) || head.has(.baggage) else {
+            self.init(using: &random)
+            return
+        }
         var fields = IdentityFields(
             requestID: FieldPlace(head.values(of: .xRequestID)), traceID: FieldPlace(head.values(of: .xTraceID)))
         if readsTrace {

@@ -41,18 +41,19 @@ enum Route {
     case unknown
 
     init(_ head: RequestHead) {
-        guard let segments = PathSegments(of: head.path, in: head.bytes), !segments.hasEmptySegment,
+        self.init(path: head.path, in: head.bytes)
+        if case .root = self, head.prefersHTML { self = .console }
+    }
+
+    private init(path: Range<Int>, in bytes: [UInt8]) {
+        guard let segments = PathSegments(of: path, in: bytes), !segments.hasEmptySegment,
             segments.count <= PathSegments.capacity
         else {
             self = .unknown
             return
         }
-        let path = Path(bytes: head.bytes, segments: segments)
-        if path.count == 0 {
-            self = head.prefersHTML ? .console : .root
-        } else {
-            self = path.underAPI ?? path.topLevel ?? .unknown
-        }
+        let path = Path(bytes: bytes, segments: segments)
+        self = path.count == 0 ? .root : path.underAPI ?? path.topLevel ?? .unknown
     }
 
     /// The HTTP methods that the route accepts besides OPTIONS, in the order of the `Allow` field.

@@ -1,5 +1,6 @@
 /// A finished request, for the access log and for its span. It shares the bytes of the request head and copies none of
-/// them.
+/// them. Its optional properties are constants, because Swift would set optional variables to nil first, and copy the
+/// whole record to do so.
 package struct AccessRecord: Sendable {
     /// The wall-clock time at which the request ended, in nanoseconds since 1970.
     package var wallNanoseconds: UInt64
@@ -9,10 +10,10 @@ package struct AccessRecord: Sendable {
     package var target: ArraySlice<UInt8>
     package var userAgent: ArraySlice<UInt8>
     /// The path template of the route that serves the request, or nil if the path matches no route.
-    package var route: String?
+    package let route: String?
     package var operation: RequestOperation
     /// The name of the client whose token the request has shown, or nil if it has shown none that is valid.
-    package var client: String?
+    package let client: String?
     /// The name of the table, or empty if the request does not concern a table.
     package var table: String
     package var status: Int
@@ -23,11 +24,10 @@ package struct AccessRecord: Sendable {
     package var requestID: RequestID
     package var traceID: TraceID
     /// The span of the request, or nil if the trace of the request is not recorded.
-    package var spanID: SpanID?
+    package let spanID: SpanID?
     /// The message of the error that the response reports, or nil if the request succeeded.
-    package var error: String?
+    package let error: String?
 
-    @inlinable
     package init(
         wallNanoseconds: UInt64, method: ArraySlice<UInt8>, target: ArraySlice<UInt8>,
         userAgent: ArraySlice<UInt8> = [], route: String? = nil, operation: RequestOperation,

@@ -2,6 +2,7 @@
 /// appear on the metrics page.
 ///
 /// An existing enum of any module can conform, so the metrics code needs no copy of that enum.
+@usableFromInline
 package protocol LabelValue: CaseIterable, RawRepresentable, Sendable where RawValue == String {}
 
 extension LabelValue {
@@ -13,6 +14,7 @@ extension LabelValue {
 
 /// An array with one element for each value of a metric label, such as one counter for each result. An element is found
 /// by its index, without a search or a hash.
+@usableFromInline
 package struct LabelTable<Label: LabelValue, Element: Sendable>: Sendable {
     @usableFromInline let elements: [Element]
 

@@ -50,6 +50,13 @@ package struct RequestIdentity: Equatable, Sendable {
         requestID = given ?? Self.requestID(fields.traceID, bytes) ?? RequestID(using: &generator)
     }
 
+    /// Makes new ids for a request that has none.
+    package init(using generator: inout IdentifierGenerator) {
+        trace = TraceContext(using: &generator)
+        requestID = RequestID(using: &generator)
+        refusedRequestID = false
+    }
+
     private static func trace(
         _ fields: IdentityFields, _ bytes: Span<UInt8>, _ generator: inout some RandomNumberGenerator
     ) -> TraceContext {

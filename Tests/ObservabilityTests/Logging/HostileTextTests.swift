@@ -40,11 +40,9 @@ import Testing
     func everyByte() throws {
         for byte in 0...UInt8.max {
             for value in [[byte], [byte, 0x0A], [0x0A, byte], [0xC2, byte], [0xE2, 0x80, byte]] {
-                var record = try demoRecord(target: value, userAgent: value)
-                record.method = value[...]
-                record.error = String(decoding: value, as: UTF8.self)
-                record.table = String(decoding: value, as: UTF8.self)
-                record.peer = String(decoding: value, as: UTF8.self)
+                let text = String(decoding: value, as: UTF8.self)
+                var record = try demoRecord(target: value, userAgent: value, error: text)
+                (record.method, record.table, record.peer) = (value[...], text, text)
                 for format in LogFormat.allCases { #expect(isOneLine(line(record, format))) }
             }
         }
@@ -54,16 +52,16 @@ import Testing
     func longest() throws {
         let worst = [UInt8](repeating: 0xFF, count: 20_000)
         let text = String(repeating: "\u{1}", count: 20_000)
-        var record = try demoRecord(target: worst, userAgent: worst)
+        var record = try demoRecord(
+            target: worst, userAgent: worst, route: "/api/v1/tables/{name}/items/{key}", spanID: SpanID(rawValue: .max),
+            error: text)
         record.method = worst[...]
-        (record.error, record.table, record.peer) = (text, text, text)
-        record.route = "/api/v1/tables/{name}/items/{key}"
+        (record.table, record.peer) = (text, text)
         (record.status, record.bytesIn, record.bytesOut) = (.min, .min, .min)
         (record.durationNanoseconds, record.wallNanoseconds) = (.max, .max)
         let id = [UInt8](repeating: 0x61, count: ObservabilityLimits.requestIDBytes)
         let requestID = RequestID(validating: id.span)
         record.requestID = try #require(requestID)
-        record.spanID = SpanID(rawValue: .max)
         for format in LogFormat.allCases {
             let line = line(record, format)
             #expect(isOneLine(line) && line.utf8.count > 6 * 4_000)

@@ -29,14 +29,11 @@ import Testing
 
     @Test("Bytes that are not a request still give a line, and a failure has its reason")
     func accessOfNoRequest() throws {
-        var record = try record()
+        var record = try demoRecord(target: [], userAgent: [], error: "too many connections")
         record.method = []
-        record.target = []
-        record.userAgent = []
         record.operation = .invalid
         record.table = ""
         record.status = 503
-        record.error = "too many connections"
         #expect(line(record, .text) == """
             2026-11-24T14:05:06.123Z WARN access operation=invalid status=503 duration_ms=0.412 bytes_in=311 \
             bytes_out=42 peer=127.0.0.1:54321 error="too many connections" \
@@ -96,11 +93,15 @@ import Testing
 }
 
 /// Returns a sample record of the access log, for a PUT of an item that was sent with curl.
-func demoRecord(target: [UInt8], userAgent: [UInt8] = Array("curl/7.88.1".utf8)) throws -> AccessRecord {
+func demoRecord(
+    target: [UInt8], userAgent: [UInt8] = Array("curl/7.88.1".utf8), route: String? = nil, spanID: SpanID? = nil,
+    error: String? = nil
+) throws -> AccessRecord {
     let id = RequestID(validating: Array("demo-1".utf8).span)
     return AccessRecord(
         wallNanoseconds: 1_795_529_106_123_456_789, method: Array("PUT".utf8)[...], target: target[...],
-        userAgent: userAgent[...], operation: .putItem, table: "users", status: 200, durationNanoseconds: 412_999,
-        bytesIn: 311, bytesOut: 42, peer: "127.0.0.1:54321", requestID: try #require(id),
-        traceID: try #require(TraceID(high: 0xAAAA_AAAA_AAAA_AAAA, low: 0xBBBB_BBBB_BBBB_BBBB)))
+        userAgent: userAgent[...], route: route, operation: .putItem, table: "users", status: 200,
+        durationNanoseconds: 412_999, bytesIn: 311, bytesOut: 42, peer: "127.0.0.1:54321", requestID: try #require(id),
+        traceID: try #require(TraceID(high: 0xAAAA_AAAA_AAAA_AAAA, low: 0xBBBB_BBBB_BBBB_BBBB)), spanID: spanID,
+        error: error)
 }
