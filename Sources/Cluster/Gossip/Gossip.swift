@@ -326,7 +326,11 @@ extension Gossip {
         for node in message.known where isKnownMember(node) { membership.apply(node, nowMilliseconds: now) }
         digests[message.sender.nodeID] = message.catalogDigest
         epochs[message.sender.nodeID] = message.bootstrap.isBootstrapped ? message.bootstrap.record?.epoch : nil
-        for state in message.catalog where !(message.sender.isRecovering && mayHaveBeenDeleted(state)) {
+        // A sender whose rollback this node has just found does not know of it yet. [Otherwise: it starts cut off,
+        // stops waiting for a confirmation, and reports a table that was deleted long ago as an intact member would.]
+        var hasLostWrites = message.sender.isRecovering
+        if case .contradicted = applied, !PlantedFault.unawareSenderTrusted.isPlanted { hasLostWrites = true }
+        for state in message.catalog where !(hasLostWrites && mayHaveBeenDeleted(state)) {
             tables.adopt(state) { _ in }
         }
         return applied

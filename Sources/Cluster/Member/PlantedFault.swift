@@ -38,6 +38,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case oldTableNotPassedOn = "old-table-not-passed-on"
     case forgottenTableKept = "forgotten-table-kept"
     case emptyDiskTakesOldTable = "empty-disk-takes-old-table"
+    case renamedDiskKeepsTable = "renamed-disk-keeps-table"
+    case unawareSenderTrusted = "unaware-sender-trusted"
     case lastIntactDiskWaits = "last-intact-disk-waits"
     case emptyDiskConfirms = "empty-disk-confirms"
     case sealIgnored = "seal-ignored"

@@ -38,10 +38,11 @@ final class Recovery {
     /// The members whose table catalogs this node has fetched and stored, which is the first step of its recovery from
     /// the loss of its disk.
     private var catalogs: Set<MemberIndex> = []
-    /// For each table name that another member is known to have, the highest generation. After a rollback of its disk,
-    /// this node deletes its old tables that are missing here: such a table may have been deleted so long ago that no
-    /// member still stores the deletion.
+    /// For each table name that another member is known to have, the highest generation.
     private var knownToPeers: [TableName: UInt64] = [:]
+    /// The tables that the disk had when the recovery began. They may come from an earlier state of the disk even if
+    /// `isAfterRollback` is false: a store that finds writes missing at its start takes a new id, like an empty one.
+    private let tablesAtStart: Set<TableID>
     /// The progress of this node's recovery: for each partition, the peers with which anti-entropy has completed. Each
     /// peer maps to the timestamp up to which it had purged the partition's tombstones.
     private var compared: [PartitionID: [MemberIndex: HybridTimestamp]] = [:]
@@ -63,6 +64,7 @@ final class Recovery {
         isAfterRollback: Bool, onComplete: @escaping (Recovery) -> Void
     ) {
         self.isAfterRollback = isAfterRollback
+        tablesAtStart = replica.catalog.catalog.liveIDs
         startedAt = dependencies.clock.monotonicMilliseconds
         self.replica = replica
         self.calls = calls
@@ -201,9 +203,10 @@ extension Recovery {
     /// record of the deletion. Calls `next` if all these deletions are durable. [Otherwise: the disk refuses a
     /// deletion, and the recovery later passes the table on to the other members.]
     private func dropForgottenTables(then next: @escaping () -> Void) {
-        guard isAfterRollback else { return next() }
+        guard isAfterRollback || !PlantedFault.renamedDiskKeepsTable.isPlanted else { return next() }
         let (catalog, now) = (replica.catalog.catalog, dependencies.time.milliseconds)
-        let deletions = catalog.liveTables.filter { knownToPeers[$0.name] == nil && catalog.isOld($0) }
+        let deletions = catalog.liveTables
+            .filter { tablesAtStart.contains($0.id) && knownToPeers[$0.name] == nil && catalog.isOld($0) }
             .compactMap { catalog.deleting($0.name, nowMilliseconds: now) }
         let stored = step(of: deletions.count) { [self] areStored in
             if areStored || PlantedFault.forgottenTableKept.isPlanted { return next() }

@@ -18,6 +18,7 @@ struct Mutants {
         .periodsByClock: .tableDroppedAfterWrongClocks, .sealIgnored: .writeDuringDropOfEmptyTable,
         .oldTableNotPassedOn: .tableOnlyOnRecoveringMember, .forgottenTableKept: .forgottenTableOnFullDisk,
         .emptyDiskTakesOldTable: .forgottenTableReachesEmptyDisk,
+        .renamedDiskKeepsTable: .forgottenTableUnderNewStoreID, .unawareSenderTrusted: .forgottenTableOnCutOffMember,
         .lastIntactDiskWaits: .lastIntactMemberRestarts, .emptyDiskConfirms: .rollbackSeenOnlyByEmptyDisk,
         .lateAnswerCounts: .coordinatorFrozenPastDeadline, .tombstonePurgedEarly: .purgeWithMissingItem,
         .quorumOfOldMembers: .readByOutdatedMember, .changeEndsEarly: .newestItemOnLeavingMember,

@@ -135,18 +135,46 @@ extension ScriptedRun {
     func bringTableBackBesideEmptyDisk() {
         let (a, b) = (nodes[3], nodes[4])
         let name = forgetTable(afterCopyOf: b)
-        // One member tells B of the rollback, but B reaches too few to learn that the table is gone.
-        rollBack(b) { cut(b, from: nodes[1], nodes[2], a) }
+        // One member tells B of the rollback. B learns neither that the table is gone, nor how old it is by now.
+        rollBack(b) {
+            cut(b, from: nodes[1], nodes[2], a)
+            b.disk.refusesTable = b.disk.tables.keys.first { $0.description.hasSuffix(".period") }
+        }
         wait(until: "the rollback is noticed") { b.member?.isRecovering == true }
         a.kill()
         network.reconnectAll()
         for node in nodes[...2] { cut(node, from: a, b) }
         replaceDisk(of: a)
+        // A table that A had when its recovery began would be deleted by that recovery.
+        a.disk.refusesTable = name
+        wait(until: "the lost disk is noticed") { a.member?.isRecovering == true }
+        a.disk.refusesTable = nil
         run(milliseconds: 2_000)
         network.reconnectAll()
         for node in nodes[...2] { cut(node, from: b) }
         run(milliseconds: 5_000)
         expectDeleted(name, on: nodes[...2])
+        b.disk.refusesTable = nil
+    }
+
+    /// Tests that a recovery does not pass on a forgotten table although nobody knows that the disk was rolled back.
+    func bringTableBackUnderNewStoreID() {
+        let c = nodes[2]
+        let name = forgetTable(afterCopyOf: c)
+        rollBack(c) { c.disk.replaceStoreID(by: StoreID(using: &world.random)) }
+        run(milliseconds: 7_000)
+        expectDeleted(name, on: nodes[...])
+    }
+
+    /// Tests that the members take no forgotten table from a member that does not know yet of its own rollback.
+    func bringTableBackWhileCutOff() {
+        let c = nodes[2]
+        let name = forgetTable(afterCopyOf: c)
+        rollBack(c) { cut(c, from: nodes[0], nodes[1]) }
+        wait(until: "the member stops waiting for a confirmation") { c.member?.isUnconfirmed == false }
+        network.reconnectAll()
+        run(milliseconds: 7_000)
+        expectDeleted(name, on: nodes[...])
     }
 
     /// Starts the shared clock by which members measure the age of tables. It starts with the first drop of a table.

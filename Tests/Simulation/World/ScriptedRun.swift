@@ -88,6 +88,8 @@ final class ScriptedRun {
         case .tableOnlyOnRecoveringMember: leaveTableOnRecoveringMember()
         case .forgottenTableOnFullDisk: bringTableBackOnFullDisk()
         case .forgottenTableReachesEmptyDisk: bringTableBackBesideEmptyDisk()
+        case .forgottenTableUnderNewStoreID: bringTableBackUnderNewStoreID()
+        case .forgottenTableOnCutOffMember: bringTableBackWhileCutOff()
         case .lastIntactMemberRestarts: restartLastIntactMember()
         case .rollbackSeenOnlyByEmptyDisk: rollBackBesideEmptyDisk()
         case .writeDuringDropOfEmptyTable: writeDuringDropOfEmptyTable()

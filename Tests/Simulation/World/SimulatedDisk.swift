@@ -68,6 +68,9 @@ final class SimulatedDisk {
         self.storeID = storeID
     }
 
+    /// Gives the store a new id, as a real one does if it finds at its start that acknowledged writes are missing.
+    func replaceStoreID(by new: StoreID) { storeID = new }
+
     init(copying other: SimulatedDisk) {
         (storeID, bootCounter, uptimeMilliseconds) = (other.storeID, other.bootCounter, other.uptimeMilliseconds)
         (items, tables, dropped, rows) = (other.items, other.tables, other.dropped, other.rows)

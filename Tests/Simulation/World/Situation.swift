@@ -135,6 +135,12 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and a member with an
     /// empty disk learns of that table first.
     case forgottenTableReachesEmptyDisk = "forgotten-table-reaches-empty-disk"
+    /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and the store takes a new
+    /// id at its start, so that no member sees a rollback.
+    case forgottenTableUnderNewStoreID = "forgotten-table-under-new-store-id"
+    /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and the member is cut off
+    /// until it has stopped waiting for a confirmation of its disk.
+    case forgottenTableOnCutOffMember = "forgotten-table-on-cut-off-member"
     /// Simulated situation: one of two members loses its disk, and the other one restarts before it has recovered.
     case lastIntactMemberRestarts = "last-intact-member-restarts"
     /// Simulated situation: a member restarts on an earlier copy of its disk, and reaches only a member with an empty
@@ -306,14 +312,13 @@ extension Scenario {
             timing.operationMilliseconds = 10_000
             shortOperationMilliseconds = 500
             faults.losesDisks = true
-        case .tableUnknownToReachableMembers:
-            members = 9
-            faults.losesDisks = true
+        case .tableUnknownToReachableMembers: (members, faults.losesDisks) = (9, true)
         case .writeDuringDropOfEmptyTable, .coordinatorFrozenPastDeadline, .proposerFailsAfterDecision,
             .proposerRestartsDuringVote:
             networkConditions.delayMicroseconds = 5_000...8_000
         case .nameForgottenByMostMembers, .tableDroppedAfterWrongClocks, .tableOnlyOnRecoveringMember,
-            .forgottenTableOnFullDisk, .forgottenTableReachesEmptyDisk:
+            .forgottenTableOnFullDisk, .forgottenTableReachesEmptyDisk, .forgottenTableUnderNewStoreID,
+            .forgottenTableOnCutOffMember:
             configureOldTables(situation)
         case .rollbackSeenOnlyByEmptyDisk:
             (members, replicas, readQuorum, writeQuorum, faults.losesDisks) = (5, 5, 1, 5, true)
