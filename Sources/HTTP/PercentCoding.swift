@@ -13,12 +13,12 @@ package func percentDecode(_ text: Span<UInt8>) throws(PercentError) -> [UInt8] 
 }
 
 /// Whether `text` has neither `%` nor `+`, so that decoding would not change it.
-package func isPercentDecoded(_ text: Span<UInt8>) -> Bool {
+package func isFreeOfEscapes(_ text: Span<UInt8>) -> Bool {
     text.allSatisfy { $0.bitmask(of: UInt8(ascii: "%")) | $0.bitmask(of: UInt8(ascii: "+")) == 0 }
 }
 
 func percentDecode(_ text: Span<UInt8>, plusAsSpace: Bool) throws(PercentError) -> [UInt8] {
-    if isPercentDecoded(text) { return Array(copying: text) }
+    if isFreeOfEscapes(text) { return Array(copying: text) }
     var decoded: [UInt8] = []
     decoded.reserveCapacity(text.count)
     var index = 0

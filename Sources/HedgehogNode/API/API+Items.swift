@@ -39,7 +39,7 @@ extension API {
     /// Returns the key of a read, like `itemKey`. A short key without escapes usually needs no allocation.
     private func readKey(_ segment: Range<Int>, _ head: RequestHead) throws(Failure) -> ItemKey {
         let text = head.bytes.span.extracting(segment)
-        guard text.count <= Self.spareKeyBytes, isPercentDecoded(text) else { return try itemKey(segment, head) }
+        guard text.count <= Self.spareKeyBytes, isFreeOfEscapes(text) else { return try itemKey(segment, head) }
         spareKey.removeAll(keepingCapacity: true)
         spareKey.append(text)
         return try ItemKey(ofRequest: spareKey)
