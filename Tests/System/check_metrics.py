@@ -1,15 +1,16 @@
 """Checks the /metrics page of one node.
 
 promtool must find nothing wrong with the text format, and the strict parser of Prometheus's Python client must read the
-OpenMetrics format. REQUESTS hostile requests must not add a series, must hardly add memory, and must leave a log in
-which every line is JSON. A real Prometheus must read the same values from the page in Protocol Buffers, with native
-histograms that agree with the classic ones.
+OpenMetrics format. REQUESTS hostile requests must not add a series, except for the first response of a status code.
+They must hardly add memory, and must leave a log in which every line is JSON. A real Prometheus must read the same
+values from the page in Protocol Buffers, with native histograms that agree with the classic ones.
 """
 
 import gzip
 import json
 import random
 import subprocess
+from http import HTTPStatus
 
 from prometheus_client.openmetrics.parser import text_string_to_metric_families as parse_strictly
 from prometheus_client.parser import text_string_to_metric_families as parse_text
@@ -163,6 +164,17 @@ class Attack:
         self.sent += 1
 
 
+def possible_responses(found):
+    """Returns the series that count responses, for the operations in `found` and every status code.
+
+    Such a series begins with its first response. Some responses are so rare that the warm-up may not cause them.
+    """
+    name = "hedgehog_http_responses_total"
+    operations = {dict(labels)["operation"] for sample, labels in found if sample == name}
+    return {(name, (("code", str(status.value)), ("operation", operation)))
+            for status in HTTPStatus for operation in operations}
+
+
 def check_attack(node, test):
     checks, count = test.checks, test.values.requests
     attack = Attack(node, test.values.seed)
@@ -170,9 +182,10 @@ def check_attack(node, test):
     before, memory, refused = samples(node), node.resident_bytes(), attack.refused_ids
     attack.run(count)
     after, grown = samples(node), node.resident_bytes() - memory
-    checks.expect(set(after) == set(before),
-                  f"{count} hostile requests add no series: {len(before)} before, {len(after)} after; "
-                  f"new: {sorted(set(after) - set(before))[:5]}")
+    unexpected = (set(after) ^ set(before)) - possible_responses(before)
+    checks.expect(not unexpected,
+                  f"{count} hostile requests add no series but status codes: {len(before)} before, {len(after)} after; "
+                  f"others: {sorted(unexpected)[:5]}")
     checks.expect(grown <= MEMORY_BYTES, f"memory grew by {grown / 1048576:+.1f} MiB from {memory / 1048576:.0f} MiB")
     counted = value(after, "hedgehog_http_invalid_request_ids_total") - value(
         before, "hedgehog_http_invalid_request_ids_total")
