@@ -52,6 +52,7 @@ import Testing
         group.stop(1)
         try group.restart(2)
         #expect(error(2).magnitude <= 10)
+        #expect(group.member(2).clusterTime.errorMicroseconds == 10_000)
         #expect(group.member(2).clockProblem == nil)
         group.run(milliseconds: 60_000)
         #expect(error(2).magnitude <= 10)

@@ -66,6 +66,7 @@ extension ClusterTime {
         self.stored = stored
         let now = stored.milliseconds(wallMilliseconds: clock.wallMilliseconds)
         offset = Int64(now) * 1_000 - monotonicMicroseconds
+        errorMicroseconds = Int64(TimeLimits.savedOffsetToleranceMilliseconds) * 1_000
     }
 
     /// Begins to compute cluster time, the median of the members' wall clocks, from the members listed in `record`.
@@ -167,7 +168,7 @@ extension ClusterTime {
     var status: ClusterTimeStatus {
         ClusterTimeStatus(
             wallClockAheadMilliseconds: offset.map { (ownReading.offset - $0) / 1_000 } ?? 0,
-            errorMilliseconds: UInt64(errorMicroseconds / 1_000), isAgreed: isAgreed, warning: warning)
+            errorMicroseconds: UInt64(errorMicroseconds), isAgreed: isAgreed, warning: warning)
     }
 
     private var warning: String? {
@@ -189,8 +190,9 @@ package struct ClusterTimeStatus: Equatable, Sendable {
     /// How many milliseconds this node's wall clock is ahead of the time that all nodes share, which is normally the
     /// median of their clocks.
     package let wallClockAheadMilliseconds: Int64
-    /// By how many milliseconds this node's estimate of cluster time may be wrong, because measuring takes time.
-    package let errorMilliseconds: UInt64
+    /// By how many microseconds this node's estimate of cluster time may be wrong, because measuring takes time. After
+    /// a restart, until enough clocks are measured again, it is the precision with which the estimate was saved.
+    package let errorMicroseconds: UInt64
     /// Whether more than half of the members have wall clocks close to the cluster's common time, from which writes get
     /// their timestamps.
     package let isAgreed: Bool

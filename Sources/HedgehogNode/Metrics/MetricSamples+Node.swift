@@ -55,7 +55,9 @@ extension MetricSamples {
                 gauge(.peerClockOffset, member.nodeID.description, value: offset * 1_000_000)
             }
         }
-        gauge(.clockAhead, value: services.member.clusterTime.wallClockAheadMilliseconds * 1_000_000)
+        let time = services.member.clusterTime
+        gauge(.clockAhead, value: time.wallClockAheadMilliseconds * 1_000_000)
+        gauge(.clockError, value: Int64(time.errorMicroseconds) * 1_000)
         gauge(.ready, value: services.readinessChecks.allSatisfy { $0.problem == nil } ? 1 : 0)
         let partitions = services.member.partitionStates
         for state in PartitionState.allCases {

@@ -37,7 +37,7 @@ extension MetricFamily {
     ]
     private static let members = [
         changeUnderWay, changeJoint, changeAge, changePaused, changePartitions, changeItems, changeBytes, releasedRows,
-        clusterMembers, clusterNodeUp, partitions, ready, tables, clockAhead, clockSkews, peerClockOffset,
+        clusterMembers, clusterNodeUp, partitions, ready, tables, clockAhead, clockError, clockSkews, peerClockOffset,
         peerWaitingBytes, peerBytesInFlight,
     ]
     private static let eventLoop = [
@@ -394,6 +394,10 @@ extension MetricFamily {
     package static let clockAhead = gauge(
         "hedgehog_clock_ahead_seconds",
         "How far the wall clock of this node is ahead of cluster time, the median of the members' clocks.",
+        unit: .seconds)
+    package static let clockError = gauge(
+        "hedgehog_clock_error_seconds",
+        "How far this node's estimate of cluster time may be wrong, because measuring clocks takes time.",
         unit: .seconds)
     package static let clockSkews = counter(
         "hedgehog_clock_skews_total",

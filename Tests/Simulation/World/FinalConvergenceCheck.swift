@@ -44,7 +44,7 @@ final class FinalConvergenceCheck {
     private static func knowsTime(_ node: SimulatedNode) -> Bool {
         guard let time = node.member?.clusterTime, time.isAgreed else { return false }
         let error = node.clock.offsetMilliseconds - time.wallClockAheadMilliseconds
-        return error.magnitude <= time.errorMilliseconds + 2
+        return error.magnitude <= time.errorMicroseconds / 1_000 + 2
     }
 
     private func key(_ number: Int) -> ItemKey { ItemKey(stored: Array("k\(number)".utf8)) }

@@ -253,7 +253,7 @@ extension InvariantChecker {
         guard scenario.faults.wrongClocks != nil, before.isAgreed, after.isAgreed else { return }
         let write = WriteOrderChecker.Write(
             begun: operation.begun, ended: world.now, version: version,
-            errorMicroseconds: max(before.errorMilliseconds, after.errorMilliseconds) * 1000)
+            errorMicroseconds: max(before.errorMicroseconds, after.errorMicroseconds) / 1_000 * 1_000)
         if let hidden = writeOrder.add(write, of: operation.subject.name) {
             fail(
                 "a write of \(operation.subject.name) at \(write.begun) us has a lower version than one that ended at "

@@ -163,7 +163,7 @@ def states(board):
 
 def clocks(board):
     board.add(
-        8,
+        12,
         8,
         series(
             "Clock offsets by member",
@@ -178,6 +178,12 @@ def clocks(board):
             "s",
             per("node_id", "hedgehog_clock_ahead_seconds{@}", function="max"),
             min=None,
+        ),
+        series(
+            "Error of cluster time",
+            "How far a node's estimate may be wrong. Eventual writes that are closer than this may swap their order.",
+            "s",
+            per("node_id", "hedgehog_clock_error_seconds{@}", function="max"),
         ),
         series(
             "Wrong clocks found",
