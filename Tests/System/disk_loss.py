@@ -158,6 +158,8 @@ class DiskLoss:
                 this.first_answer_seconds = elapsed
             if recovery and recovery["ok"] and node.is_ready():
                 this.in_sync_seconds = elapsed
+                if frozen:
+                    frozen.join()
                 return
             if elapsed > IN_SYNC_SECONDS:
                 raise NodeFailure(f"{node.node_id} is not in sync after {IN_SYNC_SECONDS} s: {node.readiness()}\n"
@@ -195,8 +197,15 @@ class DiskLoss:
         this.frozen = self.chance.choice(others)
         self.cluster.node(this.frozen).pause()
         began = now()
+        # The clients may all be waiting for writes during the freeze, so each running node also gets a read of its own.
+        readers = [threading.Thread(target=self._read_strongly, args=(number,), daemon=True)
+                   for number in self.cluster.numbers if number != this.frozen]
         try:
+            for reader in readers:
+                reader.start()
             time.sleep(FREEZE_SECONDS)
+            for reader in readers:
+                reader.join()
         finally:
             ended = now()
             self.cluster.node(this.frozen).resume()
@@ -206,6 +215,11 @@ class DiskLoss:
                      and request.consistency == "strong" and began <= request.start and request.end <= ended]
         this.reads_answered = sum(request.is_served for request in reads)
         this.reads_refused = sum(not request.is_served for request in reads)
+
+    def _read_strongly(self, number):
+        caller = Caller(PROBE_CLIENT + number, number, self.cluster.node(number).address, self.history)
+        repeat(caller, "get", keys_of(self.generation)[1], 1)
+        caller.close()
 
     def _expect_vote(self, this):
         """Freezes another node, so that the recovered node must be one of the two that form a quorum."""
