@@ -311,23 +311,32 @@ class Tracing:
                            f"exit status {status} after {took:.1f} s")
 
     def _check_collector_fault(self, node, fault, more, drops, results):
-        names = ["hedgehog_tracing_exports_total", "hedgehog_tracing_spans_dropped_total"]
-        before = [metric(node, names[0], result=results or ""), metric(node, names[1], reason=drops or "")]
+        def counts():
+            return (metric(node, "hedgehog_tracing_exports_total", result=results or ""),
+                    metric(node, "hedgehog_tracing_spans_dropped_total", reason=drops or ""))
+
+        def is_counted():
+            after = counts()
+            return (not results or after[0] > before[0]) and (not drops or after[1] > before[1])
+
+        before = counts()
         exported = metric(node, "hedgehog_tracing_spans_exported_total")
         self.collector.set_fault(fault, **more)
         latency = self._latency(node)
         deadline = time.monotonic() + 20
-        while self.collector.counts()["fault"] != "ok" or metric(
-                node, "hedgehog_tracing_spans_exported_total") <= exported:
-            if time.monotonic() > deadline:
-                break
+        while time.monotonic() < deadline:
+            has_ended = self.collector.counts()["fault"] == "ok"
+            if has_ended and metric(node, "hedgehog_tracing_spans_exported_total") > exported:
+                if is_counted():
+                    break
+                # All nodes share the collector, so the exports of the others may have used the fault up.
+                exported = metric(node, "hedgehog_tracing_spans_exported_total")
+                self.collector.set_fault(fault, **more)
             self._load(node, 5)
             time.sleep(0.2)
-        after = [metric(node, names[0], result=results or ""), metric(node, names[1], reason=drops or "")]
-        is_counted = (not results or after[0] > before[0]) and (not drops or after[1] > before[1])
         is_resumed = metric(node, "hedgehog_tracing_spans_exported_total") > exported
         counted = results or drops or "a timeout"
-        self.checks.expect(is_counted and is_resumed, f"collector fault {fault}: counted as {counted}, and exports "
+        self.checks.expect(is_counted() and is_resumed, f"collector fault {fault}: counted as {counted}, and exports "
                            f"succeed afterwards (median latency meanwhile {latency * 1e3:.2f} ms)")
 
     def _load(self, node, count):
