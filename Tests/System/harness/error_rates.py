@@ -1,7 +1,8 @@
 """Counts failed requests of the fault test by the fault during which they were sent.
 
 Requests count that a node had to serve: those to nodes without a fault, sent at least 2 s after the fault began, while
-no other fault was active.
+no other fault was active. Two faults at once leave no quorum, and a node notices the end of a fault only with its next
+heartbeat. So the second after an overlap does not count either.
 """
 
 from collections import Counter
@@ -42,8 +43,8 @@ class ErrorRates:
         active = [fault for fault in near if request.start <= fault.ended]
         if any(request.node in fault.targets for fault in near):
             self.left_out["to a node with a fault or within 1 s after it"] += 1
-        elif len(active) > 1:
-            self.left_out["while faults overlapped"] += 1
+        elif len(near) > 1:
+            self.left_out["while faults overlapped or within 1 s after that"] += 1
         elif any(request.start < fault.started + GRACE_MICROSECONDS for fault in active):
             self.left_out["in the first 2 s of a fault"] += 1
         elif active:
