@@ -51,7 +51,26 @@ import Testing
             return to != "node-4" && calls.contains { if case .put = $0.operation { true } else { false } }
         }
         #expect(group.write("b", at: coordinator)?.version == nil)
+        group.run(milliseconds: 100)
         #expect(group.holds()[3] == "a")
+    }
+
+    @Test("Writes that follow each other reach a learner in one message, and the other replicas at once")
+    func gathering() {
+        stayInLearning()
+        let messages = { group.arrived.count { $0.to == "node-4" && $0.lane == .writes } }
+        let before = messages()
+        for number in 0..<20 { _ = group.write("\(number)", at: 0) }
+        #expect(group.holds() == ["19", "19", "19", "0"] && messages() == before + 1)
+        group.run(milliseconds: 100)
+        #expect(group.holds()[3] == "19" && messages() == before + 2)
+    }
+
+    @Test("A full batch of writes is sent to a learner without a pause")
+    func fullBatch() {
+        stayInLearning()
+        for number in 0...LinkLimits.callsPerBatch { _ = group.write("\(number)", at: 0) }
+        #expect(group.holds()[3] == "\(LinkLimits.callsPerBatch)")
     }
 
     @Test("A learner that restarts gets the writes that it has missed as hints")
@@ -123,6 +142,7 @@ import Testing
     func rowPages() throws {
         stayInLearning()
         for number in 0..<200 { _ = group.write("new", "later-\(number)", at: 0) }
+        group.run(milliseconds: 100)
         let before = group.nodes[3].store.committed.count
         var gets = 0
         group.losesMessage = { _, bytes in

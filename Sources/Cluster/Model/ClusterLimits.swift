@@ -215,6 +215,9 @@ enum LinkLimits {
     /// Requests to one peer are batched into one message until their total size reaches this number of bytes. The last
     /// request may bring the message above this size.
     static let bytesPerBatch = 1 << 20
+    /// The time between two batches of writes to a joining node that counts in no quorum yet, unless they are full.
+    /// Each batch costs a message and a sync, which would take CPU time from clients' requests.
+    static let learnerPauseMilliseconds: UInt64 = 50
 }
 
 /// How long background repair stays slowed down after this node has served, as a replica, a client request that another

@@ -3,6 +3,7 @@ internal import DequeModule
 /// Sends requests to one peer in batches. Each kind of traffic, such as reads, has its own queue and a few connections.
 /// A batch in flight occupies one connection, because HTTP/1.1 does not multiplex. If a connection is free, queued
 /// requests are sent at the end of the event loop iteration. Otherwise they accumulate, so batches grow with load.
+/// Writes to a node that is still learning accumulate for longer, because no client waits for them.
 final class PeerLink {
     private struct Waiting {
         let calls: any QueuedCalls
@@ -26,6 +27,14 @@ final class PeerLink {
         var held: [Waiting] = []
         var waitingBytes = 0
         var batchesInFlight = 0
+        /// Until this monotonic time, in milliseconds, only full batches are sent; nil if all are.
+        var gathersUntil: UInt64?
+
+        var isDue: Bool {
+            if gathersUntil == nil { return !waiting.isEmpty }
+            return waiting.count >= LinkLimits.callsPerBatch
+                || !waiting.isEmpty && waitingBytes >= LinkLimits.bytesPerBatch
+        }
     }
 
     /// Owns this link.
@@ -39,6 +48,11 @@ final class PeerLink {
     }
 
     var waitingBytes: Int { lanes.reduce(0) { $0 + $1.waitingBytes } }
+
+    /// Whether the peer is joining the cluster and counts in no quorum yet.
+    private var isLearner: Bool {
+        links.roster.record.isLearning && !links.roster.record.current.members.contains(member)
+    }
 
     func call(
         _ operation: PeerCall.Operation, over lane: PeerLane, trace: RequestTrace, timeoutMilliseconds: UInt64,
@@ -81,17 +95,22 @@ final class PeerLink {
     func flush() {
         for lane in PeerLane.allCases {
             while lanes[lane.rawValue].batchesInFlight < LinkLimits.batchesInFlightPerLane,
-                !lanes[lane.rawValue].waiting.isEmpty {
+                lanes[lane.rawValue].isDue {
                 sendBatch(over: lane)
             }
         }
     }
 
     /// Fails the requests in the peer's send queues whose deadline has passed. Also queues for a retry the requests
-    /// that the peer rejected because its list of cluster members differed from this node's.
+    /// that the peer rejected because its list of cluster members differed from this node's, and releases the writes
+    /// that were gathered for a learner.
     func expireWaiting() {
         let now = links.nowMilliseconds
         for lane in PeerLane.allCases {
+            if let until = lanes[lane.rawValue].gathersUntil, until <= now || !isLearner {
+                lanes[lane.rawValue].gathersUntil = nil
+                links.list(self)
+            }
             if !lanes[lane.rawValue].held.isEmpty {
                 lanes[lane.rawValue].waiting.prepend(contentsOf: lanes[lane.rawValue].held)
                 lanes[lane.rawValue].held = []
@@ -138,6 +157,7 @@ final class PeerLink {
         }
         guard !batch.isEmpty else { return }
         lanes[lane.rawValue].batchesInFlight += 1
+        if lane == .writes, isLearner { lanes[lane.rawValue].gathersUntil = now + LinkLimits.learnerPauseMilliseconds }
         send(calls, withSpans: spans, over: lane, timeoutMilliseconds: UInt64(timeout)) { [self] result in
             lanes[lane.rawValue].batchesInFlight -= 1
             if !lanes[lane.rawValue].waiting.isEmpty { links.list(self) }
