@@ -1,4 +1,4 @@
-"""Writes pairs of eventual writes through nodes with wrong wall clocks: the later write of each pair must win.
+"""Writes pairs of eventual writes through nodes with wrong wall clocks: their versions must show the right time.
 
 Each pair writes a new key twice, the second time as soon as the first write is acknowledged, through two nodes in every
 order. The clocks of one node of three, and of two of five, are wrong by 100 ms to a year. Every node must name the
@@ -15,7 +15,7 @@ import itertools
 import time
 from typing import NamedTuple
 
-from harness.checks import CheckFailed
+from harness.checks import CheckFailed, wait_until
 from harness.cluster import Cluster
 from harness.node_queries import metric
 
@@ -38,14 +38,6 @@ ROWS = {
 
 def target(key):
     return f"/api/v1/tables/{TABLE}/items/{key}"
-
-
-def until(condition, sentence, seconds=SETTLING_SECONDS):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise CheckFailed(f"after {seconds} s, {sentence}")
-        time.sleep(0.05)
 
 
 class Write(NamedTuple):
@@ -99,12 +91,12 @@ class Skew:
         wrong = {node_id for node_id, offset in offsets.items() if abs(offset) > WARNED_FROM_SECONDS}
         for node in self.cluster.nodes:
             for other, offset in offsets.items():
-                until(lambda node=node, other=other, offset=offset: self.has_measured(node, other, offset),
-                      f"{node.node_id} has not measured that the clock of {other} is off by {offset} s")
-            until(lambda node=node: self.warned_of(node) == wrong,
-                  f"{node.node_id} warns of the clocks of {self.warned_of(node)}, not of {wrong}")
-        until(lambda: self.reported_error() <= SETTLED_ERROR_SECONDS,
-              f"the error of cluster time is still above {SETTLED_ERROR_SECONDS} s")
+                wait_until(lambda node=node, other=other, offset=offset: self.has_measured(node, other, offset),
+                           f"{node.node_id} measures that {other} is off by {offset} s", SETTLING_SECONDS)
+            wait_until(lambda node=node: self.warned_of(node) == wrong,
+                       f"{node.node_id} warns of the clocks of {wrong} and no others", SETTLING_SECONDS)
+        wait_until(lambda: self.reported_error() <= SETTLED_ERROR_SECONDS,
+                   f"the error of cluster time falls to {SETTLED_ERROR_SECONDS} s", SETTLING_SECONDS)
 
     @staticmethod
     def has_measured(node, other, offset):
@@ -132,8 +124,8 @@ class Skew:
         pairs = [(write(first, key, 1), write(second, key, 2)) for key, (first, second) in zip(keys, orders)]
         for key, (first, second) in zip(keys, pairs):
             winner = 1 if first.version > second.version else 2
-            until(lambda key=key, winner=winner: read(connections[0], key) == winner,
-                  f"{key} does not show write {winner}, which has the higher version", ARRIVAL_SECONDS)
+            wait_until(lambda key=key, winner=winner: read(connections[0], key) == winner,
+                       f"{key} shows write {winner}, which has the higher version", ARRIVAL_SECONDS)
         return pairs
 
     def measure(self, name):

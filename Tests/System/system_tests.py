@@ -60,7 +60,7 @@ TESTS = [
           Parameter("NODES", list_of(whole_number(1)), "1,3", "sizes of the clusters")), setup=("faults",)),
     Test("examples", "examples", "the programs in examples/ lose no edit, however many clients there are",
          setup=("examples", "venv"), needs_packages=True),
-    Test("skew", "skew", "eventual writes through nodes with wrong clocks: the later one wins",
+    Test("skew", "skew", "eventual writes through nodes with wrong clocks: their versions show the right time",
          (count("PAIRS", 200, "pairs of writes in each row of the table"),), setup=("faults",)),
     Test("upgrade-test", "upgrade", "nodes change to another build one by one under strong operations; nothing is lost",
          (Parameter("OLD", text, "", "the hedgehogdb of an earlier commit, built by its scripts/build"),
