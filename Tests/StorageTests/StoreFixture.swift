@@ -12,6 +12,8 @@ final class StoreFixture {
     private(set) var store: Store
     private(set) var reports: [CommitReport] = []
     private var unanswered = 0
+    /// False after `reopen` has failed. Closing the store again would end the process and hide that error.
+    private var isOpen = true
     let options: StoreOptions
     /// Whether the store's directory is kept after the test; otherwise it is deleted.
     private let isKept: Bool
@@ -31,7 +33,7 @@ final class StoreFixture {
     }
 
     deinit {
-        store.close()
+        if isOpen { store.close() }
         if !isKept { try? FileManager.default.removeItem(atPath: directory) }
     }
 
@@ -56,11 +58,13 @@ final class StoreFixture {
     /// Closes the store, lets `change` work on its data directory, and opens the store again.
     func reopen(afterChanging change: (_ directory: String) throws -> Void) throws {
         store.close()
+        isOpen = false
         try change(directory)
         let woken = woken
         store = try Store(directory: directory, nodeID: "node-1", options: options) {
             _ = woken.post(true, weight: 1)
         }
+        isOpen = true
         observe()
     }
 
