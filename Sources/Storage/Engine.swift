@@ -149,11 +149,12 @@ final class Engine: Sendable {
 
     /// Closes and reopens the database to clear RocksDB's error state. If opening for writing fails, opens it read-only
     /// so that reads go on, and throws. Compaction is turned off for `damagedFamilies`, the column families with a
-    /// damaged table file. Only the commit thread may call this method.
-    func reopen(damagedFamilies: Set<Family>) throws(StoreOpenError) {
+    /// damaged table file. `makeRoom` is called between closing and opening. Only the commit thread may call this.
+    func reopen(damagedFamilies: Set<Family>, makeRoom: () -> Void) throws(StoreOpenError) {
         lock.lockForWriting()
         defer { lock.unlock() }
         database.take()?.close()
+        makeRoom()
         do throws(StoreOpenError) {
             database = try Self.open(directory, cache, openFiles, .existing, damagedFamilies: damagedFamilies)
         } catch {

@@ -160,6 +160,71 @@ struct FullDiskTests {
         #expect(isCommittedAtLast(put(other.id, "newer", 1), fixture))
     }
 
+    /// Writes a table file into level 0 of the items, with a row of 64 KiB for each of `keys`.
+    private func writeFile(_ keys: [[UInt8]], to database: Database) throws {
+        let batch = WriteBatch()
+        for key in keys { batch.put(database.handle(.items), key: RowKey.item(users.id, key), value: Self.noise) }
+        try database.write(batch, synced: true)
+        try database.flush([.items])
+    }
+
+    /// Waits for a condition that a thread in the background brings about. Fails the test after a minute.
+    private func wait(until holds: () -> Bool) throws {
+        let start = ContinuousClock.now
+        while !holds() {
+            try #require(start.duration(to: .now) < .seconds(60))
+            sched_yield()
+        }
+    }
+
+    @Test("A store opens on a full disk although a compaction has no room, and keeps the space to open once more")
+    func compactionWithoutRoom() throws {
+        let disk = try SmallDisk(mebibytes: 64)
+        var options = StoreFixture.smallOptions
+        options.diskReserveBytes = nil
+        let fixture = try StoreFixture(in: disk.path + "/node", options: options)
+        fixture.submit(users)
+        #expect(fixture.submit(put(users.id, "before", 1)) == .committed)
+        try fixture.reopen(afterChanging: { directory in
+            // RocksDB stops writes until it has merged these files, which needs twice the space that the store holds.
+            try withDatabase(directory) { database in
+                for file in 0..<8 as Range<UInt8> { try writeFile((0..<16).map { [$0, file] }, to: database) }
+            }
+            disk.fillCompletely()
+        })
+        #expect(try fixture.read(users.id, "before") != nil)
+        // The compaction fails, and the store opens its database again. Another program then takes all free space.
+        try wait { fixture.store.gauges.reopens > 0 }
+        try fixture.reopen(afterChanging: { _ in disk.fillCompletely() })
+        #expect(try fixture.read(users.id, "before") != nil)
+        disk.freeSpace()
+        #expect(isCommittedAtLast(put(users.id, "after", 1), fixture))
+    }
+
+    @Test("The check whether a failed database can be opened again gives none of the reserved space to other programs")
+    func probe() {
+        var health = WriteHealth(directory: disk.path, disk: DiskSpaceMonitor(directory: disk.path, reserveBytes: nil))
+        health.holdReserve(unflushedBytes: 0)
+        disk.fillCompletely()
+        health.checkDisk(nowNanoseconds: monotonicNanoseconds()) { true }
+        let shouldReopen = health.shouldReopen(unflushedBytes: 0, nowNanoseconds: 1, isInPlace: true)
+        #expect(shouldReopen && DataDirectory.space(disk.path)?.freeBytes == 0)
+    }
+
+    @Test("A failed database is reopened without the usual delay when much disk space has become free")
+    func moreRoom() throws {
+        var health = WriteHealth(directory: disk.path, disk: DiskSpaceMonitor(directory: disk.path, reserveBytes: 0))
+        func attempt() -> Bool {
+            guard health.shouldReopen(unflushedBytes: 0, nowNanoseconds: 1, isInPlace: true) else { return false }
+            health.makeRoomToReopen()
+            return true
+        }
+        try disk.fill(leaving: 2 << 20)
+        #expect([attempt(), attempt()] == [true, false])
+        disk.freeSpace()
+        #expect([attempt(), attempt()] == [true, false])
+    }
+
     @Test("When the disk fills while hints are stored, the totals match the stored hints", arguments: [2, 20, 40])
     func failingHints(freeMebibytes: Int) throws {
         let fixture = try fixture(reserveBytes: 0)

@@ -67,6 +67,7 @@ final class Committer {
     /// accepts writes, or why it refuses them.
     func checkDisk() -> StoreState {
         health.checkDisk(nowNanoseconds: monotonicNanoseconds()) { true }
+        health.resumeCompactions(of: Self.require(engine.commitThreadDatabase))
         publishGauges()
         return health.takeStateChange() ?? .writable
     }
@@ -218,9 +219,11 @@ extension Committer {
     }
 
     /// Whether a compaction is running, which will perhaps free space on the full disk, so that waiting for it makes
-    /// sense.
+    /// sense. A database that could not be reopened for writing reports compactions as pending, but begins none.
     private var mayGainRoom: Bool {
-        guard let database = engine.commitThreadDatabase, database.backgroundErrors == 0 else { return false }
+        guard health.fault == nil, let database = engine.commitThreadDatabase, database.backgroundErrors == 0 else {
+            return false
+        }
         return compactions.isUnderWay || database.isCompacting
     }
 
@@ -448,7 +451,7 @@ extension Committer {
         endCopy()
         do throws(StoreOpenError) {
             uncompactedFamilies = damagedFamilies.all
-            try engine.reopen(damagedFamilies: uncompactedFamilies)
+            try engine.reopen(damagedFamilies: uncompactedFamilies) { health.makeRoomToReopen() }
             let loaded = try LoadedState(
                 reading: Self.require(engine.commitThreadDatabase), directory: engine.directory,
                 partitions: options.partitions)
@@ -475,6 +478,7 @@ extension Committer {
         harmlessErrors = 0
         logs.reset()
         health.clearFault()
+        health.resumeCompactions(of: Self.require(engine.commitThreadDatabase))
     }
 
     private func publishGauges() {

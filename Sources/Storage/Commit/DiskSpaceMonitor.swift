@@ -78,14 +78,24 @@ struct DiskSpaceMonitor {
     /// Creates placeholder files that occupy up to half of the disk space reserved for deletes and compactions, so that
     /// other programs cannot take it. New files are created only if room remains for RocksDB's next flush. Existing
     /// files are kept even if that room is missing. [Otherwise: another program slowly fills the disk, and gets the
-    /// space of each placeholder file that is deleted.]
-    mutating func holdReserve(unflushedBytes: UInt64) {
-        let wanted = min(reserveBytes / 2, StorageLimits.heldReserveBytes)
+    /// space of each placeholder file that is deleted.] No files are created beyond the number `files`.
+    mutating func holdReserve(files: UInt64, unflushedBytes: UInt64) {
+        readSpace()
+        let fileBytes = min(reserveBytes / 2, StorageLimits.heldReserveBytes) / StorageLimits.filesToReopen
         let needed = Self.flushBytes(unflushedBytes)
         let possible = availableBytes > needed ? availableBytes - needed : 0
-        reserve.hold(
-            max(reserve.heldBytes, min(wanted, possible)), fileBytes: max(1, wanted / StorageLimits.filesToReopen))
+        reserve.hold(max(reserve.heldBytes, min(files * fileBytes, possible)), fileBytes: max(1, fileBytes))
         readSpace()
+    }
+
+    /// Whether a new file can be written in the data directory. One placeholder file makes room for it, and is created
+    /// again at once.
+    mutating func takesFiles() -> Bool {
+        let held = reserve.heldBytes
+        let fileBytes = max(1, held / max(1, reserve.heldFiles))
+        reserve.hold(held - min(held, fileBytes), fileBytes: fileBytes)
+        defer { reserve.hold(held, fileBytes: fileBytes) }
+        return DataDirectory.takesFiles(directory)
     }
 
     /// Frees disk space for deletes and compactions by removing three quarters of the placeholder files that reserve
@@ -108,7 +118,7 @@ struct DiskSpaceMonitor {
     }
 
     /// Asks the file system for the free disk space, and begins to count anew how many bytes were written since then.
-    private mutating func readSpace() {
+    mutating func readSpace() {
         space = DataDirectory.space(directory)
         bytesSinceRefresh = 0
     }

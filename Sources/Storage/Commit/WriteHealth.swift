@@ -16,6 +16,9 @@ struct WriteHealth {
     /// Whether the data directory existed, was writable and had free space at the last check. When this changes to
     /// true, the store tries at once to reopen a failed database, without the usual delay between attempts.
     private var hadChance = true
+    /// The disk space that the store could use at its last attempt to reopen the database. When that has doubled, it
+    /// does not wait for the next attempt either.
+    private var roomAtAttemptBytes = UInt64.max
     private var reportedState = StoreState.writable
 
     /// Begins to watch whether the database in `directory`, which has just been opened, can be written to.
@@ -83,15 +86,16 @@ extension WriteHealth {
     mutating func reopenSoon() { reopening.reset() }
 
     /// Whether to reopen the failed database now. The file system must accept a new file and have room for
-    /// `unflushedBytes`, which RocksDB flushes to SST files when it opens. To make room, this method deletes the files
-    /// that the store keeps only to reserve disk space.
+    /// `unflushedBytes`, which RocksDB flushes to SST files when it opens. The space of the files that the store keeps
+    /// only to reserve it counts as free.
     mutating func shouldReopen(unflushedBytes: UInt64, nowNanoseconds: UInt64, isInPlace: Bool) -> Bool {
-        var hasChance =
+        disk.readSpace()
+        if disk.availableBytes / 2 > roomAtAttemptBytes { reopening.reset() }
+        // The test with a new file releases some reserved space for a moment, so it is not repeated without need.
+        let isWaiting = hadChance && !reopening.isDue(nowNanoseconds: nowNanoseconds)
+        let hasChance =
             isInPlace && disk.space?.isReadOnly != true && disk.hasRoomToOpen(unflushedBytes: unflushedBytes)
-        if hasChance {
-            disk.releaseWholeReserve()
-            hasChance = DataDirectory.takesFiles(directory)
-        }
+            && (isWaiting || disk.takesFiles())
         // If the obstacle to reopening the database, such as a full disk, has just disappeared, the retry backoff is
         // reset so that the next attempt starts at once.
         if hasChance, !hadChance { reopening.reset() }
@@ -111,7 +115,27 @@ extension WriteHealth {
 
     mutating func countWritten(bytes: Int) { disk.countWritten(bytes: bytes) }
 
-    mutating func holdReserve(unflushedBytes: UInt64) { disk.holdReserve(unflushedBytes: unflushedBytes) }
+    mutating func holdReserve(unflushedBytes: UInt64) {
+        disk.holdReserve(files: StorageLimits.filesToReopen, unflushedBytes: unflushedBytes)
+    }
 
     mutating func releaseReserve() { disk.releaseReserve() }
+
+    /// Gives all reserved disk space to the opening of the database. Called when the failed database has been closed.
+    mutating func makeRoomToReopen() {
+        disk.releaseWholeReserve()
+        roomAtAttemptBytes = disk.availableBytes
+    }
+
+    /// Reserves the disk space for the next opening of `database`, which has just been opened, and then lets RocksDB
+    /// compact it. [Otherwise: a compaction fails on the full disk, or another program takes its space, and no room is
+    /// left to open the database again.]
+    mutating func resumeCompactions(of database: Database) {
+        disk.holdReserve(files: StorageLimits.filesKeptToReopen, unflushedBytes: database.unflushedBytes)
+        do throws(RocksFailure) {
+            try database.resumeCompactions()
+        } catch {
+            fail(error)
+        }
+    }
 }

@@ -42,10 +42,16 @@ final class Database {
     private let writeSynced: OpaquePointer
     private let writeUnsynced: OpaquePointer
     private var isOpen = true
+    /// Whether RocksDB compacts nothing, because the database was opened on a nearly full disk and `resumeCompactions`
+    /// has not been called yet.
+    private var areCompactionsPaused: Bool
 
     /// Opens the database in `directory`. Replays its log, which takes about a second for every 64 MiB. If `log` is
     /// `.untilDamage`, the rows after a damaged place of the log are dropped; otherwise a damaged log fails the
     /// opening.
+    ///
+    /// On a nearly full disk, RocksDB compacts nothing until `resumeCompactions` is called. [Otherwise: it begins a
+    /// compaction at once, which uses up the free space, and the first write fails. The store then cannot be opened.]
     init(
         directory: String, cache: BlockCache, openFiles: Int, mode: Mode = .create, log: LogReplay = .complete,
         damagedFamilies: Set<Family> = []
@@ -56,10 +62,11 @@ final class Database {
         sizes = DatabaseSizes(directory: directory)
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
+        areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
         var families: [FamilyOptions] = []
         for family in Family.allCases {
-            families.append(FamilyOptions(
-                family, cache: cache.pointer, sizes: sizes, isCompacted: !damagedFamilies.contains(family)))
+            let isCompacted = !areCompactionsPaused && !damagedFamilies.contains(family)
+            families.append(FamilyOptions(family, cache: cache.pointer, sizes: sizes, isCompacted: isCompacted))
         }
         // To open a database for writing, RocksDB must be given all of its column families.
         let copies = mode == .readOnly ? [] : names.unfinishedCopies
@@ -185,6 +192,20 @@ final class Database {
         let options = rocksdb_flushoptions_create()
         defer { rocksdb_flushoptions_destroy(options) }
         try rocks { rocksdb_flush_cf(pointer, options, family, $0) }
+    }
+
+    /// Lets RocksDB compact by itself, if the database was opened on a nearly full disk. Column families with a damaged
+    /// file are left out. Only the thread that writes to the database may call this method.
+    func resumeCompactions() throws(RocksFailure) {
+        guard areCompactionsPaused else { return }
+        areCompactionsPaused = false
+        for family in Family.allCases where !damagedFamilies.contains(family) {
+            try rocks { error in
+                "disable_auto_compactions".withCString { key in
+                    "false".withCString { rocksdb_set_options_cf(pointer, handle(family), 1, [key], [$0], error) }
+                }
+            }
+        }
     }
 
     /// Begins to merge the table files in the background, which frees the space of replaced and deleted rows. Returns
