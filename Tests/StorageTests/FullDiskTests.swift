@@ -177,6 +177,21 @@ struct FullDiskTests {
         }
     }
 
+    @Test("On a small disk, many files that overlap with one file of the next level are merged in steps that fit")
+    func smallSteps() throws {
+        let disk = try SmallDisk(mebibytes: 24)
+        try withDatabase(disk.path) { database in
+            // A database on a small disk compacts nothing by itself until it is told to.
+            for _ in 1...2 { try writeFile([[0], [255]], to: database) }
+            #expect(try !database.beginCompaction() && database.countFiles(of: .items, atLevel: 0) == 0)
+            for file in 1...40 as ClosedRange<UInt8> { try writeFile([[file, 0], [file, 1]], to: database) }
+            try disk.fill(leaving: 2 << 20)
+            try database.resumeCompactions()
+            try wait { database.countFiles(of: .items, atLevel: 0) < 4 || database.backgroundErrors > 0 }
+            #expect(database.backgroundErrors == 0)
+        }
+    }
+
     @Test("A store opens on a full disk although a compaction has no room, and keeps the space to open once more")
     func compactionWithoutRoom() throws {
         let disk = try SmallDisk(mebibytes: 64)

@@ -61,6 +61,9 @@ final class FamilyOptions {
     /// the family has a damaged SST file, because the compactions would fail.
     init(_ family: Family, cache: OpaquePointer, sizes: DatabaseSizes, isCompacted: Bool = true) {
         pointer = rocksdb_options_create()
+        // RocksDB 7.8 adds files to a compaction beyond `max_compaction_bytes` unless this option is off, and the
+        // compaction then does not fit on a small disk that is full. Older versions keep the limit without the option.
+        if sizes.isSmall { _ = Self.set("ignore_max_compaction_bytes_for_input=false", in: pointer) }
         Self.setMemtable(of: family, in: pointer)
         rocksdb_options_set_disable_auto_compactions(pointer, isCompacted ? 0 : 1)
         table = rocksdb_block_based_options_create()
@@ -99,16 +102,19 @@ final class FamilyOptions {
     }
 
     /// Chooses the memtable of a column family. That of the index sorts its rows only when they are read or flushed.
-    /// The option is set as text, because RocksDB's C interface has no function for it.
     private static func setMemtable(of family: Family, in pointer: OpaquePointer?) {
-        let defaults = rocksdb_options_create()
-        defer { rocksdb_options_destroy(defaults) }
         let name: UnsafePointer<CChar> =
             family == .index ? hedgehog_deferred_memtable_name() : hedgehog_bytewise_memtable_name()
         let option = "memtable_factory=" + String(cString: name)
-        var error: UnsafeMutablePointer<CChar>?
-        rocksdb_get_options_from_string(defaults, option, pointer, &error)
-        precondition(error == nil, "RocksDB does not know the option \(option)")
+        let isKnown = set(option, in: pointer)
+        precondition(isKnown, "RocksDB does not know the option \(option)")
+    }
+
+    /// Sets an option as text, for which RocksDB's C interface has no function. Returns false if it is unknown.
+    private static func set(_ option: String, in pointer: OpaquePointer?) -> Bool {
+        let earlier = rocksdb_options_create_copy(pointer)
+        defer { rocksdb_options_destroy(earlier) }
+        return (try? rocks { rocksdb_get_options_from_string(earlier, option, pointer, $0) }) != nil
     }
 
     deinit {
