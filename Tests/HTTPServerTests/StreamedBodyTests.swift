@@ -59,14 +59,15 @@ private let post = "POST /parts HTTP/1.1\nHost: h\n"
 
     @Test("A body that the client cuts, encodes wrongly or sends too slowly is reported as incomplete")
     func failures() {
-        var limits = HTTPServerLimits.quick
-        limits.requestMilliseconds = 100
-        let server = TestServer(limits: limits)
         for (rest, end) in [
             ("Content-Length: 9\n\nabc", "the connection ended before the body was complete\n"),
             ("Transfer-Encoding: chunked\n\n3\nabc\nx\n", "hexadecimal digits\n"),
             ("Content-Length: 9\n\nabc", "bytes per second required, over 100 ms\n"),
         ] {
+            var limits = HTTPServerLimits.quick
+            if end.hasPrefix("bytes per second") { limits.requestMilliseconds = 100 }
+            let server = TestServer(limits: limits)
+            defer { withExtendedLifetime(server) {} }
             let client = TestClient(port: server.port)
             client.send(wire(post + rest))
             if end.hasPrefix("the connection") { client.finishSending() }

@@ -42,6 +42,7 @@ import Testing
         let before = Self.pagesRead(client)
         do {
             let gone = node.client()
+            gone.cork()
             gone.send(TestClient.request("GET", "\(Self.path)?limit=1"))
         }
         while Self.pagesRead(client) == before {}

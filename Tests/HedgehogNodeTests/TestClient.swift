@@ -46,6 +46,14 @@ final class TestClient {
         }
     }
 
+    /// Holds back what is sent next for up to 200 ms, so that it arrives together with the end of the connection.
+    func cork() {
+        #if os(Linux)
+        var on: Int32 = 1
+        setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_CORK, &on, socklen_t(MemoryLayout<Int32>.size))
+        #endif
+    }
+
     /// Waits until the first bytes of the node's answer have arrived.
     func awaitBytes() {
         if position == received.count { _ = fill() }

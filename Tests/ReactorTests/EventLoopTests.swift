@@ -23,7 +23,13 @@ import Testing
         var iterations: [LoopIteration] = []
         loop.addIterationHook { iterations.append($0) }
         let timer = Timer(loop: loop)
-        timer.start(afterMilliseconds: 30) {
+        let hasSlept = { iterations.contains { $0.idleNanoseconds >= 25_000_000 } }
+        var rounds = 0
+        timer.start(afterMilliseconds: 30, repeatMilliseconds: 30) {
+            // A sleep is shorter if the thread had to wait for a processor before it.
+            rounds += 1
+            guard hasSlept() || rounds == 20 else { return }
+            timer.stop()
             let start = EventLoop.monotonicNanoseconds()
             while EventLoop.monotonicNanoseconds() - start < 20_000_000 {}
             loop.enqueue { timer.close() }
@@ -31,7 +37,7 @@ import Testing
         loop.run()
         #expect(iterations.map(\.number) == Array(1...UInt64(iterations.count)))
         #expect(iterations.reduce(0) { $0 + $1.busyNanoseconds } >= 20_000_000)
-        #expect(iterations.reduce(0) { $0 + $1.idleNanoseconds } >= 25_000_000)
+        #expect(hasSlept())
     }
 
     @Test("Stop ends run while handles are open, and close closes them")
