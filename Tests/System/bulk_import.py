@@ -4,6 +4,7 @@
     and the memory of the node does not grow with the length of the body.
   - Batches of 100 puts are at least 5 times faster than single puts over one connection.
   - An import that is cut half way does not count as complete. After it is repeated, the table has exactly ITEMS items.
+  - An import of short lines keeps its limit of items in flight, and so outlasts a disk that stalls for four seconds.
   - A node is killed in the middle of an import with hedgehogctl; the import waits for the others or goes on, and
     in the end the table has exactly ITEMS items.
   - An import with hedgehogctl that is interrupted says where to go on, and is complete after that. It shows a bar
@@ -13,6 +14,7 @@
   - An export has the same items, and an import of it changes nothing. An interrupted export can be resumed.
 """
 
+import gzip
 import json
 import os
 import pty
@@ -27,12 +29,15 @@ from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node import CONTROL
-from harness.node_queries import ask_json, item_target
+from harness.node_queries import ask_json, item_target, metric
 
 FILL = "x" * 175  # makes items of 200 bytes
 # The test fails if a node's memory grows by more than this many MiB during the second half of an import. Some growth is
 # expected, because the node's caches are still filling.
 GROWTH_MEBIBYTES = 64
+# An import has fewer than 1,536 items in flight and then begins at most 1,024 more. Each short one counts 1 KiB and a
+# few bytes for admission.
+IN_FLIGHT_BYTES = (1536 + 1024) * 1040
 
 
 def key_of(number):
@@ -74,6 +79,7 @@ class BulkImport:
         self._compare_speeds()
         self._compare_batches()
         self._cut_import()
+        self._import_with_a_stalled_disk()
         self._import_with_a_killed_node()
         self._resume()
         self._refuse_lines()
@@ -165,6 +171,35 @@ class BulkImport:
         totals, _ = self.post_import("cut")
         self.checks.expect(totals["complete"] and self.count("cut") == self.items,
                            f"the repeated import has saved exactly {self.items} items: {totals}")
+
+    def _import_with_a_stalled_disk(self):
+        """The disk stalls until the fourth line of the answer, which is after four seconds if no line fails. A write
+        that waits for room at its replicas is refused after three seconds with these timeouts."""
+        library, switch, path = (os.path.join(self.folder, name) for name in ("stalling.so", "stalled", "short.gz"))
+        source = os.path.join(os.path.dirname(__file__), "faults/stalling_sync.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        with gzip.open(path, "wt", encoding="ascii") as file:
+            file.writelines(f'{{"key":"{number}","item":{{}}}}\n' for number in range(20000))
+        cluster = Cluster(os.path.join(self.folder, "stalling"), count=1,
+                          flags=["--operation-timeout-ms", "6000", "--replica-timeout-ms", "3000"],
+                          prefix=["env", f"LD_PRELOAD={library}", f"STALL_SYNCS_WHILE={switch}"])
+        self.test.at_end(cluster.end)
+        cluster.start_all()
+        cluster.make_table("short")
+        node = cluster.node(1)
+        os.mkdir(switch)
+        with subprocess.Popen(["curl", "-sSN", "-T", path, "-X", "POST", "-H", "Content-Encoding: gzip",
+                               f"{node.url}/api/v1/tables/short/import"], stdout=subprocess.PIPE) as curl:
+            lines = [curl.stdout.readline()]
+            held = (metric(node, "hedgehog_replica_window_bytes")
+                    + metric(node, "hedgehog_coordinator_waiting_write_bytes"))
+            lines += [curl.stdout.readline() for _ in range(3)]
+            os.rmdir(switch)
+            lines += curl.stdout
+        self.checks.expect(0 < held <= IN_FLIGHT_BYTES, f"an import of short lines has {held:.0f} bytes in flight")
+        totals = json.loads(lines[-1])
+        self.checks.expect(totals == {"complete": True, "lines": 20000, "saved": 20000, "failed": 0},
+                           f"an import outlasts a stall of the disk: {totals}")
 
     def _import_with_a_killed_node(self):
         process = self.control("import", "users", "--consistency", "strong", stdin=subprocess.PIPE)

@@ -21,6 +21,9 @@ final class ImportRun {
         /// and takes only a small part of the room in the replicas' queues.
         static let running = 1536
         static let runningBytes = 4 << 20
+        /// The most items that an import begins to save at once. A part of the body holds many more if its lines are
+        /// short or compressed. [Otherwise: they exceed the replicas' windows, and are refused when a disk stalls.]
+        static let batchRows = 1024
         static let progressMilliseconds: UInt64 = 1_000
         /// How long an import waits before it tries again to use a worker thread, when too many jobs wait for one.
         static let retryMilliseconds: UInt64 = 20
@@ -50,8 +53,8 @@ final class ImportRun {
     /// Whether a worker thread is reading rows from a part of the import's body now. Until it has finished, no further
     /// part is read.
     private var isReading = false
-    /// Rows that were parsed from the import's request body and wait to be written to the table. A row waits while an
-    /// earlier row with the same key is being written, so that the last one wins.
+    /// Rows that were parsed from the import's request body and wait to be written to the table. A row waits while too
+    /// many are being written, or an earlier row with the same key, so that the last one wins.
     private var rows: ArraySlice<ImportReader.Row> = []
     /// The keys that the import is writing now. A later row with one of these keys waits until that write ends, so that
     /// the last row wins.
@@ -116,14 +119,16 @@ final class ImportRun {
     private func proceed() {
         guard exchange.isOpen, !isReading else { return }
         if obstacle == nil {
-            saveRows()
-            guard rows.isEmpty, running.count < Limits.running, runningBytes < Limits.runningBytes else { return }
+            while hasRoom, let next = rows.first, !running.contains(next.key) { saveRows() }
+            guard rows.isEmpty, hasRoom else { return }
             let isPartDue = arrived.count >= Limits.partBytes || running.isEmpty && !arrived.isEmpty
             if isPartDue || hasMoreLines || hasWholeBody && !hasReadEnd { return readRows() }
             if !hasWholeBody { return resumeBody() }
         }
         if running.isEmpty { end() }
     }
+
+    private var hasRoom: Bool { running.count < Limits.running && runningBytes < Limits.runningBytes }
 
     private func resumeBody() {
         guard isBodyPaused else { return }
@@ -166,12 +171,11 @@ final class ImportRun {
     /// Begins to save the next rows of an import together. Stops before the first row whose key is being saved already.
     private func saveRows() {
         var batch: [ImportReader.Row] = []
-        while let row = rows.first, running.insert(row.key).inserted {
+        while batch.count < Limits.batchRows, let row = rows.first, running.insert(row.key).inserted {
             runningBytes += row.value.count
             batch.append(row)
             rows.removeFirst()
         }
-        guard !batch.isEmpty else { return }
         let began = EventLoop.monotonicNanoseconds()
         // The trace of an import has a single span: one for each item would be too many.
         api.node.member.put(
