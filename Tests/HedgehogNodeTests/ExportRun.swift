@@ -46,8 +46,8 @@ final class ExportRun {
         tracing = Tracing(
             configuration.tracing, nodeID: "node-1", loop: loop, workers: WorkQueue(loop: loop), log: log,
             registry: registry)
-        loop.addIterationHook { [unowned self] _ in
-            if isAwaited?() == true { loop.stop() }
+        loop.addIterationHook { [weak self] _ in
+            if let self, isAwaited?() == true { loop.stop() }
         }
     }
 
@@ -72,9 +72,9 @@ final class ExportRun {
     func run(_ what: String, location: SourceLocation = #_sourceLocation, until holds: @escaping () -> Bool) {
         var isLate = false
         let timeout = Timer(loop: loop)
-        timeout.start(afterMilliseconds: 10_000) {
+        timeout.start(afterMilliseconds: 10_000) { [loop] in
             isLate = true
-            self.loop.stop()
+            loop.stop()
         }
         isAwaited = holds
         loop.run()
