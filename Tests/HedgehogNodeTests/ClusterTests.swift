@@ -65,7 +65,7 @@ import Testing
 
     @Test("With one of three nodes stopped everything is served; with two stopped, only eventual operations")
     func stops() throws {
-        let cluster = try TestCluster(of: 3, [.operationTimeout: "2000", .replicaTimeout: "500"])
+        let cluster = try TestCluster(of: 3, [.operationTimeout: "2000"])
         cluster.client(0).makeTable("t")
         let path = "/api/v1/tables/t/items/k"
         #expect(cluster.client(0).put(path + "?consistency=strong", #"{"n":1}"#)?.status == 200)
@@ -204,7 +204,7 @@ import Testing
 
     @Test("Without any replica of a partition, a scan and a count fail and name the partition")
     func lostPartition() throws {
-        let cluster = try TestCluster(of: 3, [.replicas: "1", .operationTimeout: "2000", .replicaTimeout: "500"])
+        let cluster = try TestCluster(of: 3, [.replicas: "1", .operationTimeout: "2000"])
         cluster.client(0).makeTable("t")
         cluster.stop(2)
         for path in ["/api/v1/tables/t/items", "/api/v1/tables/t/count"] {

@@ -13,7 +13,7 @@ import Testing
     /// `scrubRate` of 0 the nodes find the damage only when a client reads a damaged row.
     private func damagedCluster(of nodes: Int = 3, scrubRate: String = "0") throws -> TestCluster {
         let cluster = try TestCluster(of: nodes, [
-            .operationTimeout: "2000", .replicaTimeout: "500", .antiEntropyInterval: "200", .scrubRate: scrubRate,
+            .operationTimeout: "2000", .antiEntropyInterval: "200", .scrubRate: scrubRate,
         ])
         cluster.client(0).makeTable("t")
         for number in Self.keys {

@@ -5,7 +5,7 @@ import Testing
 @Suite struct MissingMemberTests {
     @Test("A quorum error names every member that is missing, as long as it is missing")
     func deadMembers() throws {
-        let cluster = try TestCluster(of: 3, [.operationTimeout: "2000", .replicaTimeout: "500"])
+        let cluster = try TestCluster(of: 3, [.operationTimeout: "2000"])
         let client = cluster.client(0)
         client.makeTable("t")
         let item = "/api/v1/tables/t/items/k?consistency=strong"
@@ -34,7 +34,7 @@ import Testing
 
     @Test("A scan names the members without which a partition has no replica")
     func scan() throws {
-        let cluster = try TestCluster(of: 3, [.replicas: "1", .operationTimeout: "2000", .replicaTimeout: "500"])
+        let cluster = try TestCluster(of: 3, [.replicas: "1", .operationTimeout: "2000"])
         let client = cluster.client(0)
         client.makeTable("t")
         cluster.stop(1)

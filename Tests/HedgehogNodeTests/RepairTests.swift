@@ -6,9 +6,9 @@ import Testing
 
 /// Tests of clusters that lose a node or its disk: what the nodes report until all replicas are in sync again.
 @Suite(.serialized) struct RepairTests {
-    /// Short timeouts, so that the tests do not wait long for stopped nodes.
+    /// A short timeout, so that the tests do not wait long for stopped nodes.
     private static let settings: [Setting: String] = [
-        .operationTimeout: "2000", .replicaTimeout: "500", .antiEntropyInterval: "200",
+        .operationTimeout: "2000", .antiEntropyInterval: "200",
     ]
 
     private func cluster(_ settings: [Setting: String] = [:]) throws -> TestCluster {

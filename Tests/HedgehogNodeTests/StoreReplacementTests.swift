@@ -11,7 +11,7 @@ import Testing
     /// when a peer returns.
     private func cluster(of nodes: Int, _ settings: [Setting: String] = [:]) throws -> TestCluster {
         let cluster = try TestCluster(of: nodes, settings.merging([
-            .operationTimeout: "2000", .replicaTimeout: "500", .antiEntropyInterval: "3600000", .scrubRate: "0",
+            .operationTimeout: "2000", .antiEntropyInterval: "3600000", .scrubRate: "0",
         ]) { given, _ in given })
         cluster.client(0).makeTable("t")
         return cluster
