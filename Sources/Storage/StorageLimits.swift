@@ -9,9 +9,10 @@ enum StorageLimits {
     /// addition to the write's keys and values.
     static let operationOverheadBytes = 128
     /// RocksDB compacts a table file soon if many of its rows are deletions: at least `deletionsPerWindow` among
-    /// `deletionWindowRows` successive rows.
-    static let deletionWindowRows = 4_096
-    static let deletionsPerWindow = 1_024
+    /// `deletionWindowRows` successive rows. Such a compaction may rewrite a whole level, so it must remove many rows.
+    /// [Otherwise: while a node removes partitions, every flush causes one, and the compactions never rest.]
+    static let deletionWindowRows = 1 << 20
+    static let deletionsPerWindow = 1 << 18
     /// The most tombstones or hints that a caller may ask the store to remove at once. It limits the size of a RocksDB
     /// write batch.
     static let rowsPerCommand = 65_536
