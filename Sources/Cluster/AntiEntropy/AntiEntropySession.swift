@@ -401,8 +401,7 @@ extension AntiEntropySession {
     private func yieldToClients(afterPageSince began: UInt64) {
         guard yieldsToClients else { return }
         let now = clock.monotonicMilliseconds
-        let pause = min((now - began) * ChangeLimits.busyPausesPerPage, ChangeLimits.longestBusyPauseMilliseconds)
-        pausedUntil = max(pausedUntil, now + pause)
+        pausedUntil = max(pausedUntil, now + ChangeLimits.busyPauseMilliseconds(afterWorkOf: now - began))
     }
 
     /// Requests the next pages. A stream that has begun goes first, so that a restart finds few partitions half copied.

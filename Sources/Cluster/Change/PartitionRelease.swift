@@ -19,6 +19,8 @@ final class PartitionRelease {
     private var partition: PartitionID?
     private var removedRows = 0
     private var rowsSincePause = 0
+    /// When the removal last went on after a pause, in milliseconds of the monotonic clock.
+    private var resumedAt: UInt64 = 0
     private var nextAt: UInt64
     /// Whether the store is listing or deleting rows to clean up a partition that has moved to other nodes. Meanwhile
     /// this node must not copy partitions from other members: if the partition has moved back, copied rows could be
@@ -45,6 +47,7 @@ final class PartitionRelease {
 
     func tick() {
         guard clock.monotonicMilliseconds >= nextAt, !isWorking else { return }
+        resumedAt = clock.monotonicMilliseconds
         advance()
     }
 
@@ -85,7 +88,15 @@ final class PartitionRelease {
         removeRows(of: KeyPlace(partition: partition, leaf: UInt8(leaf)))
     }
 
-    private func pause(_ milliseconds: UInt64) { nextAt = clock.monotonicMilliseconds + milliseconds }
+    /// Never shortens a wait: the members may have changed while the store was working.
+    private func pause(_ milliseconds: UInt64) { nextAt = max(nextAt, clock.monotonicMilliseconds + milliseconds) }
+
+    /// Pauses the longer, the longer the last rows took. [Otherwise: all members remove rows at the same time and at
+    /// nearly the same speed, however little time they have to spare, and the clients' requests queue up.]
+    private func yieldToClients() {
+        let milliseconds = ChangeLimits.busyPauseMilliseconds(afterWorkOf: clock.monotonicMilliseconds - resumedAt)
+        pause(max(milliseconds, ChangeLimits.shortestReleasePauseMilliseconds))
+    }
 
     /// The next partition to delete from the local disk, or nil if there is none. This node is no longer a replica of
     /// that partition, but still stores rows or metadata for it.
@@ -127,7 +138,7 @@ final class PartitionRelease {
             rowsSincePause += max(rows.count, ChangeLimits.leastRowsPerRelease)
             if rowsSincePause >= ChangeLimits.rowsReleasedAtOnce {
                 rowsSincePause = 0
-                if isBusy() { return pause(ChangeLimits.releasePauseMilliseconds) }
+                if isBusy() { return yieldToClients() }
             }
             if self.partition != nil { advance() }
         }

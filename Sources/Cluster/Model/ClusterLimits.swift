@@ -44,22 +44,22 @@ enum ChangeLimits {
     /// The burst allowance of the rate limit for copying partitions during a membership change. A node that has stayed
     /// below the limit may save up at most this many milliseconds' worth of bytes.
     static let copyBurstMilliseconds: UInt64 = 100
-    /// While clients are served, a node that has copied a page of rows pauses this many times as long as the page took.
-    /// The pause is limited, so that one stall of a disk does not stop the copying for long.
-    static let busyPausesPerPage: UInt64 = 3
-    static let longestBusyPauseMilliseconds: UInt64 = 500
     /// After a change of the members, a node removes the rows of partitions that it no longer holds. When it finds
     /// none, it looks again after this delay, because a late write may have stored one.
     static let releaseIntervalMilliseconds: UInt64 = 10_000
     /// A node deletes the rows of a partition that has moved to other nodes in batches of at most this many rows. If
-    /// the node is busy with client requests, it pauses for this many milliseconds whenever it has deleted that many.
+    /// the node is busy with client requests, it pauses whenever it has deleted that many, for at least this long.
     static let rowsReleasedAtOnce = 256
-    static let releasePauseMilliseconds: UInt64 = 50
+    static let shortestReleasePauseMilliseconds: UInt64 = 50
     /// A smaller batch counts as this many rows toward that pause, because every batch syncs the disk.
     static let leastRowsPerRelease = 16
     /// The pause before this node tries again to continue a change of the members that was held up, for example by a
     /// member that did not answer.
     static let againMilliseconds: UInt64 = 250
+
+    /// Returns how long a node that serves clients pauses after it has copied or removed a batch of rows: three times
+    /// as long as the batch took. The pause is limited, so that one stall of a disk does not stop the work for long.
+    static func busyPauseMilliseconds(afterWorkOf milliseconds: UInt64) -> UInt64 { min(3 * milliseconds, 500) }
 }
 
 /// Delays and limits that apply when a node coordinates a client's request across the replicas.
