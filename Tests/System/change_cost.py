@@ -1,7 +1,7 @@
 """Measures what it costs to add a node to a cluster with ITEMS items while clients write at a constant RATE.
 
-First a fourth node joins. Then a fifth one joins, and is killed with kill -9 and started again when it has copied half
-of its partitions. The test fails if
+First a fourth node joins, and the others begin to remove the rows that have moved to it. Then a fifth one joins, and is
+killed with kill -9 and started again when it has copied half of its partitions. The test fails if
   - the fourth node receives more than BYTES_FACTOR times the bytes of the keys and items that move to it;
   - p99 of the writes while it joins is more than P99_FACTOR times the p99 before (medians of 3 windows);
   - the fifth node receives over 5 % more for each byte that moves than the fourth;
@@ -28,6 +28,7 @@ TABLE, LOAD_TABLE = "users", "load"
 ITEM = {"fill": "x" * 189}  # 200 bytes
 REPLICAS = 3
 QUIET_SECONDS = 15
+RELEASE_SECONDS = 90
 LONGEST_SECONDS = 1800
 TIMEOUT_SECONDS = 5
 REPEATED_SHARE = 0.05
@@ -56,6 +57,7 @@ class ChangeCost:
         self.load.start()
         try:
             usual = self._add_fourth()
+            self._watch_release()
             self._add_fifth(usual)
         finally:
             self.load.stop()
@@ -95,6 +97,14 @@ class ChangeCost:
         self._expect_at_most(during / before, self.values.p99_factor, (
             f"p99 was {during:.1f} ms meanwhile and {before:.1f} ms before: {during / before:.2f} times"))
         return ratio
+
+    def _watch_release(self):
+        """Goes on writing while the first members remove rows, for long enough that RocksDB flushes the deletions."""
+        began = time.monotonic()
+        time.sleep(RELEASE_SECONDS)
+        rows = sum(metric(node, "hedgehog_released_rows_total") for node in self.cluster.nodes)
+        parts = ", ".join(f"{p99:.0f}" for p99 in self.load.windows(began, time.monotonic(), count=6))
+        self.test.say(f"  {rows:.0f} rows were removed in {RELEASE_SECONDS} s; p99 in ms in six parts: {parts}")
 
     def _add_fifth(self, usual_ratio):
         node, written = self._begin_adding()
