@@ -13,3 +13,5 @@ func monotonicNanoseconds() -> UInt64 {
 }
 
 func sleepThread(milliseconds: UInt32) { usleep(milliseconds * 1_000) }
+
+func sleepThread(nanoseconds: UInt64) { usleep(UInt32(clamping: nanoseconds / 1_000)) }

@@ -77,6 +77,14 @@ enum StorageLimits {
     /// How much higher the nice value of flushes and compactions is. With 5, they get a quarter of a core that one
     /// other thread keeps busy.
     static let backgroundNiceness: Int32 = 5
+    /// How many times as long a compaction takes because of its pauses, while no further files wait for it.
+    static let greatestCompactionSlowdown: UInt64 = 16
+    /// How long a decision to slow compactions down stays in effect. The commit thread renews it with each tick.
+    static let compactionSlowdownNanoseconds: UInt64 = 1_000_000_000
+    /// How long a slowed compaction works between two pauses.
+    static let compactionStepNanoseconds: UInt64 = 500_000
+    /// A longer step counts as this long, because the thread has probably waited for the disk or for a core.
+    static let longestCompactionStepNanoseconds: UInt64 = 2_000_000
     static let manifestFileBytes = 4 << 20
     static let bytesPerSync: UInt64 = 1 << 20
     /// RocksDB's least verbose log level, `InfoLogLevel::HEADER_LEVEL`, which logs only startup information such as the

@@ -168,15 +168,6 @@ struct FullDiskTests {
         try database.flush([.items])
     }
 
-    /// Waits for a condition that a thread in the background brings about. Fails the test after a minute.
-    private func wait(until holds: () -> Bool) throws {
-        let start = ContinuousClock.now
-        while !holds() {
-            try #require(start.duration(to: .now) < .seconds(60))
-            sched_yield()
-        }
-    }
-
     @Test("On a small disk, many files that overlap with one file of the next level are merged in steps that fit")
     func smallSteps() throws {
         let disk = try SmallDisk(mebibytes: 24)
@@ -187,7 +178,7 @@ struct FullDiskTests {
             for file in 1...40 as ClosedRange<UInt8> { try writeFile([[file, 0], [file, 1]], to: database) }
             try disk.fill(leaving: 2 << 20)
             try database.resumeCompactions()
-            try wait { database.countFiles(of: .items, atLevel: 0) < 4 || database.backgroundErrors > 0 }
+            try waitUntil { database.countFiles(of: .items, atLevel: 0) < 4 || database.backgroundErrors > 0 }
             #expect(database.backgroundErrors == 0)
         }
     }
@@ -209,7 +200,7 @@ struct FullDiskTests {
         })
         #expect(try fixture.read(users.id, "before") != nil)
         // The compaction fails, and the store opens its database again. Another program then takes all free space.
-        try wait { fixture.store.gauges.reopens > 0 }
+        try waitUntil { fixture.store.gauges.reopens > 0 }
         try fixture.reopen(afterChanging: { _ in disk.fillCompletely() })
         #expect(try fixture.read(users.id, "before") != nil)
         disk.freeSpace()

@@ -1,6 +1,7 @@
 import Base
 import Cluster
 import Foundation
+import Testing
 
 @testable import Storage
 
@@ -126,6 +127,15 @@ final class StoreFixture {
 
     func read(_ table: TableID, _ key: String) throws -> StoredItem? {
         try store.reader.read(table, itemKey(key))
+    }
+}
+
+/// Waits for a condition that a thread in the background brings about. Fails the test after a minute.
+func waitUntil(_ holds: () -> Bool) throws {
+    let start = ContinuousClock.now
+    while !holds() {
+        try #require(start.duration(to: .now) < .seconds(60))
+        sched_yield()
     }
 }
 

@@ -99,6 +99,7 @@ extension MetricSamples {
         gauge(.rocksDBLevelZeroFiles, value: Int64(gauges.levelZeroFiles))
         gauge(.rocksDBTableFileBytes, value: Int64(gauges.tableFileBytes))
         gauge(.rocksDBPendingCompactionBytes, value: Int64(gauges.pendingCompactionBytes))
+        counter(.rocksDBCompactionPause, value: gauges.compactionPauseNanoseconds)
         gauge(.rocksDBBackgroundErrors, value: Int64(gauges.backgroundErrors))
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))
         gauge(.tables, value: Int64(services.tables.all.count))

@@ -53,7 +53,7 @@ extension MetricFamily {
     ]
     private static let rocksDB = [
         rocksDBMemtableBytes, rocksDBBlockCacheBytes, rocksDBIndexAndFilterBytes, rocksDBLevelZeroFiles,
-        rocksDBTableFileBytes, rocksDBPendingCompactionBytes, rocksDBBackgroundErrors,
+        rocksDBTableFileBytes, rocksDBPendingCompactionBytes, rocksDBCompactionPause, rocksDBBackgroundErrors,
     ]
 }
 
@@ -526,6 +526,9 @@ extension MetricFamily {
         "hedgehog_rocksdb_table_file_bytes", "Bytes of the table files on disk.")
     package static let rocksDBPendingCompactionBytes = gauge(
         "hedgehog_rocksdb_pending_compaction_bytes", "Bytes that compaction still has to rewrite.")
+    package static let rocksDBCompactionPause = counter(
+        "hedgehog_rocksdb_compaction_pause_seconds_total", "Time that compactions paused to leave time for requests.",
+        unit: .seconds)
     package static let rocksDBBackgroundErrors = gauge(
         "hedgehog_rocksdb_background_errors", "Errors of flushes and compactions since the database was opened.")
 }

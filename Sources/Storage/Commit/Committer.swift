@@ -365,6 +365,7 @@ extension Committer {
         // with a count of 0 no compaction frees the space of the deleted rows.]
         if !health.isShortOfSpace, health.disk.hasRoom(leavingQuarters: 2 * CommitCommand.allQuarters) {
             compactions.reset()
+            engine.commitThreadDatabase?.paceCompactions(nowNanoseconds: now)
         }
         // After a compaction has found no space, RocksDB compacts nothing more until the database is reopened.
         if harmlessErrors > 0 { compactions.countUnknown() }

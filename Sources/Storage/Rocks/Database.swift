@@ -45,6 +45,10 @@ final class Database {
     /// Whether RocksDB compacts nothing, because the database was opened on a nearly full disk and `resumeCompactions`
     /// has not been called yet.
     private var areCompactionsPaused: Bool
+    let pacer = CompactionPacer()
+    private let filter: CompactionFilter
+    /// RocksDB's sequence number at the last call of `paceCompactions`.
+    private var pacedSequence: UInt64?
 
     /// Opens the database in `directory`. Replays its log, which takes about a second for every 64 MiB. If `log` is
     /// `.untilDamage`, the rows after a damaged place of the log are dropped; otherwise a damaged log fails the
@@ -63,14 +67,15 @@ final class Database {
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
+        filter = CompactionFilter(pacer)
         var families: [FamilyOptions] = []
         for family in Family.allCases {
             let isCompacted = !areCompactionsPaused && !damagedFamilies.contains(family)
-            families.append(FamilyOptions(family, cache: cache.pointer, sizes: sizes, isCompacted: isCompacted))
+            families.append(FamilyOptions(family, cache: cache, sizes: sizes, filter: filter, isCompacted: isCompacted))
         }
         // To open a database for writing, RocksDB must be given all of its column families.
         let copies = mode == .readOnly ? [] : names.unfinishedCopies
-        for _ in copies { families.append(FamilyOptions(.unused, cache: cache.pointer, sizes: sizes)) }
+        for _ in copies { families.append(FamilyOptions(.unused, cache: cache, sizes: sizes, filter: filter)) }
         let opened = try Self.open(
             directory, options, names.complete + copies, families, isReadOnly: mode == .readOnly)
         pointer = opened.database
@@ -208,6 +213,15 @@ final class Database {
         }
     }
 
+    /// Slows compactions down for the next second if rows were written since the last call. On a small file system it
+    /// does not, because only few files may wait there. Only the thread that writes to the database may call it.
+    func paceCompactions(nowNanoseconds: UInt64) {
+        defer { pacedSequence = sequence }
+        guard let pacedSequence, sequence > pacedSequence, !sizes.isSmall else { return }
+        let files = Family.allCases.reduce(0) { max($0, countFiles(of: $1, atLevel: 0)) }
+        pacer.slowDown(levelZeroFiles: files, nowNanoseconds: nowNanoseconds)
+    }
+
     /// Begins to merge the table files in the background, which frees the space of replaced and deleted rows. Returns
     /// false if nothing is left to merge. Each row moves down by at least one level of RocksDB's tree, so it can take
     /// several calls until the space of all deleted rows is free. Column families with a damaged file are left out.
@@ -315,7 +329,7 @@ extension Database {
     /// Returns the new handle, which this `Database` owns and releases.
     func beginCopy(of family: Family) throws(RocksFailure) -> OpaquePointer {
         precondition(copy == nil, "a second column family was to be copied at the same time")
-        let options = FamilyOptions(family, cache: cache.pointer, sizes: sizes)
+        let options = FamilyOptions(family, cache: cache, sizes: sizes, filter: filter)
         let name = names.nextName(of: family)
         let created = try rocks { rocksdb_create_column_family(pointer, options.pointer, name, $0) }
         guard let created else { throw RocksFailure(message: "RocksDB returned neither a column family nor an error") }

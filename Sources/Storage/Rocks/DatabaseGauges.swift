@@ -13,6 +13,7 @@ extension Database {
         gauges.tableFileBytes = sum("rocksdb.total-sst-files-size")
         gauges.levelZeroFiles = Family.allCases.reduce(0) { $0 + countFiles(of: $1, atLevel: 0) }
         gauges.pendingCompactionBytes = sum("rocksdb.estimate-pending-compaction-bytes")
+        gauges.compactionPauseNanoseconds = pacer.pausedNanoseconds
         gauges.backgroundErrors = backgroundErrors
     }
 }

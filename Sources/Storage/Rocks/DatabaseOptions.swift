@@ -59,12 +59,17 @@ final class FamilyOptions {
 
     /// Creates the RocksDB options of a column family. `isCompacted` enables automatic compactions. It must be false if
     /// the family has a damaged SST file, because the compactions would fail.
-    init(_ family: Family, cache: OpaquePointer, sizes: DatabaseSizes, isCompacted: Bool = true) {
+    init(
+        _ family: Family, cache: BlockCache, sizes: DatabaseSizes, filter: CompactionFilter, isCompacted: Bool = true
+    ) {
         pointer = rocksdb_options_create()
         // RocksDB 7.8 adds files to a compaction beyond `max_compaction_bytes` unless this option is off, and the
         // compaction then does not fit on a small disk that is full. Older versions keep the limit without the option.
         if sizes.isSmall { _ = Self.set("ignore_max_compaction_bytes_for_input=false", in: pointer) }
         Self.setMemtable(of: family, in: pointer)
+        // With a compaction filter, RocksDB would by default rewrite every table file after 30 days.
+        _ = Self.set("periodic_compaction_seconds=0", in: pointer)
+        rocksdb_options_set_compaction_filter(pointer, filter.pointer)
         rocksdb_options_set_disable_auto_compactions(pointer, isCompacted ? 0 : 1)
         table = rocksdb_block_based_options_create()
         rocksdb_options_set_write_buffer_size(pointer, sizes.writeBufferBytes(family))
@@ -75,7 +80,7 @@ final class FamilyOptions {
         rocksdb_options_set_level0_slowdown_writes_trigger(pointer, sizes.levelZeroFiles.slowdown)
         rocksdb_options_set_level0_stop_writes_trigger(pointer, sizes.levelZeroFiles.stop)
         rocksdb_options_set_max_write_buffer_number(pointer, StorageLimits.writeBuffers)
-        rocksdb_block_based_options_set_block_cache(table, cache)
+        rocksdb_block_based_options_set_block_cache(table, cache.pointer)
         rocksdb_block_based_options_set_format_version(table, 5)
         if family.isLookedUpByKey {
             useForLookups()

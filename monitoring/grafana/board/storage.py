@@ -144,7 +144,7 @@ def commits(board):
 def rocksdb(board):
     board.row("RocksDB", leads_to="node")
     board.add(
-        8,
+        6,
         7,
         series(
             "RocksDB table files",
@@ -175,6 +175,12 @@ def rocksdb(board):
                 Target("hedgehog_rocksdb_level_zero_files{@}", "{{node_id}} files"),
                 Target("hedgehog_rocksdb_background_errors{@}", "{{node_id}} errors"),
             ],
+        ),
+        series(
+            "Pauses of compactions",
+            "Share of the time in which a compaction paused to leave time for requests. A high value is normal.",
+            "percentunit",
+            [per_node(rate("hedgehog_rocksdb_compaction_pause_seconds_total"))],
         ),
     )
 
