@@ -12,6 +12,4 @@ func monotonicNanoseconds() -> UInt64 {
     return UInt64(now.tv_sec) * 1_000_000_000 + UInt64(now.tv_nsec)
 }
 
-func sleepThread(milliseconds: UInt32) { usleep(milliseconds * 1_000) }
-
 func sleepThread(nanoseconds: UInt64) { usleep(UInt32(clamping: nanoseconds / 1_000)) }

@@ -159,7 +159,7 @@ import Testing
         try fixture.store.reader.engine.read { database throws(StoreError) in
             do throws(RocksFailure) {
                 _ = try database.beginCompaction()
-                while database.isCompacting, database.backgroundErrors == 0 { sleepThread(milliseconds: 1) }
+                while database.isCompacting, database.backgroundErrors == 0 { sleepThread(nanoseconds: 1_000_000) }
             } catch {
                 throw StoreError(error)
             }

@@ -213,7 +213,7 @@ extension Committer {
             compactions.hurry()
             compact(nowNanoseconds: monotonicNanoseconds())
             guard mayGainRoom else { return }
-            sleepThread(milliseconds: 1)
+            sleepThread(nanoseconds: 1_000_000)
             health.releaseReserve()
         }
     }
