@@ -198,7 +198,7 @@ container: ## a node as process 1, with little memory and a read-only root file 
 bulk-import: ## imports of a table, cut, repeated and while a node is killed, and their speed (ITEMS=1000000 FACTOR=8)
 	$(call system_test,ITEMS FACTOR)
 
-cli: ## the commands of docs/cli.md, also while one of three nodes is dead and one is frozen (LIMIT=5)
+cli: ## the commands of docs/reference/cli.md, also while one of three nodes is dead and one is frozen (LIMIT=5)
 	$(call system_test,LIMIT)
 
 collapsed-paths: ## no HTTP client turns the deletion of an item into that of a table
@@ -247,13 +247,13 @@ bench-access: ## throughput with tokens, with TLS and with neither, in paired ro
 bench-metrics: ## time to count a request, compared with prometheus-cpp and client_golang (ROUNDS=5)
 	$(call benchmark,ROUNDS)
 
-metrics-document: ## generate docs/metrics.md from the catalogue
+metrics-document: ## generate docs/reference/metrics.md from the catalogue
 	@WRITE_METRICS_DOCUMENT=1 swift test --filter MetricsDocumentTests
 
-access-document: ## generate the table of routes in docs/access.md
+access-document: ## generate the table of routes in docs/operations/access.md
 	@WRITE_ACCESS_DOCUMENT=1 swift test --filter AccessTests
 
-settings-document: ## generate the tables of docs/configuration.md from the texts of --help
+settings-document: ## generate the tables of docs/reference/configuration.md from the texts of --help
 	@scripts/document-settings write
 
 package: build ## build a Debian package and a tarball with checksums, into .build/packages

@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Floors, lowest first; a target depends only on lower ones. docs/architecture.md says what each is for.
+// Floors, lowest first; a target depends only on lower ones. docs/internals/architecture.md says what each is for.
 
 /// `make fuzz` sets FUZZ=1: the modules that judge foreign bytes are then instrumented for libFuzzer.
 let isFuzzing = Context.environment["FUZZ"] == "1"

@@ -13,7 +13,7 @@ struct ControlCommand: ParsableCommand {
 
             Exit codes: 0 the command succeeded; 1 it failed, and the reason is on standard error; 64 the arguments \
             are invalid. Put a name, key or value that begins with a dash after --. Tab completes commands and options \
-            after: source <(hedgehogctl --generate-completion-script bash). docs/cli.md has examples.
+            after: source <(hedgehogctl --generate-completion-script bash). docs/reference/cli.md has examples.
             """,
         version: Release.version,
         groupedSubcommands: [

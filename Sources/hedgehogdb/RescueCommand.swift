@@ -14,7 +14,7 @@ struct RescueCommand: ParsableCommand {
             For a cluster that has lost two or more members, or one of two. The survivors keep all that they hold; \
             writes that none of them has received are lost. Stop all nodes, and run the first form on one survivor. \
             It prints the second form, which you run on each other survivor. Then start the survivors. The procedure \
-            is in docs/operations.md, under "Rescue after the loss of several members".
+            is in docs/operations/disasters.md, under "Two machines are gone".
             """)
 
     @Option(help: "Data directory of one stopped survivor.") var dataDir: String

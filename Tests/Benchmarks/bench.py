@@ -1,7 +1,7 @@
 """Measures one node and three in rounds that alternate with a bare libuv server, nginx, Redis and etcd.
 
 Prints a verdict on each target, and the rate, latencies and CPU time of each case. Fails if a request fails, but not if
-a target is not met. docs/benchmarks.md describes the method; WRITE=1 writes the figures and a chart there.
+a target is not met. docs/reference/benchmarks.md describes the method; WRITE=1 writes the figures and a chart there.
 """
 
 import json

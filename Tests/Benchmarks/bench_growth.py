@@ -1,8 +1,8 @@
 """Imports more and more items, and measures at each size: GET, PUT, memory, start times and anti-entropy.
 
 At the largest size, it measures the latency of GETs at half their maximum rate while writers cause flushes and
-compactions. Fails if a request fails, but not if the target is not met. docs/benchmarks.md describes the method;
-WRITE=1 writes the figures and a chart there.
+compactions. Fails if a request fails, but not if the target is not met. docs/reference/benchmarks.md describes the
+method; WRITE=1 writes the figures and a chart there.
 """
 
 import glob

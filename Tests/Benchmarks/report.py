@@ -1,4 +1,4 @@
-"""Prints the tables of a benchmark as Markdown, and writes them with a chart into docs/benchmarks.md."""
+"""Prints the tables of a benchmark as Markdown, and writes them with a chart into docs/reference/benchmarks.md."""
 
 import os
 import re
@@ -10,7 +10,7 @@ from harness.node import BINARY, ROOT
 from harness.runner import written
 from machine import OUTPUT
 
-DOCS = os.path.join(ROOT, "docs")
+DOCS = os.path.join(ROOT, "docs/reference")
 RUN_HEADINGS = ("requests/s", "p50 ms", "p99 ms", "p99.9 ms", "CPU us")
 
 

@@ -60,8 +60,8 @@ import Testing
         #expect(lists.prefix(4) == [[0, 4, 3], [0, 1, 3], [2, 4, 0], [0, 1, 3]])
     }
 
-    /// Tests how many replicas move when a member is added. The expected share is that of docs/membership.md, section
-    /// "Placement".
+    /// Tests how many replicas move when a member is added. The expected share is that of docs/internals/membership.md,
+    /// section "Placement".
     @Test("One more member moves its own share of the replicas and little else", arguments: [3, 4, 5, 9, 10, 19, 20])
     func moves(members: Int) throws {
         let before = try holders(record(members: members))

@@ -4,13 +4,14 @@ import Testing
 
 @testable import Cluster
 
-/// Checks the examples in docs/wire-format.md byte for byte. A change of these bytes requires a new format version.
+/// Checks the examples in docs/internals/wire-format.md byte for byte. A change of these bytes requires a new format
+/// version.
 @Suite struct WireExampleTests {
     private static let document = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../docs/wire-format.md").standardizedFileURL
+        .appending(path: "../../docs/internals/wire-format.md").standardizedFileURL
 
-    /// Reads an example message from docs/wire-format.md: the bytes of the hex dump under `heading`. Each indented line
-    /// consists of an offset, two spaces, groups of hexadecimal digits, two spaces, and a comment.
+    /// Reads an example message from docs/internals/wire-format.md: the bytes of the hex dump under `heading`. Each
+    /// indented line consists of an offset, two spaces, groups of hexadecimal digits, two spaces, and a comment.
     private static func dump(under heading: String) throws -> [UInt8] {
         let lines = try String(contentsOf: document, encoding: .utf8).split(
             separator: "\n", omittingEmptySubsequences: false)

@@ -6,7 +6,7 @@ import Testing
 @testable import HedgehogNode
 
 @Suite struct AccessTests {
-    /// The credentials that a request can show, in the order of the columns of the table in docs/access.md.
+    /// The credentials that a request can show, in the order of the columns of the table in docs/operations/access.md.
     private enum Credential: String, CaseIterable {
         case none = "no token"
         case read, write, admin
@@ -44,10 +44,10 @@ import Testing
     private static let clients = Role.allCases.map { line($0.rawValue, $0) }.joined()
         + line("shop", .write, prefix: "shop-")
 
-    @Test("docs/access.md has the table of all routes; WRITE_ACCESS_DOCUMENT=1 writes it")
+    @Test("docs/operations/access.md has the table of all routes; WRITE_ACCESS_DOCUMENT=1 writes it")
     func document() throws {
         let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-            .appendingPathComponent("../../docs/access.md").standardized
+            .appendingPathComponent("../../docs/operations/access.md").standardized
         let title = "| request | " + Credential.allCases.map(\.rawValue).joined(separator: " | ") + " |\n"
         let rule = "|---|" + Credential.allCases.map { _ in "---|" }.joined() + "\n"
         let table = title + rule + Self.rows.map { row in

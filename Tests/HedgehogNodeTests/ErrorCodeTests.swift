@@ -4,10 +4,10 @@ import HTTP
 import Testing
 
 @Suite struct ErrorCodeTests {
-    @Test("docs/api.md lists each error code with its status")
+    @Test("docs/reference/api.md lists each error code with its status")
     func document() throws {
         let page = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-            .appendingPathComponent("../../docs/api.md").standardized
+            .appendingPathComponent("../../docs/reference/api.md").standardized
         let listed = try String(contentsOf: page, encoding: .utf8).matches(of: /(?m)^\| `([a-z_]+)` \| ([45]\d\d) \|/)
             .map { "\($0.1) \($0.2)" }
         #expect(listed.sorted() == ErrorCode.allCases.map { "\($0.rawValue) \($0.status.code)" }.sorted())

@@ -8,7 +8,7 @@ import Testing
         try #require(TestNode.shared.client().get("/openapi.json")?.json)
     }
 
-    @Test("The OpenAPI document describes every path of docs/api.md that has an answer")
+    @Test("The OpenAPI document describes every path of docs/reference/api.md that has an answer")
     func paths() throws {
         let paths = try #require(document()["paths"] as? [String: [String: Any]])
         #expect(paths.count == Route.documented.count)

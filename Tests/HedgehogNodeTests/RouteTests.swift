@@ -328,7 +328,7 @@ import Testing
             #expect(answer.status == 404, "\(method)")
             if method == "HEAD" { continue }
             let error = answer.json["error"] as? String
-            #expect(error?.hasPrefix("path not found; docs/api.md lists") == true, "\(method)")
+            #expect(error?.hasPrefix("path not found; docs/reference/api.md lists") == true, "\(method)")
         }
     }
 

@@ -109,7 +109,7 @@ class BannedFormsTests(unittest.TestCase):
         self.assertEqual(banned("a.swift", "let shared = hearts; let knows = 1\n"), [])
 
     def test_the_glossary_is_exempt(self):
-        self.assertEqual(banned("docs/glossary.md", "Organs: whoever owes.\n"), [])
+        self.assertEqual(banned("docs/reference/glossary.md", "Organs: whoever owes.\n"), [])
 
     def test_every_entry_of_the_table_has_a_replacement(self):
         self.assertTrue(all(ban.instead for ban in BANS))

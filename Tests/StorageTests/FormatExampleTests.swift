@@ -4,7 +4,8 @@ import Testing
 
 @testable import Storage
 
-/// Checks the example of docs/storage-format.md byte for byte. A change of these bytes needs a new format number.
+/// Checks the example of docs/internals/storage-format.md byte for byte. A change of these bytes needs a new format
+/// number.
 @Suite struct FormatExampleTests {
     private func rows(_ family: Family, _ database: Database) -> [String] {
         let rows = database.rows(family, lower: [], upper: [UInt8](repeating: 0xFF, count: 12))

@@ -80,7 +80,7 @@ class ChangeFaults(FaultTest):
         # A node that joins or leaves may not become ready after its restart.
         self.nemesis.cause(fault.kind, fault.number, waits_until_ready=fault.number <= NODES)
         if fault == ("wipe", PROPOSER, "requested"):
-            # At first, only the member that proposes has the request on its disk (docs/membership.md).
+            # At first, only the member that proposes has the request on its disk (docs/internals/membership.md).
             self._request(node, joins)
         wait_for_membership(self.cluster.nodes[:NODES], node, joins)
 

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/cli.md, and asks nodes of which one is dead and one is frozen.
+"""Runs the commands of docs/reference/cli.md, and asks nodes of which one is dead and one is frozen.
 
   - Each command in the table of daily commands succeeds on three nodes, in the order of the table, and prints what it
     should.
@@ -25,7 +25,7 @@ from harness.node_queries import count_of, metric
 
 # The time limit in seconds of the hedgehogctl commands that only read, when --timeout is not given.
 STANDARD_LIMIT = 5
-# For each task in the table of commands in docs/cli.md, a text that the output of its command must contain.
+# For each task in the table of commands in docs/reference/cli.md, a text that the output of its command must contain.
 EXPECTED = {
     "make a table": "table created", "list the tables": "users", "store an item": "saved ann",
     "store it if it is new": "saved bob",
@@ -54,7 +54,7 @@ HTTP_WORDS = re.compile(r"\b(?:GET|PUT|POST|PATCH|DELETE|HTTP|If-Match|Authoriza
 
 
 def table_rows():
-    with open(os.path.join(ROOT, "docs/cli.md"), encoding="utf-8") as file:
+    with open(os.path.join(ROOT, "docs/reference/cli.md"), encoding="utf-8") as file:
         return re.findall(r"^\| ([^|]+) \| `(hedgehogctl [^`]+)` \|", file.read(), re.M)
 
 
@@ -87,7 +87,7 @@ class CommandLine:
 
     def run_table(self):
         rows = table_rows()
-        self.checks.expect({task for task, _ in rows} == set(EXPECTED), f"docs/cli.md has {len(rows)} tasks")
+        self.checks.expect({task for task, _ in rows} == set(EXPECTED), f"docs/reference/cli.md has {len(rows)} tasks")
         for task, command in rows:
             if "--watch" in command:
                 self.checks.expect(self.watch(command, EXPECTED[task]), f"{task}: {command} goes on")

@@ -20,7 +20,7 @@ START_SECONDS = 20
 STOP_SECONDS = 15
 ITEM = "/api/v1/tables/t/items/k"
 TRACES_PER_SECOND = 7
-# Signals that a node must survive, such as SIGHUP when its terminal is closed. docs/development.md names the few
+# Signals that a node must survive, such as SIGHUP when its terminal is closed. docs/operations/install.md names the few
 # signals that end a node.
 HARMLESS = ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGALRM", "SIGPIPE", "SIGVTALRM", "SIGPROF", "SIGIO", "SIGXFSZ", "SIGPWR",
             "SIGTTOU", "SIGTTIN", "SIGXCPU", "SIGRTMIN", "SIGRTMAX"]

@@ -5,10 +5,10 @@ order. The clocks of one node of three, and of two of five, are wrong by 100 ms 
 wrong clocks in /readyz, but stay ready. One row restarts the node with the wrong clock and writes as soon as it is
 ready. Prints one table.
 
-The promise of docs/consistency.md ends at the error with which the nodes measure each other's clocks, and the two
-writes of a pair are often closer than that. So the number of lost writes is a matter of chance, even with right clocks.
-The test checks what decides it: the version of every write must show the right time, within the error that the nodes
-report; that error must become small; and the higher version of a pair must win.
+The promise of docs/internals/replication.md ends at the error with which the nodes measure each other's clocks, and the
+two writes of a pair are often closer than that. So the number of lost writes is a matter of chance, even with right
+clocks. The test checks what decides it: the version of every write must show the right time, within the error that the
+nodes report; that error must become small; and the higher version of a pair must win.
 """
 
 import itertools

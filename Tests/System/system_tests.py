@@ -100,7 +100,7 @@ TESTS = [
          (count("ITEMS", 1000000, "items to import", minimum=20000),
           Parameter("FACTOR", number, 8.0, "how many times faster than single requests an import must be")),
          setup=("cluster",)),
-    Test("cli", "cli", "the commands of docs/cli.md work, also while one node is dead and one is frozen",
+    Test("cli", "cli", "the commands of docs/reference/cli.md work, also while one node is dead and one is frozen",
          (count("LIMIT", 5, "seconds within which a command that reads must answer"),)),
     Test("collapsed-paths", "collapsed_paths", "no HTTP client turns the deletion of an item into that of a table"),
     Test("large-bodies", "large_bodies", "HTTP clients get the answer 413 for bodies over the limit",

@@ -5,7 +5,7 @@
 # Google's SRE Workbook, chapter 5: the long window shows that the failures matter, the short one that they continue.
 groups:
   # To change a target, change it here: the error budget, or the bucket (le) that divides fast requests from slow ones.
-  # The buckets are those of docs/metrics.md.
+  # The buckets are those of docs/reference/metrics.md.
   - name: hedgehog-slo-targets
     rules:
       - record: slo:hedgehog_error_budget:ratio

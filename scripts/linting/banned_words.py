@@ -9,7 +9,7 @@ from linting.report import line_of
 
 TABLE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "banned.txt")
 SCOPES = {"sentence", "block", "prose", "name", "code"}
-EXEMPT = {"docs/glossary.md"}
+EXEMPT = {"docs/reference/glossary.md"}
 INLINE_CODE = re.compile(r"`[^`\n]*`")
 FIRST_SENTENCE_END = re.compile(r"[.!?](?=\s|$)")
 Ban = namedtuple("Ban", "pattern scope instead")

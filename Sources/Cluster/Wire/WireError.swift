@@ -24,7 +24,7 @@ package enum WireKind: UInt8, Sendable {
     case backup = 4
 }
 
-/// The fields of a message, with the names used in docs/wire-format.md and in error texts.
+/// The fields of a message, with the names used in docs/internals/wire-format.md and in error texts.
 package enum WireField: String, Sendable {
     case header
     case number

@@ -1,7 +1,7 @@
 internal import Base
 
 // The frame of every message between nodes: "HDBW", format (1), kind (1), body, and the XXH3 hash (8) of everything
-// before it. docs/wire-format.md specifies the format and its rules for changes.
+// before it. docs/internals/wire-format.md specifies the format and its rules for changes.
 
 enum WireFormat {
     static let magic: UInt32 = 0x4844_4257

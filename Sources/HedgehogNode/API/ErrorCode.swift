@@ -2,7 +2,7 @@ internal import Cluster
 internal import HTTP
 
 /// The JSON member `code` of an error answer: what went wrong, in a form that programs can compare. Each code has one
-/// HTTP status. Codes never change; docs/api.md lists them.
+/// HTTP status. Codes never change; docs/reference/api.md lists them.
 enum ErrorCode: String, CaseIterable {
     // Error codes for requests that are not valid.
     case invalidRequest = "invalid_request"

@@ -71,7 +71,7 @@ struct Failure: Error {
 // Error answers that are caused by an invalid request.
 extension Failure {
     static let noSuchPath = Failure(
-        .pathNotFound, "path not found; docs/api.md lists all paths, and a slash within a key is written %2F")
+        .pathNotFound, "path not found; docs/reference/api.md lists all paths, and a slash within a key is written %2F")
 
     static func methodNotAllowed(_ allowed: [Method]) -> Failure {
         let names = allowed.map(\.name).joined(separator: ", ")

@@ -10,7 +10,7 @@ enum OpenAPI {
             $0.object {
                 $0.member("title", "HedgehogDB")
                 $0.member("version", Build.version)
-                $0.member("description", "docs/api.md describes all routes. HEAD works wherever GET does.")
+                $0.member("description", "docs/reference/api.md describes all routes. HEAD works wherever GET does.")
             }
         }
         $0.member("security") { $0.raw { $0.append(#"[{},{"token":[]}]"#) } }

@@ -2,13 +2,13 @@ import Foundation
 import Observability
 import Testing
 
-/// Tests that `docs/metrics.md` matches the list of metrics in the source code. `make metrics-document` writes the file
-/// anew.
+/// Tests that `docs/reference/metrics.md` matches the list of metrics in the source code. `make metrics-document`
+/// writes the file anew.
 @Suite struct MetricsDocumentTests {
     private static let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../../docs/metrics.md").standardized
+        .appendingPathComponent("../../../docs/reference/metrics.md").standardized
 
-    @Test("docs/metrics.md equals the catalogue; run make metrics-document to update it")
+    @Test("docs/reference/metrics.md equals the catalogue; run make metrics-document to update it")
     func document() throws {
         let expected = MetricsDocument().text
         if ProcessInfo.processInfo.environment["WRITE_METRICS_DOCUMENT"] == "1" {
@@ -63,7 +63,7 @@ private struct MetricsDocument {
         return (["| Name | Type | Labels | Meaning |", "|---|---|---|---|"] + rows).joined(separator: "\n") + "\n"
     }
 
-    /// The table of histogram metrics in `docs/metrics.md`. Metrics with the same bucket bounds share a row.
+    /// The table of histogram metrics in `docs/reference/metrics.md`. Metrics with the same bucket bounds share a row.
     private var buckets: String {
         var sets: [(bounds: String, names: [String])] = []
         for family in MetricFamily.catalogue where family.kindWord == "histogram" {
