@@ -105,5 +105,7 @@ def run(test):
               *targets.other_targets(comparison, costs, sync_milliseconds, values.idle, idle_kibibytes)]
     warnings = comparison.warnings(BARE)
     publish(test, [introduction(test, describe_machine(test.folder, sync_milliseconds), VERSIONS), *warnings,
-                   table(targets.HEADINGS, [target.row for target in judged]), cases_table(comparison),
-                   costs_table(costs)], draw(comparison, warnings), "Rates and latencies beside the yardsticks")
+                   cases_table(comparison), costs_table(costs),
+                   f"Each of {values.idle:,} idle connections takes {idle_kibibytes:.2f} KiB."],
+            table(targets.HEADINGS, [target.row for target in judged]), draw(comparison, warnings),
+            "Rates and latencies beside the yardsticks")

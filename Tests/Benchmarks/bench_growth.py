@@ -134,7 +134,6 @@ class Growth:
         cases += [(f"{self.sizes[-1]:,}", "GET, open loop, beside writers", self.beside_writers),
                   ("", "bare server, open loop", self.open_bare), ("", "bare server", BARE)]
         return [
-            table(targets.HEADINGS, [targets.stall_target(comparison, self.beside_writers, self.open_bare).row]),
             "The number of table files that flushes and compactions add in a run beside writers is "
             f"{Spread.of(self.new_table_files).text('.0f')}.",
             table(("items", "requests", *RUN_HEADINGS),
@@ -174,5 +173,6 @@ def run(test):
     growth = Growth(test)
     growth.measure()
     warnings = growth.comparison.warnings(BARE)
+    stalls = targets.stall_target(growth.comparison, growth.beside_writers, growth.open_bare)
     publish(test, [introduction(test, machine, {"wrk": ("wrk", "-v")}), *warnings, *growth.tables()],
-            growth.draw(warnings), "Costs by the number of items")
+            table(targets.HEADINGS, [stalls.row]), growth.draw(warnings), "Costs by the number of items")

@@ -46,10 +46,11 @@ def introduction(test, machine, versions):
         f"- Versions: HedgehogDB {version_of(BINARY, '--version')} (tree at {commit}){flags}, {programs}"))
 
 
-def publish(test, blocks, chart, caption):
-    """Prints the blocks of text. With WRITE=1, they replace the part of the document between this benchmark's marks."""
+def publish(test, blocks, verdicts, chart, caption):
+    """Prints the blocks of text and the verdicts on the targets. With WRITE=1, the blocks alone replace the part of the
+    document between this benchmark's marks."""
     text = "\n\n".join(blocks)
-    test.say(f"\n{text}\n")
+    test.say(f"\n{text}\n\n{verdicts}\n")
     chart_path = os.path.join(DOCS if test.values.write else OUTPUT, f"{test.name}.svg")
     os.makedirs(os.path.dirname(chart_path), exist_ok=True)
     with open(chart_path, "w", encoding="utf-8") as file:
