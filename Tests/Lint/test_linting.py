@@ -2,7 +2,9 @@
 
 import os
 import sys
+import tempfile
 import unittest
+from pathlib import Path
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.dont_write_bytecode = True
@@ -11,6 +13,7 @@ sys.path.insert(0, os.path.join(ROOT, "scripts"))
 from linting.banned_words import check_banned, read_table  # noqa: E402
 from linting.lengths import check_lengths  # noqa: E402
 from linting.naming import TopLevelNames, check_names, types_in  # noqa: E402
+from linting.pages import check_pages  # noqa: E402
 from linting.prose import blocks_of  # noqa: E402
 from linting.python_rules import check_python  # noqa: E402
 from linting.report import Report, SourceFile  # noqa: E402
@@ -206,6 +209,36 @@ class ProseTests(unittest.TestCase):
     def test_adjacent_comment_lines_are_one_block(self):
         found = blocks_of(SourceFile("a.swift", "/// One\n/// block.\n///\n/// Another.\nlet a = 1\n// A third.\n"))
         self.assertEqual([block.text for block in found], ["One\nblock.", "Another.", "A third."])
+
+
+class Pages(unittest.TestCase):
+    def faults(self, path, text):
+        files = {"README.md": "[a](docs/guide/a.md) [b](docs/alerts.md)\n", "docs/alerts.md": "## NodeDown\n",
+                 "docs/guide/a.md": "## N, R and `W`\n```\n# Comment\n```\n"}
+        files[path] = files.get(path, "") + text
+        with tempfile.TemporaryDirectory() as root:
+            for name, content in files.items():
+                Path(root, name).parent.mkdir(parents=True, exist_ok=True)
+                Path(root, name).write_text(content)
+            return list(check_pages(Path(root)))
+
+    def test_links_need_their_page_and_section(self):
+        for path, form, right, wrong in (
+                ("docs/guide/a.md", "[two\nlines](%s)", "../alerts.md", "alerts.md"),
+                ("docs/guide/a.md", "[x](#%s)", "n-r-and-w", "comment"),
+                ("Sources/A.swift", "see docs/%s.md", "guide/a", "a"),
+                ("Sources/A.swift", '/// docs/guide/a.md,\n/// under "%s"', "N, R and W", "Rescue"),
+                ("monitoring/a.json", '"docs/alerts.md#%s"', "nodedown", "nodeup"),
+                ("monitoring/a.yml", "{{ $externalLabels.runbooks }}#%s", "nodedown", "nodeup")):
+            self.assertEqual(self.faults(path, form % right), [])
+            self.assertEqual(len(self.faults(path, form % wrong)), 1, form)
+
+    def test_the_readme_lists_every_page(self):
+        self.assertEqual(self.faults("docs/guide/b.md", ""), ["README.md: there is no link to docs/guide/b.md"])
+
+    def test_the_manual_has_budgets(self):
+        for path, count in (("README.md", 120), ("docs/guide/a.md", 8_000), ("docs/alerts.md", 55_000)):
+            self.assertIn("the limit is", self.faults(path, "word\n" * count)[0])
 
 
 if __name__ == "__main__":
