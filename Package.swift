@@ -63,6 +63,7 @@ let fuzzers: [Target] = isFuzzing ? [
     fuzzer("Parser", checks: ["Base", "HTTP"]),
     fuzzer("Percent", checks: ["Base", "HTTP"]),
     fuzzer("Records", checks: ["Base", "Cluster", "Storage"]),
+    fuzzer("Import", checks: ["Base", "Document", "Importing"]),
     fuzzer("Wire", checks: ["Base", "Cluster"]),
 ] : []
 
@@ -101,12 +102,17 @@ let package = Package(
         .target(name: "Cluster", dependencies: ["Base", collections], swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
 
+        // Floor 1: libraries for bytes, without I/O
+        .target(name: "Document", dependencies: ["Base", "CRapidJSON"], swiftSettings: edgeSettings),
+        .target(name: "Compression", dependencies: ["CZlib"], swiftSettings: edgeSettings),
+
         // Floor 2
+        .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
             name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable", collections],
             swiftSettings: edgeSettings),
-        .target(name: "Authentication", dependencies: ["Base", "CCrypto"], swiftSettings: edgeSettings),
+        .target(name: "Authentication", dependencies: ["Base", "Cluster", "CCrypto"], swiftSettings: edgeSettings),
 
         // Floor 3
         .target(
@@ -119,8 +125,7 @@ let package = Package(
             name: "HedgehogNode",
             dependencies: [
                 "Authentication", "Base", "HTTP", "Cluster", "Observability", "Reactor", "Storage", "HTTPServer",
-                "HTTPClient", "TLS",
-                "CBuild", "CConsole", "CRapidJSON", "CZlib",
+                "HTTPClient", "TLS", "Compression", "Document", "Importing", "CBuild", "CConsole",
             ],
             swiftSettings: compositionSettings),
 
@@ -130,7 +135,10 @@ let package = Package(
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogctl",
-            dependencies: ["Authentication", "Base", "Cluster", "HTTP", "HTTPClient", "Reactor", argumentParser],
+            dependencies: [
+                "Authentication", "Base", "Cluster", "Compression", "Document", "HTTP", "HTTPClient", "Importing",
+                "Reactor", argumentParser,
+            ],
             swiftSettings: compositionSettings),
 
         // The benchmark of `make bench-metrics`: the cost of counting a request
@@ -154,6 +162,9 @@ let package = Package(
 
         // Tests mirror the sources
         .testTarget(name: "BaseTests", dependencies: ["Base"], swiftSettings: compositionSettings),
+        .testTarget(name: "DocumentTests", dependencies: ["Document"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "ImportingTests", dependencies: ["Importing", "Simulation"], swiftSettings: compositionSettings),
         .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
         .testTarget(name: "ClusterTests", dependencies: ["Cluster"], swiftSettings: compositionSettings),
         .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),

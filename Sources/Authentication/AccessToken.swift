@@ -1,3 +1,5 @@
+internal import Cluster
+
 /// The rights of a client, in ascending order: each role includes the rights of the roles before it.
 package enum Role: String, CaseIterable, Comparable, Sendable {
     case read, write, admin
@@ -69,6 +71,9 @@ package final class AccessToken: Sendable {
             }
         }
     }
+
+    /// Whether the name of some table can begin with `prefix`.
+    package static func isTablePrefix(_ prefix: [UInt8]) -> Bool { (try? TableName(validating: prefix)) != nil }
 
     package func mayUse(table name: [UInt8]) -> Bool { tablePrefix.map { name.starts(with: $0) } ?? true }
 

@@ -5,6 +5,11 @@ package struct AccessTokens: Sendable {
     private static let maximumCount = 1_000
 
     private let tokens: [AccessToken]
+    /// One sentence for each line that grants less than it seems to.
+    package private(set) var warnings: [String] = []
+
+    /// Whether any client can use any table.
+    package var grantsAccess: Bool { tokens.contains { $0.tablePrefix.map(AccessToken.isTablePrefix) ?? true } }
 
     package var count: Int { tokens.count }
 
@@ -15,6 +20,7 @@ package struct AccessTokens: Sendable {
 
     init(parsing content: [UInt8], path: String) throws(CredentialError) {
         var tokens: [AccessToken] = []
+        var lineNumbers: [String: Int] = [:]
         let lines = content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (index, line) in lines.enumerated() {
             let words = String(decoding: line, as: UTF8.self).split { $0 == " " || $0 == "\t" || $0 == "\r" }
@@ -23,6 +29,16 @@ package struct AccessTokens: Sendable {
                 tokens.append(try AccessToken(parsing: words))
             } catch {
                 throw CredentialError("\(path), line \(index + 1): \(error)")
+            }
+            if let earlier = lineNumbers.updateValue(index + 1, forKey: String(words[2])) {
+                warnings.append(
+                    "\(path), line \(earlier) has no effect, because line \(index + 1) has the same token; make a "
+                        + "token for each line")
+            }
+            if words.count == 4, !AccessToken.isTablePrefix(Array(words[3].utf8)) {
+                warnings.append(
+                    "\(path), line \(index + 1) grants no table, because no name can begin with \"\(words[3])\"; write "
+                        + "a prefix without *, and a remark on a line of its own")
             }
         }
         guard (1...Self.maximumCount).contains(tokens.count) else {

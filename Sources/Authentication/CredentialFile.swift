@@ -1,3 +1,4 @@
+internal import Base
 #if canImport(Glibc)
 internal import Glibc
 #else
@@ -25,7 +26,7 @@ package enum CredentialFile {
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while true {
             let count = systemRead(file, &buffer, buffer.count)
-            if count == 0 { return content }
+            if count == 0 { return Array(content[...].withoutByteOrderMark) }
             guard count > 0 || errno == EINTR else { throw failure(path) }
             content += buffer[..<max(0, count)]
             guard content.count <= maximumBytes else {

@@ -20,3 +20,8 @@ extension String {
         self = unsafe bytes.withUnsafeBufferPointer { unsafe String(decoding: $0, as: UTF8.self) }
     }
 }
+
+extension ArraySlice<UInt8> {
+    /// The text without the byte order mark that editors on Windows write at the beginning of a file in UTF-8.
+    package var withoutByteOrderMark: Self { starts(with: [0xEF, 0xBB, 0xBF]) ? dropFirst(3) : self }
+}

@@ -136,6 +136,43 @@ static inline int hedgehog_tls_client_is(SSL *session, const char *name, size_t 
     return X509_check_host(certificate, name, length, flags, NULL) == 1;
 }
 
+/// Takes the place of OpenSSL's prompt for a pass phrase, which would block the thread on the terminal.
+static int hedgehog_tls_refuse_pass_phrase(char *phrase, int capacity, int is_writing, void *was_asked) {
+    (void)phrase, (void)capacity, (void)is_writing;
+    if (was_asked != NULL) *(int *)was_asked = 1;
+    return -1;
+}
+
+/// Loads the private key of the context's certificate. OpenSSL itself compares the two only if they are of one type.
+static inline int hedgehog_tls_use_key(SSL_CTX *context, const char *path, int *is_encrypted) {
+    X509 *certificate = SSL_CTX_get0_certificate(context);
+    SSL_CTX_set_default_passwd_cb(context, hedgehog_tls_refuse_pass_phrase);
+    SSL_CTX_set_default_passwd_cb_userdata(context, is_encrypted);
+    int is_loaded = SSL_CTX_use_PrivateKey_file(context, path, SSL_FILETYPE_PEM) == 1;
+    SSL_CTX_set_default_passwd_cb_userdata(context, NULL);
+    return is_loaded && X509_check_private_key(certificate, SSL_CTX_get0_privatekey(context)) == 1;
+}
+
+/// Returns why the authorities of `judge` do not accept the certificate of `shown` for the host `name` and for
+/// `purpose`; NULL if they do.
+static inline const char *hedgehog_tls_refusal(SSL_CTX *judge, SSL_CTX *shown, const char *name, int purpose) {
+    STACK_OF(X509) *chain = NULL;
+    SSL_CTX_get0_chain_certs(shown, &chain);
+    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    int result = X509_V_ERR_OUT_OF_MEM;
+    if (check != NULL &&
+        X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(judge), SSL_CTX_get0_certificate(shown), chain) == 1) {
+        X509_VERIFY_PARAM *rules = X509_STORE_CTX_get0_param(check);
+        X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+        X509_VERIFY_PARAM_set1_host(rules, name, 0);
+        X509_STORE_CTX_set_purpose(check, purpose);
+        result = X509_verify_cert(check) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check);
+    }
+    X509_STORE_CTX_free(check);
+    ERR_clear_error();
+    return result == X509_V_OK ? NULL : X509_verify_cert_error_string(result);
+}
+
 /// Returns the time at which the server's certificate expires, in seconds since 1970; 0 if it cannot be read.
 static inline long long hedgehog_tls_expiry(SSL_CTX *context) {
     X509 *certificate = SSL_CTX_get0_certificate(context);

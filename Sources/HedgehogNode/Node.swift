@@ -239,13 +239,27 @@ extension Node {
             } then: { [self] reopened, settings in
                 if case .failure(let error) = reopened { log.warn("the log goes on in the old file: \(error)") }
                 switch settings {
-                case .success(let configuration): apply(configuration)
+                case .success(let configuration): applyIfSafe(configuration)
                 case .failure(let error): log.warn("settings not reloaded, the old ones stay in force: \(error)")
                 }
             }
         } catch {
             log.warn("settings not reloaded, send the signal again: \(error)")
         }
+    }
+
+    private func applyIfSafe(_ read: NodeConfiguration) {
+        var new = read
+        new.nodeID = configuration.nodeID
+        let reload = Reload(
+            started: configuration, current: reloadedConfiguration ?? configuration, new: new,
+            peers: services?.member.members.filter { !$0.isSelf }.map(\.state) ?? [])
+        if let refusal = reload.refusal {
+            return log.warn("settings not reloaded, the old ones stay in force: \(refusal)")
+        }
+        for warning in new.credentialWarnings { log.warn(warning) }
+        for setting in reload.postponed { log.warn("the change of --\(setting.rawValue) takes effect at a restart") }
+        apply(new)
     }
 
     private func apply(_ configuration: NodeConfiguration) {

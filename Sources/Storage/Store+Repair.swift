@@ -17,6 +17,8 @@ extension Store {
     /// The size of the keys and values in a partition, over all tables.
     package func bytes(of partition: PartitionID) -> UInt64 { leaves.bytes(of: partition) }
 
+    package func rowCount(of partition: PartitionID) -> UInt64 { leaves.rowCount(of: partition) }
+
     /// Returns two timestamps of a partition: client writes with versions up to the first are rejected, and tombstones
     /// up to the second have been purged. A change shows here once its commit has been reported to the event loop.
     package func mark(of partition: PartitionID) -> PurgeMark { meta.purgeMarks[partition] ?? PurgeMark() }

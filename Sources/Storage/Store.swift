@@ -214,6 +214,9 @@ package final class Store {
     /// less memory than `summary(of:)`, whose per-partition results take eight megabytes for a thousand tables.
     package func total(of table: TableID) -> EntrySums { leaves.total(of: table) }
 
+    /// The same counts for all tables but `tables`, in which none may occur twice.
+    package func total(without tables: [TableID]) -> EntrySums { leaves.total(without: tables) }
+
     /// Returns, for each partition, the digest of the table's rows on this node and the numbers of items, tombstones
     /// and bytes. A coordinator collects these from every member to count the table's items.
     package func sums(_ table: TableID) -> [PartitionSums] {

@@ -31,13 +31,35 @@ package final class TLSCredentials: Sendable {
 
     deinit { SSL_CTX_free(context) }
 
+    /// Why the certificate is not valid at this time; nil if it is.
+    package var timeProblem: String? {
+        let certificate = SSL_CTX_get0_certificate(context)
+        if X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0 { return "is no longer valid" }
+        return X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0 ? "is not valid yet" : nil
+    }
+
+    /// Returns why a node with these authorities refuses the certificate of `other` as that of its peer `name`. Nil if
+    /// it accepts it both from a server and from a client, or has no authorities.
+    package func refusal(of other: TLSCredentials, as name: String) -> String? {
+        guard SSL_CTX_get_verify_mode(context) != SSL_VERIFY_NONE else { return nil }
+        let reason =
+            hedgehog_tls_refusal(context, other.context, name, X509_PURPOSE_SSL_SERVER)
+            ?? hedgehog_tls_refusal(context, other.context, name, X509_PURPOSE_SSL_CLIENT)
+        return reason.map { String(cString: $0) }
+    }
+
     private static func load(
         _ context: OpaquePointer, certificate: String, key: String
     ) throws(TLSFileError) -> Int64 {
         guard SSL_CTX_use_certificate_chain_file(context, certificate) == 1 else {
             throw TLSFileError("\(certificate) has no certificate in PEM format: \(reason)")
         }
-        guard SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) == 1 else {
+        var isEncrypted: Int32 = 0
+        guard hedgehog_tls_use_key(context, key, &isEncrypted) == 1 else {
+            let reason = reason
+            guard isEncrypted == 0 else {
+                throw TLSFileError("the key in \(key) has a pass phrase; remove it with `openssl pkey`")
+            }
             throw TLSFileError(
                 "\(key) has no private key in PEM format that belongs to the certificate in \(certificate): \(reason)")
         }

@@ -6,7 +6,7 @@ internal import Glibc
 internal import Darwin
 #endif
 
-/// A complete backup: a folder with one file for the rows of each node, and a manifest that describes these files.
+/// A complete backup: a folder with files of rows, and a manifest that describes these files.
 struct Backup {
     let folder: String
     let manifest: BackupManifest
@@ -20,12 +20,18 @@ struct Backup {
         manifest = try BackupManifest(decoding: try ItemSource.file(path).read())
     }
 
-    /// Reads the whole backup. Throws if anything in it is damaged or missing, or if it took too long to make.
-    func verify() throws(ControlFailure) {
+    /// Reads the whole backup, and passes each row to `visit`. Throws if anything in it is damaged or missing, or if it
+    /// took too long to make.
+    func verify(visit: (BackupRows.Row) -> Void = { _ in }) throws(ControlFailure) {
         try manifest.checkDuration()
-        for part in manifest.parts {
-            let reader = try BackupPartReader(part, folder: folder)
-            while try reader.next() != nil {}
+        let progress = TransferProgress(unit: "rows verified")
+        defer { progress.end() }
+        var (rows, count) = (try self.rows(), 0)
+        let total = manifest.parts.count == 1 ? Double(manifest.rows) : nil
+        while let row = try rows.next() {
+            visit(row)
+            count += 1
+            progress.show(count, share: total.map { Double(count) / $0 })
         }
     }
 
@@ -50,7 +56,7 @@ struct BackupRows {
     fileprivate init(_ backup: Backup) throws(ControlFailure) {
         for part in backup.manifest.parts {
             parts.append(
-                try PartRows(BackupPartReader(part, folder: backup.folder), tables: backup.manifest.tables))
+                try PartRows(BackupPartReader(part, of: backup), tables: backup.manifest.tables))
         }
     }
 
@@ -72,7 +78,7 @@ struct BackupRows {
     }
 }
 
-/// Reads the rows of one node from a backup, without those of tables that were deleted while the backup was made.
+/// Reads the rows of one file of a backup, without those of tables that were deleted while the backup was made.
 private struct PartRows {
     private let reader: BackupPartReader
     private let tables: [String: (index: Int, generation: UInt64)]

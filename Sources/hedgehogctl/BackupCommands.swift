@@ -4,15 +4,18 @@ internal import Base
 struct BackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
-        abstract: "Copy all tables from all nodes into a new folder, while clients go on reading and writing.",
+        abstract: "Copy tables into a new folder, while clients go on reading and writing.",
         discussion: """
-            The backup has every write that was acknowledged before it began, or a newer one of the same key. It needs \
-            about as much space as the items take on all nodes together. If fewer nodes than the write quorum cannot \
-            be reached, it is made without them: then it has every strong write, but may lack eventual ones. Nodes \
-            with tokens or a cluster secret ask for an admin token or the secret.
+            The backup has every write that was acknowledged before it began, or a newer one of the same key. It holds \
+            each item once, compressed. If fewer nodes than the write quorum cannot be reached, it is made without \
+            them: then it has every strong write, but may lack eventual ones. Nodes with tokens or a cluster secret \
+            ask for an admin token or the secret.
             """)
 
     @Argument(help: "The folder, which must not exist.") var folder: String
+    @Option(name: .customLong("table"), help: "Only this table; may be repeated.") var tables: [String] = []
+    @Flag(help: "If too many nodes are down, save what the others have, and mark the backup as partial.")
+    var allowPartial: Bool = false
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
@@ -20,9 +23,12 @@ struct BackupCommand: ParsableCommand {
 
     func run() throws {
         try server.run { session in
-            let manifest = try BackupRun(session, folder: folder, secret: admin.secret()).run()
+            let manifest = try BackupRun(session, folder: folder, secret: admin.secret())
+                .run(tables: tables, allowsPartial: allowPartial)
+            manifest.warnOfMissingNodes()
             try session.show(manifest.summary) {
-                "backed up \(manifest.tables.count) tables to \(printable(folder))\n".utf8
+                let size = "\(manifest.rows) items, \(sizeText(manifest.parts[0].bytes))\(manifest.partialMark)\n"
+                return (size + "backed up \(manifest.tables.count) tables to \(printable(folder))\n").utf8
             }
         }
     }
@@ -42,9 +48,11 @@ struct VerifyCommand: ParsableCommand {
             let backup = try Backup(in: folder)
             try backup.verify()
             let manifest = backup.manifest
+            manifest.warnOfMissingNodes()
             try session.show(manifest.summary) {
-                let size = "\(manifest.tables.count) tables, \(manifest.rows) rows of \(manifest.parts.count) nodes"
-                return "complete and undamaged: \(size), begun at \(printable(manifest.began))\n".utf8
+                let size = "\(manifest.tables.count) tables, \(manifest.rows) rows of \(manifest.nodeIDs.count) nodes"
+                let state = manifest.partial == true ? "partial" : "complete"
+                return "\(state) and undamaged: \(size), begun at \(printable(manifest.began))\n".utf8
             }
         }
     }
@@ -56,12 +64,12 @@ struct RestoreCommand: ParsableCommand {
         abstract: "Store the tables of a backup in a cluster, which may have any number of nodes.",
         discussion: """
             The backup is verified first, and nothing is changed if it is damaged, or if the cluster has items in a \
-            table of the backup. Items keep their versions, and deleted ones stay deleted.
+            table to restore and neither --missing nor --overwrite is given. Items that were deleted after the backup \
+            return. They keep their versions where that is safe. Other tables and other keys are not changed.
             """)
 
     @Argument(help: "The folder of the backup.") var folder: String
-    @Flag(name: .customLong("continue"), help: "Go on after a restore that failed: tables may have items.")
-    var continues = false
+    @OptionGroup var options: RestoreOptions
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
@@ -69,17 +77,19 @@ struct RestoreCommand: ParsableCommand {
 
     func run() throws {
         try server.run { session in
-            let run = RestoreRun(session, try Backup(in: folder), secret: try admin.secret())
+            let backup = try Backup(in: folder)
+            backup.manifest.warnOfMissingNodes()
+            let run = RestoreRun(session, backup, options, secret: try admin.secret())
+            try run.prepare()
             do {
-                try run.run(continues: continues)
+                try run.run()
             } catch {
-                if run.rowCount > 0 {
-                    Output.complain("\(run.rowCount) rows were restored; repeat the command with --continue")
-                }
+                let advice = "repeat the command" + (options.allowsItems ? "" : " with --continue")
+                Output.complain("the restore is not complete: \(run.summary.text); \(advice)")
                 throw error
             }
-            try session.show(JSONWriter.line { $0.member("rows", run.rowCount) }) {
-                "restored \(run.rowCount) rows\n".utf8
+            try session.show(run.summary.json(isPartial: backup.manifest.partial == true)) {
+                "\(run.summary.text)\(backup.manifest.partialMark)\n".utf8
             }
         }
     }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Document
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else
@@ -12,11 +13,13 @@ struct BackupManifest: Codable, Equatable {
         let name: String
         /// A number that rises each time a table of this name is created again, and so tells these tables apart.
         var generation: UInt64
+        /// The number of the table's items; nil in format 1.
+        var rows: Int?
     }
 
-    /// Describes one file of a backup, which has the rows of one node.
+    /// Describes one file of a backup, which has the rows of one node in format 1, and all items in format 2.
     struct Part: Codable, Equatable {
-        let node: String
+        let node: String?
         let file: String
         var pages = 0
         var rows = 0
@@ -27,7 +30,7 @@ struct BackupManifest: Codable, Equatable {
     }
 
     static let fileName = "manifest.json"
-    static let currentFormat = 1
+    static let currentFormat = 2
 
     var format = BackupManifest.currentFormat
     let cluster: String
@@ -41,9 +44,27 @@ struct BackupManifest: Codable, Equatable {
     let missing: [String]
     /// How long the cluster kept the tombstones of deleted items, in milliseconds; nil if its nodes did not report it.
     var gcGraceMilliseconds: Int?
+    /// The ids of the nodes that were read to their end; nil in format 1, whose files name them.
+    var nodes: [String]?
+    /// Whether so many nodes are missing that the backup may lack acknowledged strong writes; nil in format 1.
+    var partial: Bool?
 
-    /// The number of rows in all files of the backup.
-    var rows: Int { parts.reduce(0) { $0 + $1.rows } }
+    var nodeIDs: [String] { nodes ?? parts.compactMap(\.node) }
+
+    /// The words that end each line which reports on a partial backup.
+    var partialMark: String { partial == true ? "; the backup is partial" : "" }
+
+    func warnOfMissingNodes() {
+        guard !missing.isEmpty else { return }
+        let names = printable(missing.joined(separator: ", "))
+        Output.complain(
+            partial == true
+                ? "the backup is partial: without \(names), it may lack items, and have outdated or deleted ones"
+                : "the backup was made without \(names): it has every strong write, but may lack eventual ones")
+    }
+
+    /// The number of rows in the backup. Format 1 has one for each replica of an item.
+    var rows: Int { (format == 1 ? parts.map(\.rows) : tables.compactMap(\.rows)).reduce(0, +) }
 
     /// The numbers of tables and rows in the backup, as a JSON object for the output of a command.
     var summary: [UInt8] {
@@ -51,8 +72,9 @@ struct BackupManifest: Codable, Equatable {
             $0.member("began", began)
             $0.member("tables", tables.count)
             $0.member("rows", rows)
-            $0.array("nodes", parts) { $0.text($1.node) }
+            $0.array("nodes", nodeIDs) { $0.text($1) }
             $0.array("missing", missing) { $0.text($1) }
+            $0.member("partial", partial == true)
         }
     }
 
@@ -96,8 +118,8 @@ struct BackupManifest: Codable, Equatable {
         guard let manifest = JSONMembers(text[...])["manifest"], text == Self.framed(Array(manifest)),
             let decoded = try? JSONDecoder().decode(BackupManifest.self, from: Data(manifest))
         else { throw .damagedBackup("\(Self.fileName) is damaged") }
-        guard decoded.format == Self.currentFormat else {
-            throw .damagedBackup("it has format \(decoded.format), and this version reads \(Self.currentFormat)")
+        guard (1...Self.currentFormat).contains(decoded.format) else {
+            throw .damagedBackup("it has format \(decoded.format), and this version reads up to \(Self.currentFormat)")
         }
         self = decoded
     }

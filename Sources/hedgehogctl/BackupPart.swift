@@ -1,23 +1,27 @@
 internal import Base
 internal import Cluster
+internal import Compression
 #if canImport(Glibc)
 internal import Glibc
 #else
 internal import Darwin
 #endif
 
-// A backup has one file per node. The file holds that node's rows, sorted by table and key and grouped into pages. Each
-// page is preceded by its length (4 bytes, big-endian) and ends with a checksum.
+// A file of a backup holds rows, sorted by table and key and grouped into pages. Each page is preceded by its length (4
+// bytes, big-endian). In format 1 there is a file for each node, and a page ends with its checksum. In format 2 there
+// is one file, each page is compressed with gzip, and its checksum is the XXH3 hash of the compressed bytes.
 
-/// Writes the backup file with the rows of one node.
+/// Writes the backup file with the items.
 final class BackupPartWriter {
+    static let fileName: String = "items.rows"
+
     private(set) var part: BackupManifest.Part
     private let descriptor: Int32
     private let output: Output
     private var checksums: [UInt8] = []
 
-    init(node: String, folder: String) throws(ControlFailure) {
-        part = BackupManifest.Part(node: node, file: "\(node).rows")
+    init(folder: String) throws(ControlFailure) {
+        part = BackupManifest.Part(node: nil, file: Self.fileName)
         let path = folder + "/" + part.file
         descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw .unwritableFile(path, reason: String(cString: strerror(errno))) }
@@ -26,19 +30,19 @@ final class BackupPartWriter {
 
     deinit { close(descriptor) }
 
-    func append(_ page: [UInt8], rows: Int) throws(ControlFailure) {
+    func append(_ content: BackupPage) throws(ControlFailure) {
+        let page = Gzip.compressWell(content.encoded)
         var length: [UInt8] = []
         length.appendBigEndian(UInt32(page.count))
         try output.write(length)
         try output.write(page)
         part.pages += 1
-        part.rows += rows
+        part.rows += content.rows.entries.count
         part.bytes += length.count + page.count
-        checksums += page.suffix(8)
+        checksums.appendBigEndian(xxh3(page))
     }
 
-    /// Completes the backup file with the rows of one node, syncs it to the disk, and returns its description for the
-    /// backup's manifest.
+    /// Completes the backup file, syncs it to the disk, and returns its description for the backup's manifest.
     func finish() throws(ControlFailure) -> BackupManifest.Part {
         try output.flush()
         guard fsync(descriptor) == 0 else { throw .outputFailed(reason: String(cString: strerror(errno))) }
@@ -47,19 +51,21 @@ final class BackupPartWriter {
     }
 }
 
-/// Reads the backup file with the rows of one node, and checks that it is complete and undamaged.
+/// Reads a file of a backup, and checks that it is complete and undamaged.
 final class BackupPartReader {
     private let part: BackupManifest.Part
     private let file: UnsafeMutablePointer<FILE>
+    private let isCompressed: Bool
     private var found: BackupManifest.Part
     private var checksums: [UInt8] = []
 
-    init(_ part: BackupManifest.Part, folder: String) throws(ControlFailure) {
-        guard let file = fopen(folder + "/" + part.file, "re") else {
+    init(_ part: BackupManifest.Part, of backup: Backup) throws(ControlFailure) {
+        guard let file = fopen(backup.folder + "/" + part.file, "re") else {
             throw .damagedBackup("\(part.file) cannot be read: \(String(cString: strerror(errno)))")
         }
         self.part = part
         self.file = file
+        isCompressed = backup.manifest.format > 1
         found = BackupManifest.Part(node: part.node, file: part.file)
     }
 
@@ -79,12 +85,15 @@ final class BackupPartReader {
         }
         let bytes = read(Int(count))
         guard bytes.count == Int(count) else { throw damage("it ends within a page") }
+        guard let plain = isCompressed ? try? Gzip.unpack(bytes, maximumBytes: WireLimits.messageBytes) : bytes else {
+            throw damage("it cannot be unpacked")
+        }
         do throws(WireError) {
-            let page = try BackupPage(decoding: bytes)
+            let page = try BackupPage(decoding: plain)
             found.pages += 1
             found.rows += page.rows.entries.count
             found.bytes += length.count + bytes.count
-            checksums += bytes.suffix(8)
+            if isCompressed { checksums.appendBigEndian(xxh3(bytes)) } else { checksums += bytes.suffix(8) }
             return page
         } catch {
             throw damage("\(error)")

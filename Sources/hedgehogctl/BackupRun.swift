@@ -7,7 +7,7 @@ internal import Glibc
 internal import Darwin
 #endif
 
-/// Makes a backup: copies the rows of all tables from all nodes into a folder, one node after the other.
+/// Makes a backup: reads each table from all nodes, page by page, and writes the newest version of each item.
 ///
 /// Clients go on writing meanwhile, so the backup has each key in some state that it had while the backup was made. A
 /// write that was acknowledged before the backup began is on at least W replicas of its key; so the backup has it if
@@ -17,8 +17,7 @@ final class BackupRun {
     private let folder: String
     private let secret: ClusterSecret?
     private let progress = TransferProgress()
-    private var generations: [String: UInt64] = [:]
-    private var copiedRows = 0
+    private var expectedRows: Int?
 
     init(_ session: Session, folder: String, secret: ClusterSecret?) {
         self.session = session
@@ -26,39 +25,41 @@ final class BackupRun {
         self.secret = secret
     }
 
-    func run() throws -> BackupManifest {
+    /// Backs up the tables `names`, or all if there are none. A backup that fails leaves no folder.
+    func run(tables names: [String], allowsPartial: Bool) throws -> BackupManifest {
         try makeFolder()
-        let began = BackupManifest.now()
-        let cluster = try ClusterStatus(decodingJSON: session.answer(to: .clusterStatus).body)
-        let tables = try tableNames()
-        var parts: [BackupManifest.Part] = []
-        var missing: [String] = []
-        for node in cluster.nodes {
-            do {
-                parts.append(try copy(node, tables))
-                progress.end()
-                if session.format == .table {
-                    try session.output.write("\(printable(node.id)): \(parts[parts.count - 1].rows) rows\n")
-                    try session.output.flush()
-                }
-            } catch let failure as ControlFailure where failure.isOfServer {
-                progress.end()
-                Output.complain("\(printable(node.id)) is not in the backup: \(failure)")
-                missing.append(node.id)
-                guard missing.count < cluster.writeQuorum else { throw ControlFailure.backupIncomplete(missing) }
+        defer { progress.end() }
+        Interruption.watch()
+        do {
+            let manifest = try copy(Set(names), allowsPartial: allowsPartial)
+            try write(manifest)
+            return manifest
+        } catch {
+            for file in [BackupManifest.fileName, BackupManifest.fileName + ".new", BackupPartWriter.fileName] {
+                unlink(folder + "/" + file)
             }
+            rmdir(folder)
+            throw error
         }
-        try Self.requireSamePlacement(cluster, ClusterStatus(decodingJSON: session.answer(to: .clusterStatus).body))
+    }
+
+    private func copy(_ names: Set<String>, allowsPartial: Bool) throws -> BackupManifest {
+        let began = BackupManifest.now()
+        let cluster = try session.clusterStatus(secret: secret)
+        let listed = try tables(names)
+        if listed.allSatisfy({ $0.itemCount >= 0 }) { expectedRows = listed.reduce(0) { $0 + $1.itemCount } }
+        let sources = BackupSources(session, cluster, secret: secret, allowsPartial: allowsPartial, progress: progress)
+        let writer = try BackupPartWriter(folder: folder)
+        let copied = try listed.map(\.name).sorted().map { try copy($0, from: sources, to: writer) }
+        try Self.requireSamePlacement(cluster, session.clusterStatus(secret: secret))
         // If a table was deleted while the backup was made, the backup has only some of the table's rows. So the table
         // is left out of the backup's list of tables.
-        let remaining = Set(try tableNames())
+        let remaining = Set(try tables(names).map(\.name))
         var manifest = BackupManifest(
             cluster: cluster.clusterId ?? "", began: began, ended: BackupManifest.now(),
-            tables: tables.filter(remaining.contains).map { .init(name: $0, generation: generations[$0] ?? 0) },
-            parts: parts, missing: missing)
-        manifest.gcGraceMilliseconds = cluster.gcGraceMs
-        try write(manifest)
-        try manifest.checkDuration()
+            tables: copied.filter { remaining.contains($0.name) }, parts: [try writer.finish()],
+            missing: sources.missing)
+        (manifest.nodes, manifest.partial) = (sources.nodes.map(\.id), sources.isPartial)
         return manifest
     }
 
@@ -74,41 +75,37 @@ final class BackupRun {
         throw .unwritableFile(folder, reason: reason)
     }
 
-    /// The names of all tables, in the order in which their rows are in the backup.
-    private func tableNames() throws -> [String] {
-        try TableList(decodingJSON: session.answer(to: .listTables).body).tables.map(\.name).sorted()
+    /// Returns the tables `names`, or all if there are none. Throws if the cluster lacks one of them.
+    private func tables(_ names: Set<String>) throws -> [TableList.Entry] {
+        let all = try session.tables(secret: secret)
+        if let unknown = names.subtracting(all.map(\.name)).min() {
+            throw ControlFailure.noSuchTable(unknown, in: "the cluster", known: all.map(\.name))
+        }
+        return all.filter { names.isEmpty || names.contains($0.name) }
     }
 
-    private func copy(_ node: NodeList.Entry, _ tables: [String]) throws -> BackupManifest.Part {
-        let address = try session.address(of: node)
-        let writer = try BackupPartWriter(node: node.id, folder: folder)
-        for table in tables {
-            var after: String?
-            repeat {
-                guard let bytes = try nextPage(of: table, after: after, at: address) else { break }
-                let page: BackupPage
-                do throws(WireError) {
-                    page = try BackupPage(decoding: bytes)
-                } catch {
-                    throw ControlFailure.invalidAnswer("it is not a page of a backup: \(error)")
-                }
-                generations[table] = max(generations[table] ?? 0, page.table.generation)
-                try writer.append(bytes, rows: page.rows.entries.count)
-                copiedRows += page.rows.entries.count
-                progress.show(copiedRows, share: nil)
-                after = page.rows.next.map { String(decoding: $0.bytes, as: UTF8.self) }
-            } while after != nil
+    private func copy(
+        _ name: String, from sources: BackupSources, to writer: BackupPartWriter
+    ) throws -> BackupManifest.Table {
+        var (generation, first): (UInt64, Int) = (0, writer.part.rows)
+        var after: ItemKey?
+        while let page = try sources.page(of: name, after: after) {
+            if Interruption.hasCome { throw ControlFailure.interrupted }
+            // If the table was deleted and created again meanwhile, the rows so far no longer count.
+            if page.table.generation != generation { (generation, first) = (page.table.generation, writer.part.rows) }
+            let items = page.rows.entries.filter { !$0.item.isTombstone }.map {
+                Page.Entry(
+                    key: $0.key, item: StoredItem(version: $0.item.version, isTombstone: false, value: $0.item.value))
+            }
+            let content = BackupPage(table: page.table, rows: Page(entries: items, next: nil))
+            if !items.isEmpty { try writer.append(content) }
+            progress.show(writer.part.rows, share: expectedRows.map { Double(writer.part.rows) / Double(max($0, 1)) })
+            guard let next = page.rows.next else {
+                return BackupManifest.Table(name: name, generation: generation, rows: writer.part.rows - first)
+            }
+            after = next
         }
-        return try writer.finish()
-    }
-
-    /// Requests the next page of a table's rows from one node. Returns nil if the table was deleted meanwhile.
-    private func nextPage(of table: String, after: String?, at address: ServerAddress) throws -> [UInt8]? {
-        do {
-            return try session.patientAnswer(to: .backUp(table, after: after, secret: secret), at: address).body
-        } catch ControlFailure.refused(let refusal) where refusal.code == "table_not_found" {
-            return nil
-        }
+        return BackupManifest.Table(name: name, generation: 0, rows: 0)
     }
 
     private func write(_ manifest: BackupManifest) throws {
@@ -121,8 +118,16 @@ final class BackupRun {
         let output = Output(descriptor: descriptor)
         try output.write(manifest.encoded())
         try output.flush()
-        guard fsync(descriptor) == 0, rename(path + ".new", path) == 0 else {
+        guard fsync(descriptor) == 0, rename(path + ".new", path) == 0, sync(folder), sync(folder + "/..") else {
             throw ControlFailure.unwritableFile(path, reason: String(cString: strerror(errno)))
         }
+    }
+
+    /// Makes the names in a folder durable, where its rights and its file system allow that.
+    private func sync(_ folder: String) -> Bool {
+        let descriptor = open(folder, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return errno == EACCES }
+        defer { close(descriptor) }
+        return fsync(descriptor) == 0 || errno == EINVAL
     }
 }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Document
 internal import HTTPClient
 internal import Reactor
 
@@ -52,6 +53,10 @@ final class Bench {
             }, nil)
         } onAnswer: { [self] _, answer, _ in
             failure = failure ?? Self.failure(answer, at: session.address)
+            guard let body = try? answer.get().body, let list = JSONMembers(body[...])["results"],
+                let failed = jsonElements(of: list)?.first(where: { JSONMembers($0)["error"] != nil })
+            else { return }
+            failure = failure ?? .refused(ServerRefusal(status: 503, body: Array(failed)))
         }
         if let failure { throw failure }
     }
@@ -79,7 +84,8 @@ final class Bench {
             }
         }
         measuredSeconds = Double(EventLoop.monotonicNanoseconds() - began) / 1e9
-        if let failure, reads.failures + writes.failures >= Self.maximumFailures { throw failure }
+        let hasFigures = reads.latencies.count + writes.latencies.count > 0
+        if let failure, !hasFigures || reads.failures + writes.failures >= Self.maximumFailures { throw failure }
     }
 
     private static func failure(

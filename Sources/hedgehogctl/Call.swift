@@ -1,5 +1,6 @@
 internal import Authentication
 internal import Base
+internal import Cluster
 internal import HTTP
 internal import HTTPClient
 
@@ -124,7 +125,7 @@ extension Call {
     func ifMatch(_ version: String?) -> Call {
         guard let version else { return self }
         var call = self
-        call.headerLines.append("If-Match: " + (version == "*" || version.hasPrefix("\"") ? version : "\"\(version)\""))
+        call.headerLines.append("If-Match: " + (version == "*" || version.hasSuffix("\"") ? version : "\"\(version)\""))
         return call
     }
 
@@ -271,6 +272,10 @@ extension Call {
     }
 
     static func restore(_ page: [UInt8], secret: ClusterSecret?) -> Call { admin("restore", page, secret) }
+
+    static func restore(_ page: [UInt8], _ policy: RestorePolicy, secret: ClusterSecret?) -> Call {
+        admin("restore-rows", page + [policy.rawValue], secret)
+    }
 
     private static func admin(
         _ name: String, _ body: [UInt8], _ secret: ClusterSecret?, isForOneNode: Bool = false

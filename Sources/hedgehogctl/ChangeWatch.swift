@@ -1,3 +1,5 @@
+internal import Authentication
+
 /// Follows a change of the members in the status of the cluster until it has ended.
 struct ChangeWatch {
     enum State: Equatable {
@@ -46,11 +48,11 @@ struct ChangeWatch {
 
     /// Shows a progress bar on a terminal, and returns when the change is complete. It goes on while the asked node
     /// does not answer, because a change outlasts restarts. Throws if the change is undone.
-    func wait(_ session: Session) throws {
+    func wait(_ session: Session, secret: ClusterSecret?) throws {
         let progress = TransferProgress()
         defer { progress.end() }
         while true {
-            switch try state(asking: session) {
+            switch try state(asking: session, secret: secret) {
             case .running(let line): progress.show(line)
             case .done: return
             case .undone: throw ControlFailure.changeUndone
@@ -59,9 +61,9 @@ struct ChangeWatch {
         }
     }
 
-    private func state(asking session: Session) throws -> State {
+    private func state(asking session: Session, secret: ClusterSecret?) throws -> State {
         do {
-            return try state(in: ClusterStatus(decodingJSON: session.answer(to: .clusterStatus).body))
+            return try state(in: session.clusterStatus(secret: secret))
         } catch let failure as ControlFailure {
             switch failure {
             case .noAnswer, .noNodeAnswers: return .running("the node does not answer")

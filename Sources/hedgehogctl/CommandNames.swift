@@ -32,6 +32,17 @@ enum CommandNames {
         return "there is no command \"\(printable(name))\"; did you mean `hedgehogctl \(advice)`?"
     }
 
+    /// Moves the command in front of the common options that precede it, as in `hedgehogctl --url URL status`.
+    static func commandFirst(_ arguments: [String]) -> [String] {
+        let options = ["--url", "--token-file", "--ca-file", "--cluster-secret-file", "--timeout", "--output"]
+        var rest = arguments[...]
+        while let word = rest.first, word == "--json" || options.contains(String(word.prefix { $0 != "=" })) {
+            rest = rest.dropFirst(options.contains(word) ? 2 : 1)
+        }
+        guard let command = rest.first, !command.hasPrefix("-") else { return arguments }
+        return [command] + arguments[..<rest.startIndex] + rest.dropFirst()
+    }
+
     /// Replaces `-h` by `--help` in `hedgehogctl -h` and `hedgehogctl COMMAND -h`. In longer command lines, `-h` may be
     /// an item's key and stays: printing the help and exiting with success would hide that the command did not run.
     static func expandingHelp(_ arguments: [String]) -> [String] {

@@ -19,6 +19,8 @@ enum ControlFailure: Error, Equatable {
     /// The node that was asked about a change of the members is no member, or is too old to report its epoch.
     case noMember(String)
     case refused(ServerRefusal)
+    /// The node has accepted a command, and has answered with this reason why it has no effect.
+    case notCarriedOut(String)
     /// The node's answer does not have the form that HedgehogDB's API has.
     case invalidAnswer(String)
     /// No node holds spans of the trace or request. `reasons` are the possible causes, one sentence each.
@@ -35,6 +37,10 @@ enum ControlFailure: Error, Equatable {
     case backupDuringChange
     /// A backup was not restored, because these of its tables already have items in the cluster.
     case tablesNotEmpty([String])
+    case noSuchTable(String, in: String, known: [String])
+    case noKeyWithPrefix(String)
+    /// A node of release 0.1.0 has taken the rows of a backup, and its tables have fewer items than those.
+    case restoreNeedsUpgrade
     /// An import has not stored some lines of its input, because a node refused them.
     case linesRefused(Int)
     /// The user has ended the command before it was complete.
@@ -73,6 +79,7 @@ extension ControlFailure: CustomStringConvertible {
         case .noMember(let node):
             "\(printable(node)) is no member of a cluster, or is older than hedgehogctl; name another node with --url"
         case .refused(let refusal): refusal.description
+        case .notCarriedOut(let reason): printable(reason)
         case .invalidAnswer(let what):
             "the answer is not a HedgehogDB answer: \(what); check that --url or \(ServerAddress.variable) names a node"
         case .noSpans(let subject, let reasons):
@@ -89,13 +96,22 @@ extension ControlFailure: CustomStringConvertible {
             "the backup cannot be used: \(printable(reason)); use another backup, or an undamaged copy of this one"
         case .backupIncomplete(let nodes):
             "too many nodes are missing (\(printable(nodes.joined(separator: ", ")))): the backup could lack "
-                + "acknowledged writes; delete its folder, and repeat the command when they run"
+                + "acknowledged writes; repeat the command when they run, or save what is left with --allow-partial"
         case .backupDuringChange:
             "the members or their quorums have changed meanwhile, or a rescue has not ended: the backup could lack "
-                + "items; delete its folder, and repeat the command after `hedgehogctl watch-change`"
+                + "items; repeat the command after `hedgehogctl watch-change`"
         case .tablesNotEmpty(let names):
             "nothing was restored, because the cluster has items in \(printable(names.joined(separator: ", "))); "
-                + "delete these tables, restore into another cluster, or go on after a failure with --continue"
+                + "choose tables with --table, and another name with --as; or add absent items with --missing, also "
+                + "replace others with --overwrite, or go on after a failure with --continue"
+        case .noSuchTable(let name, let place, let known):
+            printable("\(place) has no table \"\(name)\"; it has ")
+                + (known.isEmpty ? "none" : printable(known.prefix(20).joined(separator: ", ")))
+                + (known.count > 20 ? " and more" : "")
+        case .noKeyWithPrefix(let prefix):
+            "nothing was restored, because no key in the backup begins with \"\(printable(prefix))\""
+        case .restoreNeedsUpgrade:
+            "this node is too old to restore items into a cluster that has had deletes; upgrade it first"
         case .linesRefused(let count):
             "\(count) lines were refused, each for the reason above; correct them and import them again"
         case .interrupted: "interrupted"

@@ -26,24 +26,16 @@ struct ExportCommand: CallingCommand {
 
     func run() throws {
         try server.run { session in
-            var range = ScanRange(prefix: prefix, after: after)
-            let progress = TransferProgress()
-            let total = progress.isShown ? try itemCount(session) : nil
-            var printed = 0
-            defer { progress.end() }
-            Interruption.watch()
+            let export = Export(session, place.table, ScanRange(prefix: prefix, after: after))
             do {
-                while let next = try printPage(session, range, &printed) {
-                    progress.show(printed, share: total.map { Double(printed) / Double($0) })
-                    try range.advance(to: next)
-                    if Interruption.hasCome { throw ControlFailure.interrupted }
-                }
-            } catch {
-                if error as? ControlFailure != .outputClosed {
-                    progress.end()
-                    let cursor = range.after.map { " with --after \(printable($0))" } ?? ""
-                    Output.complain("the export is not complete; to get the rest, repeat the command\(cursor)")
-                }
+                try export.run(total: export.progress.isShown ? try itemCount(session) : nil)
+            } catch ControlFailure.outputFailed(let reason) {
+                Output.complain("the export is not complete, and its last line may be cut; repeat it as a whole")
+                throw ControlFailure.outputFailed(reason: reason)
+            } catch let error where error as? ControlFailure != .outputClosed {
+                try session.output.flush()
+                let cursor = export.cursor.map { " with --after \(printable($0))" } ?? ""
+                Output.complain("the export is not complete; to get the rest, repeat the command\(cursor)")
                 throw error
             }
         }
@@ -55,22 +47,5 @@ struct ExportCommand: CallingCommand {
         guard prefix == nil, after == nil else { return nil }
         let count = try TableCountAnswer(decodingJSON: session.answer(to: .count(place.table)).body).count
         return count > 0 ? count : nil
-    }
-
-    /// Fetches one page of a table scan, and prints its items once the whole page has arrived. Adds the number of items
-    /// to `printed`, and returns the cursor of the next page.
-    private func printPage(_ session: Session, _ range: ScanRange, _ printed: inout Int) throws -> String? {
-        var answer = ScanAnswer()
-        var lines: [UInt8] = []
-        try session.stream(.scan(place.table, range)) { bytes in
-            try answer.take(bytes) { entry in
-                lines += jsonLines(of: entry)
-            }
-        }
-        guard answer.isComplete else { throw ControlFailure.invalidAnswer("it is not a complete page of items") }
-        try session.output.write(lines)
-        let envelope = try ScanEnvelope(decodingJSON: answer.envelope)
-        printed += envelope.count
-        return envelope.next
     }
 }

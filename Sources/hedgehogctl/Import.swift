@@ -1,123 +1,115 @@
 internal import Base
+internal import Document
 internal import HTTPClient
+internal import Importing
 #if canImport(Glibc)
 internal import Glibc
 #else
 internal import Darwin
 #endif
 
-/// Stores the items of many lines with batch requests, several at a time.
+/// Stores the rows of a file with batch requests, several at a time.
 ///
-/// Lines that a node could not save for the moment are sent again; to save an item twice does no harm. If a node
-/// refuses a whole batch because of one line, the batch is halved until that line is alone.
+/// Rows that a node could not save for the moment are sent again; to save an item twice does no harm. If a node
+/// refuses a whole batch because of one row, the batch is halved until that row is alone.
 final class Import {
-    /// One item to import: its line number in the input, its key, and the encoded operation that stores it as part of a
-    /// batch request.
-    struct Row {
-        let line: Int
-        let key: ArraySlice<UInt8>
-        let operation: [UInt8]
+    /// The rows with one key among those that are saved together. Only the last one is sent, unless a node refuses it.
+    private struct Row {
+        var last: ImportInput.Row
+        var earlier: [ImportInput.Row] = []
     }
 
     private enum Limits {
         static let batchRows = 200
+        /// An item of more bytes is sent with a PUT of its own, because a node may allow larger items than batches.
         static let batchBytes = 1 << 20
+        /// The most bytes of items that are saved together, however many requests may run.
+        static let runningBytes: Int = 8 << 20
         /// The number of seconds for which an import sends lines again that the cluster cannot save for the moment.
         static let patience = 120
     }
 
     private let session: Session
+    private let input: ImportInput
     private let table: String
     private let consistency: ConsistencyOption?
     private let parallel: Int
-    private let maximumRefusals: Int
-    private let progress = TransferProgress()
     private(set) var savedCount = 0
-    private(set) var refusedCount = 0
-    /// The number of the first input line that the import has neither saved nor refused yet. If the import fails, the
-    /// user is told to continue at this line.
-    private(set) var firstUnfinishedLine = 1
-    private var line = 0
-    /// An input line that was read and waits until an earlier line with the same key is saved.
-    private var postponed: Row?
+    /// A line before which the import has saved or refused every row. If the import fails, the user is told to continue
+    /// at this line.
+    private(set) var firstUnfinishedLine: Int
 
-    init(
-        _ session: Session, table: String, consistency: ConsistencyOption?, parallel: Int, maximumRefusals: Int
-    ) {
+    init(_ session: Session, _ input: ImportInput, table: String, consistency: ConsistencyOption?, parallel: Int) {
         self.session = session
+        self.input = input
         self.table = table
         self.consistency = consistency
         self.parallel = parallel
-        self.maximumRefusals = maximumRefusals
+        firstUnfinishedLine = input.line
     }
 
-    func run(_ lines: LineReader, from first: Int) throws {
+    func run() throws {
         try session.chooseNode()
-        firstUnfinishedLine = first
         Interruption.watch()
-        defer { progress.end() }
-        while true {
-            if Interruption.hasCome { throw ControlFailure.interrupted }
-            var batches: [[Row]] = []
-            var keys: Set<ArraySlice<UInt8>> = []
-            while batches.count < parallel, let batch = try nextBatch(lines, from: first, &keys) {
-                batches.append(batch)
-            }
-            if batches.isEmpty { break }
-            try save(batches)
-            firstUnfinishedLine = postponed?.line ?? line + 1
-            progress.show(savedCount, share: lines.share)
+        defer { input.finish() }
+        while case let rows = nextRows(), !rows.isEmpty {
+            try save(Self.batches(of: rows))
+            firstUnfinishedLine = input.line
+            input.showProgress(savedCount)
         }
+        if let failure = input.failure { throw failure }
     }
 
-    /// Reads the lines of an import for one batch request. `keys` collects the item keys of all batches that are sent
-    /// concurrently. A line whose key is already in `keys` waits until these batches are saved, so that the last line
-    /// for each key wins.
-    private func nextBatch(
-        _ lines: LineReader, from first: Int, _ keys: inout Set<ArraySlice<UInt8>>
-    ) throws -> [Row]? {
+    /// Reads the rows for all requests that are sent at the same time.
+    private func nextRows() -> [Row] {
         var rows: [Row] = []
-        var bytes = 0
-        while rows.count < Limits.batchRows, bytes < Limits.batchBytes {
-            guard let row = try postponed.take() ?? nextRow(lines, from: first) else { break }
-            guard keys.insert(row.key).inserted else {
-                postponed = row
-                break
+        var positions: [[UInt8]: Int] = [:]
+        var (count, bytes) = (0, 0)
+        while count < parallel * Limits.batchRows, bytes < Limits.runningBytes, let row = input.next() {
+            count += 1
+            bytes += row.item.key.count + row.item.value.endIndex
+            if let position = positions[row.item.key] {
+                rows[position].earlier.append(rows[position].last)
+                rows[position].last = row
+            } else {
+                positions[row.item.key] = rows.count
+                rows.append(Row(last: row))
             }
-            rows.append(row)
-            bytes += row.operation.count
         }
-        return rows.isEmpty ? nil : rows
+        return rows
     }
 
-    private func nextRow(_ lines: LineReader, from first: Int) throws -> Row? {
-        while let text = try lines.next() {
-            line += 1
-            guard line >= first, text.contains(where: { $0 > 0x20 }), !Self.endsExport(text) else { continue }
-            if let row = Self.row(line, text) { return row }
-            try refuse(line, #"it is not {"key":"...","item":{...}}"#)
+    private static func batches(of rows: [Row]) -> [[Row]] {
+        var batches: [[Row]] = []
+        var bytes = 0
+        for row in rows {
+            bytes += row.last.item.value.count
+            if let last = batches.indices.last, batches[last].count < Limits.batchRows, bytes <= Limits.batchBytes {
+                batches[last].append(row)
+            } else {
+                batches.append([row])
+                bytes = row.last.item.value.count
+            }
         }
-        return nil
+        return batches
     }
 
-    /// Returns the batch operation that saves the item of one input line, or nil if the line is not a JSON object with
-    /// a key and an item.
-    static func row(_ line: Int, _ text: ArraySlice<UInt8>) -> Row? {
-        let members = JSONMembers(text)
-        guard let key = members["key"], key.first == UInt8(ascii: "\""),
-            let item = members["item"], item.first == UInt8(ascii: "{")
-        else { return nil }
-        var operation = Array(#"{"op":"put","key":"#.utf8) + key
-        operation += #","item":"#.utf8
-        operation += item
-        operation.append(UInt8(ascii: "}"))
-        return Row(line: line, key: jsonStringContent(key) ?? key, operation: operation)
-    }
+    private static func isPut(_ batch: [Row]) -> Bool { batch[0].last.item.value.count > Limits.batchBytes }
 
-    /// Whether `line` is the last line of a complete export. An import does not store this line, because it holds no
-    /// item.
-    static func endsExport(_ line: ArraySlice<UInt8>) -> Bool {
-        line.starts(with: #"{"complete":true,"#.utf8)
+    private func call(for batch: [Row]) -> Call {
+        let items = batch.map(\.last.item)
+        if Self.isPut(batch) {
+            return .put(table, String(decoding: items[0].key, as: UTF8.self), Array(items[0].value), consistency)
+        }
+        let operations = items.map { item in
+            var operation = Array(#"{"op":"put","key":"#.utf8)
+            operation.appendJSONString(item.key)
+            operation += #","item":"#.utf8
+            operation += item.value
+            operation.append(UInt8(ascii: "}"))
+            return operation
+        }
+        return .batch(table, operations, consistency)
     }
 
     private func save(_ batches: [[Row]]) throws {
@@ -126,21 +118,19 @@ final class Import {
         while !waiting.isEmpty {
             let sent = waiting.prefix(parallel)
             waiting.removeFirst(sent.count)
-            let answers = session.answers(to: sent.map {
-                (.batch(table, $0.map(\.operation), consistency), session.address)
-            })
+            let answers = session.answers(to: sent.map { (call(for: $0), session.address) })
             var delay: ControlFailure?
-            for (batch, answer) in zip(sent, answers) {
-                switch try judge(batch, answer) {
-                case .done: break
-                case .halved(let halves): waiting += halves
+            // All answers are counted before one of them ends the import.
+            for verdict in zip(sent, answers).map({ batch, answer in Result { try judge(batch, answer) } }) {
+                switch try verdict.get() {
+                case .next(let batches): waiting += batches
                 case .later(let rows, let reason):
-                    waiting.append(rows)
+                    waiting += Self.batches(of: rows)
                     delay = reason
                 }
             }
             guard let delay else { continue }
-            guard seconds < Limits.patience else { throw delay }
+            guard seconds < Limits.patience, !Interruption.hasCome else { throw delay }
             seconds += 1
             sleep(1)
             // After a failure the import goes on with another node if one is ready. If no node answers, the same one is
@@ -150,8 +140,7 @@ final class Import {
     }
 
     private enum Verdict {
-        case done
-        case halved([[Row]])
+        case next([[Row]])
         case later([Row], ControlFailure)
     }
 
@@ -162,16 +151,19 @@ final class Import {
         case .failure(let error):
             return .later(batch, .noAnswer(error, address: session.address, isWrite: true))
         }
-        let refusal = ServerRefusal(status: response.status, body: response.body)
+        lazy var refusal = ServerRefusal(status: response.status, body: response.body)
         switch response.status {
+        case 200 where Self.isPut(batch):
+            savedCount += 1 + batch[0].earlier.count
+            return .next([])
+        case 400 where refusal.code != "invalid_body" && refusal.code != "invalid_key":
+            throw ControlFailure.refused(refusal)
         case 200: return try results(batch, response.body)
         case 503: return .later(batch, .refused(refusal))
         case 400 where batch.count > 1, 413 where batch.count > 1:
             let middle = batch.count / 2
-            return .halved([Array(batch[..<middle]), Array(batch[middle...])])
-        case 400, 413:
-            try refuse(batch[0].line, refusal.description)
-            return .done
+            return .next([Array(batch[..<middle]), Array(batch[middle...])])
+        case 400, 413: return .next(Self.batches(of: refuse(batch[0], refusal)))
         default: throw ControlFailure.refused(refusal)
         }
     }
@@ -186,23 +178,22 @@ final class Import {
         var reason: ControlFailure?
         for (row, result) in zip(batch, results) {
             let status = JSONMembers(result)["status"].flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
-            let refusal = ServerRefusal(status: status, body: Array(result))
+            lazy var refusal = ServerRefusal(status: status, body: Array(result))
             switch status {
-            case 200: savedCount += 1
+            case 200: savedCount += 1 + row.earlier.count
             case 503:
                 again.append(row)
                 reason = .refused(refusal)
             case 404: throw ControlFailure.refused(refusal)
-            default: try refuse(row.line, refusal.description)
+            default: again += refuse(row, refusal)
             }
         }
-        return reason.map { .later(again, $0) } ?? .done
+        return reason.map { .later(again, $0) } ?? .next(Self.batches(of: again))
     }
 
-    private func refuse(_ line: Int, _ reason: String) throws(ControlFailure) {
-        refusedCount += 1
-        progress.end()
-        Output.complain("line \(line): \(reason)")
-        if refusedCount >= maximumRefusals { throw .linesRefused(refusedCount) }
+    /// Reports a row that a node has refused. Returns the row before it with the same key, if there is one.
+    private func refuse(_ row: Row, _ refusal: ServerRefusal) -> [Row] {
+        input.refuse(row.last.place, refusal.description)
+        return row.earlier.suffix(1).map { Row(last: $0, earlier: row.earlier.dropLast()) }
     }
 }

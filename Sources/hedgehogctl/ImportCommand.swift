@@ -1,18 +1,25 @@
 internal import ArgumentParser
 internal import Base
+internal import Importing
 
 struct ImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Store the items of a file with one JSON object per line, as export prints them.",
+        abstract: "Store the rows of an export, or with --key those of a JSON, CSV or TSV file.",
         discussion: """
-            Each line is {"key":"...","item":{...}}; other members and empty lines are ignored. An item that exists is \
-            replaced, so an import can be repeated. Lines that are refused are named on standard error; the others are \
-            stored. If several lines have the same key, the last one wins. The table must exist.
+            Without --key, each line is {"key":"...","item":{...}}. With it, each row is an item: of JSON lines, a \
+            JSON array, CSV, TSV, or an export of MongoDB, CouchDB or DynamoDB. Files may have gzip or UTF-16.
+
+            An item that exists is replaced, so an import can be repeated. Rows that are refused are named on standard \
+            error; the others are stored. If several rows have the same key, the last one wins. The table must exist.
             """)
+
+    private static let shownItems: Int = 10
 
     @OptionGroup var place: TablePlace
     @Argument(help: "The file; - or nothing reads standard input.") var file: String = "-"
+    @OptionGroup var reading: FileOptions
+    @Flag(help: "Check the whole file and show its first items; store nothing.") var dryRun: Bool = false
     @Option(help: "strong or eventual (the server's default is eventual).") var consistency: ConsistencyOption?
     @Option(help: "How many requests are sent at the same time, each with many items.") var parallel = 8
     @Option(help: "The line to begin with, to go on after a failure.") var fromLine = 1
@@ -26,23 +33,50 @@ struct ImportCommand: ParsableCommand {
     }
 
     func run() throws {
+        let options = try reading.options()
         try server.run { session in
-            let work = Import(
-                session, table: place.table, consistency: consistency, parallel: parallel, maximumRefusals: maxErrors)
-            let lines = try LineReader(path: file)
-            do {
-                try work.run(lines, from: fromLine)
-            } catch {
-                Output.complain(
-                    "the import is not complete: \(work.savedCount) items were saved; go on with "
-                        + "--from-line \(work.firstUnfinishedLine)")
-                throw error
-            }
-            try session.show(JSONWriter.line {
-                $0.member("saved", work.savedCount)
-                $0.member("refused", work.refusedCount)
-            }) { "imported \(work.savedCount) items, refused \(work.refusedCount) lines\n".utf8 }
-            if work.refusedCount > 0 { throw ControlFailure.linesRefused(work.refusedCount) }
+            let input = try ImportInput(path: file, options, fromLine: fromLine, maximumRefusals: maxErrors)
+            try dryRun ? check(input, session) : store(input, session)
+            if input.refusedCount > 0 { throw ControlFailure.linesRefused(input.refusedCount) }
         }
+    }
+
+    private func store(_ input: ImportInput, _ session: Session) throws {
+        let work = Import(session, input, table: place.table, consistency: consistency, parallel: parallel)
+        do {
+            try work.run()
+        } catch {
+            Output.complain(
+                "the import is not complete: \(work.savedCount) items were saved; go on with "
+                    + "--from-line \(work.firstUnfinishedLine)")
+            throw error
+        }
+        try session.show(JSONWriter.line {
+            $0.member("saved", work.savedCount)
+            $0.member("refused", input.refusedCount)
+        }) { "imported \(work.savedCount) items, refused \(input.refusedCount) lines\n".utf8 }
+    }
+
+    private func check(_ input: ImportInput, _ session: Session) throws {
+        var shown: [[UInt8]] = []
+        var count = 0
+        while let row = input.next() {
+            count += 1
+            input.showProgress(count)
+            guard count <= Self.shownItems, shown.joined().count < ControlLimits.outputBufferBytes else { continue }
+            shown.append(JSONWriter.line {
+                $0.member("key") { $0.text(row.item.key.span) }
+                $0.member("item") { $0.raw { $0 += printableJSON(row.item.value) } }
+            })
+        }
+        input.finish()
+        let summary = "dry run: read \(count) items, refused \(input.refusedCount) lines; nothing was stored\n"
+        try session.show(JSONWriter.line {
+            $0.array("items", shown) { json, line in json.raw { $0 += line.dropLast() } }
+            $0.member("read", count)
+            $0.member("saved", 0)
+            $0.member("refused", input.refusedCount)
+        }, list: "items") { Array(shown.joined()) + Array(summary.utf8) }
+        if let failure = input.failure { throw failure }
     }
 }

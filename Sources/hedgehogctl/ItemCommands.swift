@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Document
 internal import HTTPClient
 
 extension ConsistencyOption: ExpressibleByArgument {}
@@ -185,7 +186,17 @@ struct DeleteCommand: ShowingCommand {
         defer { progress.end() }
         while true {
             let request = Call.deleteRange(place.table, range, consistency)
-            let answer = try Answer(decodingJSON: session.patientAnswer(to: request).body)
+            let answer: Answer
+            do {
+                let response = try session.patientAnswer(to: request) { refusal in
+                    count += (try? Answer(decodingJSON: refusal.body))?.deleted ?? 0
+                }
+                answer = try Answer(decodingJSON: response.body)
+            } catch let error where count > 0 {
+                progress.end()
+                Output.complain("at least \(count) items were deleted; repeat the command for the rest")
+                throw error
+            }
             count += answer.deleted
             guard let next = answer.next else { return count }
             progress.show(count, share: nil)

@@ -1,3 +1,4 @@
+internal import Base
 #if canImport(Glibc)
 internal import Glibc
 #else
@@ -38,7 +39,7 @@ enum ItemSource: Equatable {
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while all.count <= ControlLimits.inputBytes {
             let count = systemRead(descriptor, &buffer, buffer.count)
-            if count == 0 { return all }
+            if count == 0 { return Array(all[...].withoutByteOrderMark) }
             if count > 0 {
                 all += buffer[..<count]
             } else if errno != EINTR {

@@ -42,7 +42,7 @@ extension PlanningCommand {
             try session.output.flush()
             let (joining, leaving) = ([move.join].compactMap(\.self), [move.leave].compactMap(\.self))
             try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving, replication: move.replication)
-                .wait(session)
+                .wait(session, secret: admin.secret())
             Output.inform("the change is complete\n")
         }
     }
@@ -99,14 +99,12 @@ struct RemoveNodeCommand: PlanningCommand {
 struct WatchChangeCommand: CallingCommand {
     static let configuration = CommandConfiguration(
         commandName: "watch-change", abstract: "Show a progress bar until the change of the members has ended.",
-        discussion: """
-            The exit code is 1 if the change is undone. A change that was requested a moment ago may not have reached \
-            the node yet, so scripts use --wait of add-node, remove-node and set-replication instead.
-            """)
+        discussion: "The exit code is 1 if the change is undone.")
 
+    @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .clusterStatus }
+    func call() throws -> Call { Call.clusterStatus.signed(with: try admin.secret()) }
 
     func run() throws {
         try server.run { session in
@@ -115,7 +113,7 @@ struct WatchChangeCommand: CallingCommand {
             guard let change = status.change else { return Output.inform("no change of the members is under way\n") }
             let watch = ChangeWatch(
                 epoch: epoch, joining: change.joining, leaving: change.leaving, replication: change.replication)
-            try watch.wait(session)
+            try watch.wait(session, secret: admin.secret())
             Output.inform("the change is complete\n")
         }
     }

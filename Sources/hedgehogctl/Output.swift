@@ -14,8 +14,13 @@ final class Output {
     }
 
     func write(_ bytes: some Collection<UInt8>) throws(ControlFailure) {
-        buffer.append(contentsOf: bytes)
-        if buffer.count >= ControlLimits.outputBufferBytes { try flush() }
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let piece = rest.prefix(ControlLimits.outputBufferBytes)
+            buffer.append(contentsOf: piece)
+            rest = rest[piece.endIndex...]
+            if buffer.count >= ControlLimits.outputBufferBytes { try flush() }
+        }
     }
 
     func write(_ text: String) throws(ControlFailure) {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Document
 
 /// The form in which a command prints its result.
 enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
@@ -14,15 +15,14 @@ enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
 /// Returns a JSON answer as lines with one JSON value each: the elements of its member `list`, or the whole answer if
 /// `list` is nil.
 func jsonLines(of answer: some Collection<UInt8>, list: String? = nil) -> [UInt8] {
-    let answer = Array(answer)[...]
-    let elements = list.flatMap { JSONMembers(answer)[$0] }.flatMap(jsonElements(of:))
-    var lines: [UInt8] = []
-    for element in elements ?? [answer] {
-        // Each JSON value must take only one line, so spaces replace the line feeds in it. That changes no string,
-        // because valid JSON text has line feeds only between values.
-        var line = element.map { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") ? UInt8(ascii: " ") : $0 }
-        while line.last == UInt8(ascii: " ") { line.removeLast() }
-        lines += line + [UInt8(ascii: "\n")]
-    }
-    return lines
+    let elements = list.flatMap { JSONMembers(Array(answer)[...])[$0] }.flatMap(jsonElements(of:))
+    if let elements { return elements.flatMap { jsonLines(of: $0) } }
+    var line: [UInt8] = []
+    line.reserveCapacity(answer.count + 1)
+    // Each JSON value must take only one line, so spaces replace the line feeds in it. That changes no string,
+    // because valid JSON text has line feeds only between values.
+    line += answer.lazy.map { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") ? UInt8(ascii: " ") : $0 }
+    while line.last == UInt8(ascii: " ") { line.removeLast() }
+    line.append(UInt8(ascii: "\n"))
+    return line
 }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Document
 
 // Keys and server texts are printed on terminals, which interpret control characters. Without escaping, anyone who may
 // write a key could recolour, overwrite or reverse what an operator reads.
@@ -16,6 +17,17 @@ func printableKey(_ key: String) -> String {
         && !key.hasSuffix(" ") && !key.isEmpty
     if isPlain { return key }
     return "\"" + key.unicodeScalars.map(\.escapedForJSON).joined() + "\""
+}
+
+/// An item as one line without control characters, which is the same JSON value.
+func printableJSON(_ item: ArraySlice<UInt8>) -> [UInt8] {
+    let line = item.contains { $0 < 0x20 } ? compactJSON(item) : Array(item)
+    guard line.contains(where: { $0 >= 0x7F }) else { return line }
+    var escaped: [UInt8] = []
+    for scalar in String(decoding: line, as: UTF8.self).unicodeScalars {
+        if scalar.isObeyedByTerminals { escaped += scalar.escapedForJSON.utf8 } else { escaped += scalar.utf8 }
+    }
+    return escaped
 }
 
 extension Unicode.Scalar {

@@ -35,6 +35,15 @@ struct ReplayHintsCommand: ShowingCommand {
     @OptionGroup var server: ServerOptions
 
     func call() throws -> Call { Call.replayHints(for: place.node).signed(with: try admin.secret()) }
+
+    func run() throws {
+        try server.run { session in
+            let body = try session.answer(to: call()).body
+            let answer = try Confirmation(decodingJSON: body)
+            if let reason = answer.warnings?.first { throw ControlFailure.notCarriedOut(reason) }
+            try session.show(body) { answer.text.utf8 }
+        }
+    }
 }
 
 struct AcceptDataLossCommand: ShowingCommand {

@@ -1,61 +1,138 @@
 internal import Authentication
 internal import Cluster
+internal import HTTPClient
 
-/// Stores the rows of a backup in a cluster, which may have any number of nodes. Rows keep their versions, so to
-/// restore them twice does no harm.
+/// Stores the items of a backup in a cluster, which may have any number of nodes. To restore them twice does no harm.
 final class RestoreRun {
+    private struct PageAnswer: Decodable {
+        let outcomes: [String]
+    }
+
+    /// A table of the cluster, and the number of the backup's items that go into it.
+    private struct Target {
+        let name: TableName
+        var items: Int = 0
+    }
+
     private let session: Session
     private let backup: Backup
+    private let options: RestoreOptions
     private let secret: ClusterSecret?
     private let progress = TransferProgress()
-    private(set) var rowCount = 0
+    /// The target of each table that is restored, by the table's position in the backup.
+    private var targets: [Int: Target] = [:]
+    /// Whether the node is of release 0.1.0, which does not report what it has stored.
+    private var isNodeOld: Bool = false
+    private(set) var summary: RestoreSummary = RestoreSummary()
 
-    init(_ session: Session, _ backup: Backup, secret: ClusterSecret?) {
+    init(_ session: Session, _ backup: Backup, _ options: RestoreOptions, secret: ClusterSecret?) {
         self.session = session
         self.backup = backup
+        self.options = options
         self.secret = secret
     }
 
-    /// Restores the backup. Throws before anything is changed if the backup is damaged, or if one of its tables already
-    /// has items in the cluster. If `continues` is true, such items are allowed, to complete an interrupted restore.
-    func run(continues: Bool) throws {
-        try backup.verify()
-        let known = try TableList(decodingJSON: session.answer(to: .listTables).body).tables
-        let names = Set(backup.manifest.tables.map(\.name))
-        let filled = known.filter { names.contains($0.name) && $0.itemCount != 0 }.map(\.name)
-        guard continues || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
-        for table in names.subtracting(known.map(\.name)).sorted() {
-            _ = try session.patientAnswer(to: .createTable(table))
+    /// Verifies the backup, and creates the missing tables. Throws before anything is changed if the backup is damaged
+    /// or lacks what was asked for, or if a table has items and the options do not say what becomes of them.
+    func prepare() throws {
+        try chooseTargets()
+        try backup.verify { row in
+            guard isWanted(row), !row.entry.item.isTombstone else { return }
+            targets[row.table]?.items += 1
+            summary.wanted += 1
         }
+        if let prefix = options.prefix, summary.wanted == 0 { throw ControlFailure.noKeyWithPrefix(prefix) }
+        let known = try session.tables(secret: secret)
+        let names = Set(targets.values.map(\.name.description))
+        let filled = known.filter { names.contains($0.name) && $0.itemCount != 0 }.map(\.name)
+        guard options.allowsItems || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
+        for table in names.subtracting(known.map(\.name)).sorted() {
+            do {
+                _ = try session.patientAnswer(to: Call.createTable(table).signed(with: secret))
+            } catch ControlFailure.refused(let refusal) where refusal.code == "table_exists" {
+                continue
+            }
+        }
+    }
+
+    private func chooseTargets() throws(ControlFailure) {
+        let names = backup.manifest.tables.map(\.name)
+        if let unknown = options.tables.first(where: { !names.contains($0) }) {
+            throw .noSuchTable(unknown, in: "the backup", known: names)
+        }
+        for (index, name) in names.enumerated() where options.tables.isEmpty || options.tables.contains(name) {
+            guard let target = try? TableName(validating: Array((options.newName ?? name).utf8)) else {
+                throw .damagedBackup("\(printable(name)) is not the name of a table")
+            }
+            targets[index] = Target(name: target)
+        }
+    }
+
+    /// A tombstone, which only format 1 has, matters where the newer of two rows stays.
+    private func isWanted(_ row: BackupRows.Row) -> Bool {
+        targets[row.table] != nil && row.entry.key.bytes.starts(with: (options.prefix ?? "").utf8)
+            && (!row.entry.item.isTombstone || options.policy == .replaceOlder)
+    }
+
+    func run() throws {
+        defer { progress.end() }
+        Interruption.watch()
         var rows = try backup.rows()
         var waiting: [Page.Entry] = []
         var bytes = 0
         var table = 0
         while let row = try rows.next() {
-            if row.table != table || waiting.count >= BackupLimits.rowsPerPage || bytes >= BackupLimits.bytesPerPage {
-                try send(&waiting, to: table)
-                bytes = 0
-            }
+            guard isWanted(row) else { continue }
+            if row.table != table { try send(&waiting, to: table) }
+            bytes = (waiting.isEmpty ? 0 : bytes) + row.entry.key.bytes.count + row.entry.item.value.count
             table = row.table
             waiting.append(row.entry)
-            bytes += row.entry.key.bytes.count + row.entry.item.value.count
+            if waiting.count >= BackupLimits.rowsPerPage || bytes >= BackupLimits.bytesPerPage {
+                try send(&waiting, to: table)
+            }
         }
         try send(&waiting, to: table)
-        progress.end()
+        if isNodeOld { try countAtOldNode() }
     }
 
+    /// Sends rows until each has an outcome. Gives up after a minute in which none got one.
     private func send(_ rows: inout [Page.Entry], to index: Int) throws {
-        guard !rows.isEmpty else { return }
-        let table = backup.manifest.tables[index]
-        guard let name = try? TableName(validating: Array(table.name.utf8)) else {
-            throw ControlFailure.damagedBackup("\(printable(table.name)) is not the name of a table")
+        var failures = 0
+        while !rows.isEmpty, let target = targets[index] {
+            if Interruption.hasCome { throw ControlFailure.interrupted }
+            let table = TableState(name: target.name, generation: 1, isDeleted: false, createdAtMilliseconds: 0)
+            guard let body = try send(BackupPage(table: table, rows: Page(entries: rows, next: nil)).encoded) else {
+                return rows.removeAll()
+            }
+            let outcomes = try PageAnswer(decodingJSON: body).outcomes.compactMap(RestoreOutcome.init)
+            guard outcomes.count == rows.count else { throw ControlFailure.invalidAnswer("a row has no outcome") }
+            for (row, outcome) in zip(rows, outcomes) where !row.item.isTombstone { summary[outcome] += 1 }
+            rows = zip(rows, outcomes).filter { $1 == .failed }.map(\.0)
+            progress.show(summary.finished, share: Double(summary.finished) / Double(max(summary.wanted, 1)))
+            failures = rows.count < outcomes.count ? 0 : failures + 1
+            guard failures < ControlLimits.repetitions else {
+                throw ControlFailure.refused(ServerRefusal(status: 503, body: body))
+            }
+            if !rows.isEmpty { Terminal.wait(seconds: 1) }
         }
-        let state = TableState(
-            name: name, generation: table.generation, isDeleted: false, createdAtMilliseconds: 0)
-        let page = BackupPage(table: state, rows: Page(entries: rows, next: nil))
-        _ = try session.patientAnswer(to: .restore(page.encoded, secret: secret))
-        rowCount += rows.count
-        rows = []
-        progress.show(rowCount, share: nil)
+    }
+
+    /// Returns the answer with the outcomes of a page; nil if the node is too old to give one.
+    private func send(_ page: [UInt8]) throws -> [UInt8]? {
+        do {
+            if !isNodeOld { return try session.patientAnswer(to: .restore(page, options.policy, secret: secret)).body }
+        } catch ControlFailure.refused(let refusal)
+            where refusal.code == "path_not_found" && !options.missing && !options.overwrite
+        {
+            isNodeOld = true
+        }
+        _ = try session.patientAnswer(to: .restore(page, secret: secret))
+        return nil
+    }
+
+    private func countAtOldNode() throws {
+        let counts = Dictionary(try session.tables(secret: secret).map { ($0.name, max($0.itemCount, 0)) }) { $1 }
+        summary[.storedWithVersion] = targets.values.reduce(0) { $0 + min($1.items, counts[$1.name.description] ?? 0) }
+        if summary.finished < summary.wanted { throw ControlFailure.restoreNeedsUpgrade }
     }
 }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Document
 
 /// Parses the answer to a scan while it arrives, so that only one entry of a page is in memory at a time. Keeps the
 /// rest of the answer, without its entries, in `envelope`: `{"items":[],"count":2,"next":"..."}`.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Document
 
 struct ScanCommand: CallingCommand {
     static let configuration = CommandConfiguration(
@@ -80,7 +81,7 @@ struct ScanLine {
         var line = Array(printableKey(try String(decodingJSON: key)).utf8)
         if let item = members["item"] {
             line.append(UInt8(ascii: "\t"))
-            line.append(contentsOf: item)
+            line.append(contentsOf: printableJSON(item))
         }
         line.append(UInt8(ascii: "\n"))
         bytes = line

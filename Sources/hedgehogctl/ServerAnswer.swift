@@ -56,6 +56,7 @@ struct TableList: ServerAnswer {
 /// The answer to a request that changes something: a message to print.
 struct Confirmation: ServerAnswer {
     let message: String
+    var warnings: [String]?
 
     var text: String { printable(message) + "\n" }
 }

@@ -29,6 +29,7 @@ final class Session {
     var authorities: String?
     /// The header line with the client's token; nil if it has none.
     private let authorization: String?
+    private var signer: MessageSigner?
     private let loop: EventLoop
     private let client: Client
 
@@ -71,8 +72,8 @@ final class Session {
     func answer(to call: Call, at other: ServerAddress? = nil) throws -> ClientResponse {
         if call.isForOneNode, other == nil, addresses.count > 1 { throw ControlFailure.severalAddresses }
         if let other { return try check(send(call, to: other)) }
-        if call.method == .get, addresses.count > 1 { return try check(firstAnswer(to: call)) }
-        if !isNodeChosen { try chooseNode() }
+        if call.method == .get, call.secret == nil, addresses.count > 1 { return try check(firstAnswer(to: call)) }
+        if !isNodeChosen || call.method == .get { try chooseNode() }
         do {
             return try check(send(call, to: address))
         } catch ControlFailure.noAnswer(let error, address: _, isWrite: _, addsUp: _)
@@ -84,12 +85,15 @@ final class Session {
     }
 
     /// Sends a request and returns the answer. While the node answers that it cannot serve the request yet, repeats it
-    /// for up to a minute. Requires: to repeat the request does no harm.
-    func patientAnswer(to call: Call, at other: ServerAddress? = nil) throws -> ClientResponse {
+    /// for up to a minute. Requires: to repeat the request does no harm. `onRepeat` receives each such answer.
+    func patientAnswer(
+        to call: Call, at other: ServerAddress? = nil, onRepeat: (ServerRefusal) -> Void = { _ in }
+    ) throws -> ClientResponse {
         for _ in 0..<ControlLimits.repetitions {
             do {
                 return try answer(to: call, at: other)
             } catch ControlFailure.refused(let refusal) where refusal.status == 503 {
+                onRepeat(refusal)
                 sleep(1)
             }
         }
@@ -98,7 +102,9 @@ final class Session {
 
     private func send(_ call: Call, to node: ServerAddress) throws -> ClientResponse {
         guard let secret = call.secret else { return try exchange(request(call, node), call, at: node, sink: nil) }
-        return try exchange(call, at: node, signedBy: MessageSigner(secret))
+        let signer = signer ?? MessageSigner(secret)
+        self.signer = signer
+        return try exchange(call, at: node, signedBy: signer)
     }
 
     /// Sends a command signed with the cluster secret. To prevent replays, the signature must include a random number

@@ -35,8 +35,9 @@ struct DeleteTableCommand: ShowingCommand {
     func run() throws {
         try show { session in
             try confirmation.ask(for: place.table) {
-                let count = try TableCountAnswer(decodingJSON: session.answer(to: .count(place.table)).body).count
-                return "this deletes \(printable(place.table)) with its \(count) items"
+                let count = try TableCountAnswer(decodingJSON: session.answer(to: .count(place.table)).body)
+                let number = count.exact == false ? "about \(count.count)" : "its \(count.count)"
+                return "this deletes \(printable(place.table)) with \(number) items"
             }
         }
     }

@@ -31,8 +31,8 @@ struct TokenCommand: ParsableCommand {
         guard AccessToken.isName(name) else {
             throw ValidationError("the name may have 1 to 64 letters, digits and . _ @ -")
         }
-        if let tables, tables.isEmpty || tables.contains(where: \.isWhitespace) {
-            throw ValidationError("--tables: give the beginning of table names, without blanks")
+        if let tables, !AccessToken.isTablePrefix(Array(tables.utf8)) {
+            throw ValidationError("--tables: give the beginning of table names, with only letters, digits and . _ -")
         }
     }
 
@@ -47,7 +47,15 @@ struct TokenCommand: ParsableCommand {
         let client = AccessToken(
             name: name, role: role, tablePrefix: tables.map { Array($0.utf8) },
             digest: Digest(of: Array(token.utf8)[...]))
-        print(client.line)
+        do {
+            let output = Output()
+            try output.write(client.line + "\n")
+            try output.flush()
+        } catch {
+            unlink(file)
+            Output.complain("no token was made: \(error)")
+            throw ExitCode(1)
+        }
     }
 
     private func save(_ line: String) throws {

@@ -42,6 +42,10 @@ struct TraceCommand: ParsableCommand {
             let survey = try TraceSurvey(of: subject, session)
             guard !survey.spans.isEmpty else { throw ControlFailure.noSpans(subject, reasons: survey.emptyReasons) }
             try session.show(survey.json(), list: "spans") { survey.text.utf8 }
+            guard session.format == .jsonl else { return }
+            for line in survey.silentLines + survey.cut.sorted().map({ "\($0) has more spans than were fetched" }) {
+                Output.complain(printable(line))
+            }
         }
     }
 }

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Reactor
 
 do {
-    let arguments = CommandNames.expandingHelp(try CommandArguments.read())
+    let arguments = CommandNames.expandingHelp(CommandNames.commandFirst(try CommandArguments.read()))
     if let problem = CommandNames.problem(with: arguments) {
         Output.complain(problem)
         ControlCommand.exit(withError: ExitCode.validationFailure)

@@ -16,7 +16,7 @@ struct AcceptLostWritesCommand: ParsableCommand {
 
     func run() throws {
         do {
-            print(try AcceptedLoss(directory: dataDir))
+            report(try AcceptedLoss(directory: dataDir))
         } catch {
             StandardError.write("hedgehogdb: \(error)")
             throw ExitCode(1)

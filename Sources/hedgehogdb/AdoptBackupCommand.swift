@@ -16,7 +16,7 @@ struct AdoptBackupCommand: ParsableCommand {
 
     func run() throws {
         do {
-            print(try AdoptedBackup(directory: dataDir))
+            report(try AdoptedBackup(directory: dataDir))
         } catch {
             StandardError.write("hedgehogdb: \(error)")
             throw ExitCode(1)

@@ -36,9 +36,9 @@ struct RescueCommand: ParsableCommand {
 
     func run() throws {
         do {
-            if let record { print(try Rescue(directory: dataDir, record: record)) }
+            if let record { report(try Rescue(directory: dataDir, record: record)) }
             if let survivors {
-                print(try Rescue(directory: dataDir, survivors: survivors, lostCluster: acceptDataLoss))
+                report(try Rescue(directory: dataDir, survivors: survivors, lostCluster: acceptDataLoss))
             }
         } catch {
             StandardError.write("hedgehogdb: \(error)")

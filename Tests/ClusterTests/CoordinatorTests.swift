@@ -382,6 +382,16 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
         #expect((0..<3).map { state(group, $0)?.generation } == [2, 2, 2])
     }
 
+    @Test("A node that answers that a table exists, or does not, has that state itself")
+    func refusalIsAdopted() throws {
+        let group = try ReplicaGroup()
+        group.held = { $0.from == 0 && $0.to == 2 }
+        _ = create(group, at: 0)
+        #expect(create(group, at: 2).value == .refused(.exists) && state(group, 2)?.isDeleted == false)
+        _ = delete(group, at: 0)
+        #expect(delete(group, at: 2).value == .noTable && state(group, 2)?.isDeleted == true)
+    }
+
     @Test("Two concurrent creations of one name create the same table")
     func concurrent() throws {
         let group = try ReplicaGroup()

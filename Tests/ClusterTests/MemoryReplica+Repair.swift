@@ -37,6 +37,10 @@ extension MemoryReplica {
         UInt64(state.items.count { $0.value.isTombstone && self.partition(of: $0.key.key) == partition })
     }
 
+    func rowCount(of partition: PartitionID) -> UInt64 {
+        UInt64(rows.count { self.partition(of: $0.place.key) == partition })
+    }
+
     func bytes(of partition: PartitionID) -> UInt64 {
         UInt64(rows.filter { self.partition(of: $0.place.key) == partition }.bytes)
     }

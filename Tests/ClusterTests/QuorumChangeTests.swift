@@ -112,16 +112,17 @@ import Testing
     func restoring() throws {
         let group = try MemberGroup.bootstrapped()
         try beginPaused(set(3, 1, 3), in: group)
-        let item = StoredItem(tombstone: Version(clock: HybridTimestamp(milliseconds: 9), writeID: 1))
+        let version = Version(clock: HybridTimestamp(milliseconds: 9), writeID: 1)
+        let row = Page.Entry(key: itemKey("k"), item: StoredItem(version: version, isTombstone: false, value: [1]))
         for isReachable in [false, true] {
             group.loses = { !isReachable && $1 == "node-3" }
-            let answer = Answer<Unavailable?>()
-            group.member(0).restore([Page.Entry(key: itemKey("k"), item: item)], table: group.table()) {
+            let answer = Answer<RestoreReport>()
+            group.member(0).restore([row], table: group.table(), .replace, trace: .none) {
                 answer.set($0)
             }
             group.member(0).endIteration()
             group.settle()
-            #expect(answer.value.map { $0 == nil } == isReachable)
+            #expect(answer.value.map { $0.obstacle == nil } == isReachable)
         }
     }
 

@@ -34,7 +34,7 @@ import Testing
     }
 
     private static let rows: [Row] = (
-        Route.documented + [.replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore]
+        Route.documented + [.replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows]
     ).flatMap { route in route.methods.filter { $0 != .head }.map { Row(route: route, method: $0) } }
 
     private static func line(_ name: String, _ role: Role, prefix: String = "") -> String {

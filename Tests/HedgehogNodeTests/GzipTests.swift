@@ -1,7 +1,6 @@
 import CZlib
+import Compression
 import Testing
-
-@testable import HedgehogNode
 
 @Suite struct GzipTests {
     private static let noise: [UInt8] = {
@@ -29,7 +28,7 @@ import Testing
         #expect(unpacked(packed, room: bytes.count + 64) == bytes)
         #expect(try Gzip.unpack(packed + packed, maximumBytes: 2 * bytes.count) == bytes + bytes)
         if !bytes.isEmpty {
-            #expect(throws: Failure.self) { try Gzip.unpack(packed, maximumBytes: bytes.count - 1) }
+            #expect(throws: GzipError.self) { try Gzip.unpack(packed, maximumBytes: bytes.count - 1) }
         }
     }
 

@@ -7,7 +7,7 @@ import Testing
     private static let paths = ["/internal/v1/replicate", "/internal/v1/gossip"]
     private static let admin = [
         "/internal/v1/admin/abandon-formation", "/internal/v1/admin/accept-data-loss", "/internal/v1/admin/backup",
-        "/internal/v1/admin/restore",
+        "/internal/v1/admin/restore", "/internal/v1/admin/restore-rows",
     ]
 
     @Test("A message that is not signed is refused, and the error says what to do", arguments: paths, [

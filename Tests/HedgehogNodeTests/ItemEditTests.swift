@@ -1,5 +1,6 @@
 import Base
 import Cluster
+import Document
 import HTTP
 import Testing
 

@@ -1,4 +1,5 @@
 import Base
+import Document
 import Testing
 
 @testable import HedgehogNode

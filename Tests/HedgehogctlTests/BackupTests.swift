@@ -1,3 +1,4 @@
+import Base
 import Cluster
 import Foundation
 import Testing
@@ -27,16 +28,29 @@ import Testing
     /// Writes a sample backup of the tables `a` and `b`. Each element of `nodes` holds the pages of rows that one node
     /// contributes to the backup.
     @discardableResult
-    private func write(_ nodes: [[BackupPage]]) throws -> Backup {
+    private func write(_ nodes: [[BackupPage]], format: Int = 1) throws -> Backup {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         let parts = try nodes.enumerated().map { number, pages in
-            let writer = try BackupPartWriter(node: "node-\(number)", folder: folder)
-            for page in pages { try writer.append(page.encoded, rows: page.rows.entries.count) }
-            return try writer.finish()
+            guard format == 1 else {
+                let writer = try BackupPartWriter(folder: folder)
+                for page in pages { try writer.append(page) }
+                return try writer.finish()
+            }
+            var bytes: [UInt8] = []
+            for page in pages.map(\.encoded) {
+                bytes.appendBigEndian(UInt32(page.count))
+                bytes += page
+            }
+            try Data(bytes).write(to: URL(fileURLWithPath: folder + "/node-\(number).rows"))
+            return BackupManifest.Part(
+                node: "node-\(number)", file: "node-\(number).rows", pages: pages.count,
+                rows: pages.flatMap(\.rows.entries).count, bytes: bytes.count,
+                checksum: xxh3(pages.flatMap { $0.encoded.suffix(8) }).hex)
         }
-        let manifest = BackupManifest(
+        var manifest = BackupManifest(
             cluster: "c", began: BackupManifest.now(), ended: BackupManifest.now(),
             tables: [.init(name: "a", generation: 2), .init(name: "b", generation: 1)], parts: parts)
+        manifest.format = format
         try Data(manifest.encoded()).write(to: URL(fileURLWithPath: folder + "/manifest.json"))
         return try Backup(in: folder)
     }
@@ -62,7 +76,7 @@ import Testing
     }
 
     @Test("A backup that took as long as tombstones are kept is refused, and so is one of another format", arguments: [
-        (61_000, 1, nil), (60_000, 1, "it took 60 s"), (61_000, 2, "it has format 2"),
+        (61_000, 1, nil), (60_000, 1, "it took 60 s"), (61_000, 3, "it has format 3"),
     ] as [(Int, Int, String?)])
     func unusable(gcGraceMilliseconds: Int, format: Int, words: String?) throws {
         var manifest = BackupManifest(
@@ -76,10 +90,11 @@ import Testing
         #expect(failure?.description.contains(words) == true)
     }
 
-    @Test("Every changed, missing or additional byte of a backup is found")
-    func damage() throws {
-        try write([[page("a", generation: 2, [("k1", item(1))]), page("b", [("k2", item(2))])], []])
-        let names = ["manifest.json", "node-0.rows", "node-1.rows"]
+    @Test("Every changed, missing or additional byte of a backup is found", arguments: [1, 2])
+    func damage(format: Int) throws {
+        let pages = try [page("a", generation: 2, [("k1", item(1))]), page("b", [("k2", item(2))])]
+        let backup = try write(format == 1 ? [pages, []] : [pages], format: format)
+        let names = ["manifest.json"] + backup.manifest.parts.map(\.file)
         for name in names {
             let url = URL(fileURLWithPath: folder + "/" + name)
             let whole = try Data(contentsOf: url)

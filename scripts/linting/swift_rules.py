@@ -10,14 +10,14 @@ from linting.swift_source import functions
 # The layers of the source modules, lowest first. A module imports only modules of lower layers.
 LAYERS = [
     {"Base"},
-    {"HTTP", "Cluster", "Observability"},
-    {"Reactor", "Storage", "Authentication"},
+    {"HTTP", "Cluster", "Observability", "Document", "Compression"},
+    {"Reactor", "Storage", "Authentication", "Importing"},
     {"HTTPServer", "HTTPClient", "TLS"},
     {"HedgehogNode"},
     {"hedgehogdb", "hedgehogctl"},
 ]
 LAYER_OF = {module: number for number, layer in enumerate(LAYERS) for module in layer}
-PURE = {"Base", "HTTP", "Cluster", "Observability"}
+PURE = {"Base", "HTTP", "Cluster", "Observability", "Document", "Compression", "Importing"}
 C_MODULES = {"CLibuv", "CCurl", "CRocksDB", "CXXHash", "CCrypto", "CSSL", "CRapidJSON", "CZlib", "CBuild", "CConsole",
              "CProcess", "CTableFile", "CMemtable"}
 SYSTEM = {"Foundation", "FoundationEssentials", "Glibc", "Darwin", "Musl", "Dispatch"}

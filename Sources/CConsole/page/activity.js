@@ -19,17 +19,19 @@ export async function showActivity(place, {until}) {
   const errors = element("section", {"aria-label": "Errors"});
   show(place, element("h1", {}, "Activity"), charts, errors);
   until(repeat(SECONDS, async () => {
-    const nodes = await members();
-    if (!nodes) return;
-    const silent = await sample(nodes);
-    showCharts(charts, silent);
-    showErrors(errors, await failures(nodes));
+    const all = await members();
+    if (!all) return;
+    const nodes = all.filter((node) => node.state !== "dead").map((node) => node.id);
+    const dead = all.filter((node) => node.state === "dead").map((node) => node.id);
+    showCharts(charts, [...dead, ...await sample(nodes)]);
+    const {spans, silent} = await failures(nodes);
+    showErrors(errors, spans, [...dead, ...silent]);
   }));
 }
 
 async function members() {
   const found = await read("api/v1/cluster/nodes", {isPolling: true}).catch(() => null);
-  return found?.nodes.filter((node) => node.state !== "dead").map((node) => node.id);
+  return found?.nodes;
 }
 
 /** Adds one point to the history: the sum of all nodes. Returns the nodes that gave no figures. */
@@ -79,13 +81,15 @@ function showCharts(place, silent) {
 async function failures(nodes) {
   const pages = await Promise.all(nodes.map((node) =>
     read(ofMember(node, `traces?failed=true&limit=${ERRORS}`), {isPolling: true}).catch(() => ({spans: []}))));
-  return pages.flatMap((page) => page.spans.map((span) => ({...span, node: page.node_id})))
+  const spans = pages.flatMap((page) => page.spans.map((span) => ({...span, node: page.node_id})))
     .sort((one, other) => Number(BigInt(other.end_nanoseconds) - BigInt(one.end_nanoseconds))).slice(0, ERRORS);
+  return {spans, silent: nodes.filter((_, index) => !pages[index].node_id)};
 }
 
-function showErrors(place, spans) {
+function showErrors(place, spans, silent) {
+  const without = silent.length === 0 ? "" : `, without ${silent.join(", ")}`;
   const columns = [{name: "Time", kind: "name"}, {name: "Node", kind: "name"}, {name: "Request"}, {name: "Reason"}];
-  show(place, element("h2", {}, "Requests that failed last"), spans.length === 0
+  show(place, element("h2", {}, `Requests that failed last${without}`), spans.length === 0
     ? element("p", {}, "None.")
     : table(columns, spans.map((span) => [
       element("a", {href: `#/traces/${span.trace_id}`}, moment(Number(BigInt(span.end_nanoseconds) / 1_000_000n))),

@@ -54,8 +54,8 @@ function address(name, prefix, after) {
 }
 
 async function drop(name, facts) {
-  const {count: items} = await read(`api/v1/tables/${path(name)}/count`).catch(() => ({count: null}));
-  const number = items === null ? "all its items" : `its ${plural(items, "item")}`;
+  const {count: items, exact} = await read(`api/v1/tables/${path(name)}/count`).catch(() => ({count: null}));
+  const number = items === null ? "all its items" : `${exact ? "its" : "about"} ${plural(items, "item")}`;
   const explanation = `The table and ${number} will be gone for good.`;
   if (!await confirm(`Delete the table ${name}?`, explanation, "Delete table", name)) return;
   try {

@@ -10,6 +10,16 @@ package struct BackupPage: Equatable, Sendable {
         self.table = table
         self.rows = rows
     }
+
+    /// Returns the newest rows of this page and of another node's page that begins at the same key. If the table was
+    /// created again and only one of the nodes knows that, its page counts alone.
+    package func merged(with other: BackupPage) -> BackupPage {
+        guard table.generation == other.table.generation else {
+            return table.generation > other.table.generation ? self : other
+        }
+        let (entries, next) = PageMerge.newestRows(of: [rows, other.rows], WalkOrder(reverse: false))
+        return BackupPage(table: table, rows: Page(entries: entries, next: next))
+    }
 }
 
 // Wire layout of one page of a table's backup: the table's metadata, such as its name and creation time, then the

@@ -10,7 +10,6 @@ final class PartitionRelease {
     private let clock: any TimeSource
     private let observer: any ClusterObserver
     private let timeouts: OperationTimeouts
-    private let tables: DurableCatalog
     /// Whether this node is serving clients. If so, it slows down the removal of rows from partitions that have moved
     /// to other members.
     private let isBusy: () -> Bool
@@ -32,7 +31,6 @@ final class PartitionRelease {
         self.calls = calls
         clock = dependencies.clock
         observer = dependencies.observer
-        tables = dependencies.tables
         timeouts = OperationTimeouts(calls.roster, dependencies)
         self.isBusy = isBusy
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
@@ -60,13 +58,7 @@ final class PartitionRelease {
         let former = roster.record.partitionIDs.filter { partition in
             roots[partition] != 0 && !roster.preferenceList(partition: partition).contains(own)
         }
-        guard !former.isEmpty else { return 0 }
-        var rows: UInt64 = 0
-        for table in tables.catalog.liveIDs {
-            let sums = store.sums(table)
-            for partition in former { rows += sums[partition].live + sums[partition].tombstones }
-        }
-        return rows
+        return former.reduce(0) { $0 + store.rowCount(of: $1) }
     }
 
     private func advance() {

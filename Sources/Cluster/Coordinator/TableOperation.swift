@@ -8,7 +8,7 @@ final class TableOperation: Operation {
     }
 
     private enum State {
-        case reading, writing, finished
+        case reading, adopting, writing, finished
     }
 
     private let kind: Kind
@@ -53,6 +53,7 @@ final class TableOperation: Operation {
     }
 
     func membersChanged() {
+        guard state != .adopting else { return }
         restarts += 1
         mayTakeEffect = mayTakeEffect || undecided > 0
         (answered, holders, undecided, newest) = ([], [], 0, nil)
@@ -133,14 +134,25 @@ extension TableOperation {
                     try services.tables.catalog.creating(
                         name, after: newest, maximumNames: services.maximumTableNames, nowMilliseconds: now))
             } catch {
-                answer(.refused(error))
+                refuse(.refused(error))
             }
         case .delete:
             let now = services.time.milliseconds
             guard let deleted = services.tables.catalog.deleting(name, after: newest, nowMilliseconds: now) else {
-                return answer(.noTable)
+                return refuse(.noTable)
             }
             write(deleted)
+        }
+    }
+
+    /// Answers that there is nothing to change, once this node has stored the state that shows it. [Otherwise: a peer
+    /// knows of a concurrent creation, this node answers that the table exists, and then that it has no such table.]
+    private func refuse(_ refusal: Coordinator.TableAnswer) {
+        let tables = context.services.tables
+        guard let newest, !tables.catalog.mayHaveForgotten(newest) else { return answer(refusal) }
+        state = .adopting
+        tables.adopt(newest) { [self] _ in
+            if !isFinished { answer(refusal) }
         }
     }
 }

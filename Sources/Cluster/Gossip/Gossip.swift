@@ -36,7 +36,7 @@ final class Gossip {
     private var digests: [NodeID: UInt64] = [:]
     /// The version number (epoch) of the cluster configuration that each member reported in its latest message. It
     /// shows whether all members use the current configuration.
-    private var epochs: [NodeID: UInt32] = [:]
+    private(set) var epochs: [NodeID: UInt32] = [:]
     /// The nodes that were started to join this cluster and are not members yet, with the time of their latest
     /// heartbeat. An operator can add them to the cluster.
     private var candidates: [NodeID: (node: NodeDescription, seenAt: UInt64)] = [:]

@@ -11,13 +11,17 @@ extension ClusterNode {
         }
     }
 
-    /// Writes rows of a backup to their replicas, with their versions. `completion` receives nil when a write quorum
-    /// holds each row, and otherwise the reason why not.
+    /// Stores rows of a backup, with their versions where that is safe. Only the first row has spans in `trace`: those
+    /// of all rows would be too many.
     package func restore(
-        _ rows: [Page.Entry], table: TableState, completion: @escaping (Unavailable?) -> Void
+        _ rows: [Page.Entry], table: TableState, _ policy: RestorePolicy, trace: RequestTrace,
+        completion: @escaping (RestoreReport) -> Void
     ) {
-        let services = coordinator.services
-        let context = OperationContext(services: services, trace: .none)
-        services.scheduler.start(RestoreOperation(rows, table, context, completion: completion))
+        let start: PageRestore.Start = { [coordinator] index, ended in
+            let trace = index == 0 ? trace : trace.unrecorded
+            RowRestore(rows[index], in: table, policy, coordinator, trace: trace, completion: ended).start()
+        }
+        coordinator.services.scheduler.enqueue(
+            PageRestore(rows: rows.count, start: start, completion: completion).proceed)
     }
 }

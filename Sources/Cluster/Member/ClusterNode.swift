@@ -422,6 +422,14 @@ extension ClusterNode {
         active.request(change, at: epoch, completion: completion)
     }
 
+    /// Whether this node and all members that answer have a later cluster record than that of `epoch`, so that each of
+    /// them shows a change that was accepted at that epoch.
+    package func hasSpreadRecord(after epoch: UInt32) -> Bool {
+        guard let record else { return hasLeft }
+        return record.epoch > epoch
+            && members.allSatisfy { $0.isSelf || $0.state != .alive || gossip.epochs[$0.nodeID] ?? 0 > epoch }
+    }
+
     /// Finds out what a change of the members would do, and changes nothing. The cluster must be bootstrapped.
     /// `completion` is called after this method has returned.
     package func plan(_ change: MemberChange, completion: @escaping (Result<ChangePlan, ChangeRefusal>) -> Void) {

@@ -104,6 +104,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case settleNever = "settle-never"
     case fenceNotHeldOff = "fence-not-held-off"
     case ballotReusedAfterRestart = "ballot-reused-after-restart"
+    case restoreIgnoresTombstone = "restore-ignores-tombstone"
+    case restoreWritesBlindly = "restore-writes-blindly"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

@@ -161,6 +161,8 @@ package enum BackupLimits {
     package static let rowsPerPage = 4_096
     /// The maximum total size of the rows in one page of a backup, in bytes. A single large row may exceed it.
     package static let bytesPerPage = 1 << 20
+    /// The most rows of one page that are being restored at the same time.
+    static let concurrentRows: Int = 512
 }
 
 /// Tolerances and intervals of the clocks by which a node timestamps writes.

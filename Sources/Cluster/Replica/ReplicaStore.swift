@@ -214,6 +214,9 @@ package protocol ReplicaStore: AnyObject {
     /// The size of the keys and values that this replica holds in a partition, over all tables. Read from memory.
     func bytes(of partition: PartitionID) -> UInt64
 
+    /// The number of items and tombstones in a partition, over all tables.
+    func rowCount(of partition: PartitionID) -> UInt64
+
     /// Reads one page of rows with their items, on a worker thread. The page begins at `start`, and continues through
     /// the following leaves of the partition.
     func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void)

@@ -9,14 +9,19 @@ enum PageMerge {
     /// Merges the pages of scan results that several members returned for `request` into one page. Requires: the items
     /// of each page are sorted by key in scan order and lie within the requested key range.
     static func merge(_ pages: [Page], for request: PageRequest) -> Page {
-        let order = WalkOrder(reverse: request.reverse)
-        let fence = pages.compactMap(\.next).min(by: order.precedes)
-        var live = allEntries(pages, order)
-        if let fence, let beyond = firstIndex(behind: fence, in: live, order) { live.removeSubrange(beyond...) }
+        var (live, fence) = newestRows(of: pages, WalkOrder(reverse: request.reverse))
         live.removeAll(where: \.item.isTombstone)
         let limit = max(request.limit, 1)
         guard live.count > limit else { return Page(entries: live, next: fence) }
         return Page(entries: Array(live[..<limit]), next: live[limit - 1].key)
+    }
+
+    /// Returns the newest row of each key, tombstones included, up to the first key at which one of the pages ends.
+    static func newestRows(of pages: [Page], _ order: WalkOrder) -> (rows: [Page.Entry], next: ItemKey?) {
+        let fence = pages.compactMap(\.next).min(by: order.precedes)
+        var rows = allEntries(pages, order)
+        if let fence, let beyond = firstIndex(behind: fence, in: rows, order) { rows.removeSubrange(beyond...) }
+        return (rows, fence)
     }
 
     /// Merges the sorted scan results of all members into one list with the newest version of each key. The lists are

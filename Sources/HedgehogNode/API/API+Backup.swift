@@ -15,7 +15,8 @@ extension API {
     func backUp(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
         let command = try BackupBody(
-            jsonBody: takeBody(exchange), required: #""table" that is a string; an example is {"table":"users"}"#)
+            jsonBody: takeBody(exchange), .atLeast(["table", "after"]),
+            required: #""table" that is a string; an example is {"table":"users"}"#)
         let table = try tableToBackUp(Array(command.table.utf8)).state
         var request = PageRequest(table: table)
         request.after = command.after.map { Array($0.utf8) }
@@ -34,20 +35,50 @@ extension API {
         }
     }
 
-    /// Stores the rows of one page of a backup in the table whose name the page gives.
+    /// Stores the rows of one page of a backup in the table whose name the page gives, unless it has newer items. The
+    /// answer is an error if any row fails.
     func restore(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
+        try restore(takeBody(exchange), .replaceOlder, exchange) { outcomes, failure in
+            if let failure { return exchange.fail(failure) }
+            exchange.answer(.ok, JSONWriter.line { $0.member("rows", outcomes.count) })
+        }
+    }
+
+    /// Restores a page by the policy that the byte after it names, and answers with the outcome of each row.
+    func restoreRows(_ exchange: Exchange) throws(Failure) {
+        try requireOperator(exchange)
+        var body = takeBody(exchange)
+        guard let policy = body.popLast().flatMap(RestorePolicy.init) else { throw .notABackupPage(.notOurs) }
+        try restore(body, policy, exchange) { outcomes, failure in
+            exchange.context.failure = failure?.message
+            exchange.answer(.ok, JSONWriter.line {
+                $0.array("outcomes", outcomes) { $0.text($1.rawValue) }
+                failure?.writeMembers(to: &$0)
+            })
+        }
+    }
+
+    private func restore(
+        _ body: [UInt8], _ policy: RestorePolicy, _ exchange: Exchange,
+        answer: @escaping ([RestoreOutcome], Failure?) -> Void
+    ) throws(Failure) {
         let page: BackupPage
         do throws(WireError) {
-            page = try BackupPage(decoding: takeBody(exchange))
+            page = try BackupPage(decoding: body)
         } catch {
             throw .notABackupPage(error)
         }
-        let table = try tableToBackUp(Array(page.table.name.description.utf8)).state
-        node.member.restore(page.rows.entries, table: table) { [self] problem in
+        let name = Array(page.table.name.description.utf8)
+        let (table, trace) = (try tableToBackUp(name).state, exchange.context.requestTrace)
+        node.member.restore(page.rows.entries, table: table, policy, trace: trace) { [self] report in
+            node.recorder.coordinator.countRestored(report.outcomes)
             guard exchange.isOpen else { return }
-            if let problem { return exchange.fail(failure(problem, .write)) }
-            exchange.answer(.ok, JSONWriter.line { $0.member("rows", page.rows.entries.count) })
+            switch report.obstacle {
+            case nil: answer(report.outcomes, nil)
+            case .unavailable(let unavailable): answer(report.outcomes, failure(unavailable, .write))
+            case .noTable: exchange.fail(.noSuchTable(name))
+            }
         }
     }
 

@@ -53,14 +53,12 @@ extension API {
         try tableCounter.read(isWanted: { exchange.isOpen }) { [node] counts in
             guard exchange.isOpen else { return }
             let record = node.member.record
-            let members = record?.memberIndexes ?? []
-            exchange.answer(.ok, JSONWriter.line {
-                for table in node.tables.all {
-                    let live = counts[table.id]?.members ?? []
-                    let known = members.map { $0.rawValue < live.count ? live[$0] : nil }
-                    $0.member(named: table.state.name.description) { $0.counts(zip(record?.nodeIDs ?? [], known)) }
-                }
-            })
+            let (members, nodeIDs) = (record?.memberIndexes ?? [], record?.nodeIDs ?? [])
+            TableListing(exchange, node, between: "{", and: "}\n") { json, table in
+                let live = counts[table.id]?.members ?? []
+                let known = members.map { $0.rawValue < live.count ? live[$0] : nil }
+                json.member(named: table.state.name.description) { $0.counts(zip(nodeIDs, known)) }
+            }.proceed()
         }
     }
 

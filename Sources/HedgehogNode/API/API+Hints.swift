@@ -22,7 +22,11 @@ extension API {
             if NodeID(name) == node.configuration.nodeID { throw .hintsOfSelf(node.configuration.nodeID) }
             throw .noSuchMember(name, others: node.member.hints.map(\.nodeID))
         }
-        exchange.answer(.ok, Array("{\"message\":\"hint replay triggered\"}\n".utf8))
+        let isDead = node.member.members.contains { $0.nodeID == nodeID && $0.state == .dead }
+        exchange.answer(.ok, JSONWriter.line {
+            $0.member("message", "hint replay triggered")
+            $0.warnings(isDead ? ["no hint is sent, because \(nodeID) is dead; it gets them when it returns"] : [])
+        })
     }
 }
 

@@ -15,6 +15,7 @@ extension API {
         case .acceptDataLoss: try acceptDataLoss(exchange)
         case .backUp: try backUp(exchange)
         case .restore: try restore(exchange)
+        case .restoreRows: try restoreRows(exchange)
         default: try abortBootstrap(exchange)
         }
     }
@@ -47,6 +48,7 @@ extension API {
 
     private func abortBootstrap(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
+        try BodyMembers.only([]).check(unread: exchange.body)
         node.member.abortBootstrap { refusal in
             guard exchange.isOpen else { return }
             if let refusal { return exchange.fail(.bootstrapNotAborted(refusal)) }
@@ -62,7 +64,7 @@ extension API {
         try requireOperator(exchange)
         let own = node.configuration.nodeID
         let command = try AcceptDataLossBody(
-            jsonBody: takeBody(exchange),
+            jsonBody: takeBody(exchange), .only(["node"]),
             required: #""node" that is a string; the one for this node is {"node":"\#(own)"}"#)
         guard NodeID(command.node) == own else {
             let address = node.member.members.first { $0.nodeID == NodeID(command.node) }?.address

@@ -2,6 +2,7 @@ internal import Base
 internal import Cluster
 internal import HTTP
 internal import HTTPServer
+internal import Reactor
 
 // The routes that change the members of the running cluster. Any member takes these requests. The answer says that the
 // change has begun; the status of the cluster shows when it has ended.
@@ -15,8 +16,9 @@ extension API {
     private struct ChangeBody: Decodable {
         static let subject = #""join" or "leave" that is the id of a node, and no "replication_n" that is a number"#
         static let required = subject + #", or its "read_quorum", "write_quorum" or "epoch" is no whole number"#
+        static let members: BodyMembers = .only(CodingKeys.allCases.map(\.rawValue))
 
-        enum CodingKeys: String, CodingKey {
+        enum CodingKeys: String, CodingKey, CaseIterable {
             case join, leave, epoch
             case replicas = "replication_n"
             case readQuorum = "read_quorum"
@@ -47,12 +49,15 @@ extension API {
     func addNode(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
         try requireMembership()
-        let body = try AddNodeBody(jsonBody: takeBody(exchange), required: #""node" that is the id of the new node"#)
+        let body = try AddNodeBody(
+            jsonBody: takeBody(exchange), .only(["node", "replace"]),
+            required: #""node" that is the id of the new node"#)
         request(try change(join: body.node, leave: body.replace, among: node.member.record?.nodeIDs), exchange)
     }
 
     func removeNode(_ exchange: Exchange, _ segment: Range<Int>) throws(Failure) {
         try requireOperator(exchange)
+        try BodyMembers.only([]).check(unread: exchange.body)
         let name = try decode(segment, exchange.head, "node id", .invalidParameter)
         let leaving = String(repairing: name.span)
         request(try change(join: nil, leave: leaving, among: node.member.record?.nodeIDs), exchange)
@@ -60,12 +65,13 @@ extension API {
 
     func cancelChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
+        try BodyMembers.only([]).check(unread: exchange.body)
         request(.cancel, exchange)
     }
 
     func beginChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
-        let body = try ChangeBody(jsonBody: takeBody(exchange), required: ChangeBody.required)
+        let body = try ChangeBody(jsonBody: takeBody(exchange), ChangeBody.members, required: ChangeBody.required)
         // A stale plan may name a member that has left since. The proposer then refuses it for its epoch.
         let isStale = body.epoch != nil && body.epoch != node.member.record?.epoch
         let members = isStale ? nil : node.member.record?.nodeIDs
@@ -74,7 +80,7 @@ extension API {
 
     func planChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
-        let body = try ChangeBody(jsonBody: takeBody(exchange), required: ChangeBody.required)
+        let body = try ChangeBody(jsonBody: takeBody(exchange), ChangeBody.members, required: ChangeBody.required)
         let change = try change(in: body, among: node.member.record?.nodeIDs)
         node.member.plan(change) { result in
             guard exchange.isOpen else { return }
@@ -87,7 +93,8 @@ extension API {
 
     func paceChange(_ exchange: Exchange) throws(Failure) {
         try requireOperator(exchange)
-        let body = try PaceBody(jsonBody: takeBody(exchange), required: PaceBody.required)
+        let body = try PaceBody(
+            jsonBody: takeBody(exchange), .only(["paused", "copy_rate"]), required: PaceBody.required)
         var effects = body.paused.map { [$0 ? "the copying is paused" : "the copying goes on"] } ?? []
         var rate: Int?
         if let text = body.copyRate {
@@ -151,10 +158,29 @@ extension API {
             case .cancel: "the change is being undone"
             case .setQuorums(let quorums): "the cluster is changing to \(quorums.summary)"
             }
-        node.member.request(change, plannedAt: epoch) { refusal in
+        let before = epoch ?? node.member.record?.epoch ?? 0
+        node.member.request(change, plannedAt: epoch) { [self] refusal in
             guard exchange.isOpen else { return }
             if let refusal { return exchange.fail(.changeRefused(change, refusal)) }
-            let message = "\(effect); GET /api/v1/cluster/status shows the progress under \"change\""
+            answer(exchange, effect, whenPast: before)
+        }
+    }
+
+    private static let pollMilliseconds: UInt64 = 10
+    private static let spreadMilliseconds: UInt64 = 5_000
+
+    /// Answers that a change has begun once the members show it. [Otherwise: the client asks for the status, finds no
+    /// change under way, and takes it for complete.]
+    private func answer(_ exchange: Exchange, _ effect: String, whenPast epoch: UInt32) {
+        let (timer, end) = (Timer(loop: node.loop), node.loop.nowMilliseconds + Self.spreadMilliseconds)
+        exchange.onAbandoned = { timer.close() }
+        timer.start(afterMilliseconds: 0, repeatMilliseconds: Self.pollMilliseconds) { [node] in
+            let hasSpread = node.member.hasSpreadRecord(after: epoch)
+            guard hasSpread || node.loop.nowMilliseconds >= end else { return }
+            timer.close()
+            guard exchange.isOpen else { return }
+            let message = (hasSpread ? effect : "accepted, but not yet in force on all members: \(effect)")
+                + "; GET /api/v1/cluster/status shows the progress under \"change\""
             exchange.answer(.ok, JSONWriter.line { $0.member("message", message) })
         }
     }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Compression
 internal import HTTP
 internal import HTTPServer
 internal import Observability

@@ -31,7 +31,8 @@ extension API {
         let body = takeBody(exchange)
         if !body.isEmpty {
             let command = try DeleteTableBody(
-                jsonBody: body, required: #""confirm" that is a string; an example is {"confirm":"\#(name)"}"#)
+                jsonBody: body, .atLeast(["confirm", "consistency"]),
+                required: #""confirm" that is a string; an example is {"confirm":"\#(name)"}"#)
             if let confirm = command.confirm { given.append(Array(confirm.utf8)) }
         }
         for other in given where other != Array(name.description.utf8) {

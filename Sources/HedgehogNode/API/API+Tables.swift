@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Document
 internal import HTTP
 internal import HTTPServer
 internal import Observability
@@ -31,18 +32,14 @@ extension API {
         }
     }
 
-    private func answerList(_ exchange: Exchange, itemCount: (TableID) -> Int?) {
-        exchange.answer(.ok, JSONWriter.line {
-            $0.array("tables", visibleTables(exchange)) { json, table in
-                json.object { $0.entry(table, itemCount: itemCount(table.id)) }
+    /// Lists the tables that the client may see: all of them, unless its token is limited to some tables.
+    private func answerList(_ exchange: Exchange, itemCount: @escaping (TableID) -> Int?) {
+        TableListing(exchange, node, between: #"{"tables":["#, and: "]}\n") { json, table in
+            guard exchange.context.client?.mayUse(table: Array(table.state.name.description.utf8)) ?? true else {
+                return
             }
-        })
-    }
-
-    /// The tables that the client may see: all of them, unless its token is limited to some tables.
-    private func visibleTables(_ exchange: Exchange) -> [LiveTable] {
-        guard let client = exchange.context.client, client.tablePrefix != nil else { return node.tables.all }
-        return node.tables.all.filter { client.mayUse(table: Array($0.state.name.description.utf8)) }
+            json.object { $0.entry(table, itemCount: itemCount(table.id)) }
+        }.proceed()
     }
 
     private func describe(_ exchange: Exchange, _ table: LiveTable) {
@@ -81,22 +78,26 @@ extension API {
 
 extension API {
     private struct CreateTableBody: Decodable {
+        static let members: BodyMembers = .atLeast(["name"])
+
         let name: String
     }
 
     private func create(_ exchange: Exchange) throws(Failure) {
-        let name = try tableName(takeBody(exchange))
+        let body = takeBody(exchange)
+        let name = try tableName(body)
+        let warnings = try CreateTableBody.members.check(JSONMembers(body[...]))
         if let client = exchange.context.client, !client.mayUse(table: Array(name.description.utf8)) {
             throw .tableForbidden(client)
         }
         node.member.createTable(name, trace: exchange.context.requestTrace) { [self] answer in
-            finishChange(exchange, name, answer, status: .created, "table created")
+            finishChange(exchange, name, answer, status: .created, "table created", warnings: warnings)
         }
     }
 
     func finishChange(
         _ exchange: Exchange, _ name: TableName, _ answer: Coordinator.TableAnswer, status: Status,
-        _ message: StaticString
+        _ message: StaticString, warnings: [String] = []
     ) {
         guard exchange.isOpen else { return }
         switch answer {
@@ -107,13 +108,15 @@ extension API {
             exchange.answer(status, JSONWriter.line {
                 $0.member("name", name.description)
                 $0.member("message") { $0.plain { $0.append(message) } }
+                $0.warnings(warnings)
             })
         }
     }
 
     private func tableName(_ body: [UInt8]) throws(Failure) -> TableName {
         let command = try CreateTableBody(
-            jsonBody: body, required: #""name" that is a string; an example is {"name":"users"}"#)
+            jsonBody: body, CreateTableBody.members,
+            required: #""name" that is a string; an example is {"name":"users"}"#)
         let name = Array(command.name.utf8)
         if name.isDotSegment { throw .dotSegment(tableName: name) }
         do {

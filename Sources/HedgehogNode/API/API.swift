@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Compression
 internal import HTTP
 internal import HTTPServer
 internal import Observability
@@ -34,8 +35,9 @@ final class API: RequestHandler {
         tableCounter = TableCounter(
             timeoutMilliseconds: node.configuration.operationTimeoutMilliseconds,
             now: EventLoop.monotonicNanoseconds, tables: { [tables = node.tables] in tables.all.map(\.state) }
-        ) { [member = node.member] table, completion in
-            member.liveCounts(table, trace: .none, completion: completion)
+        ) { [member = node.member, loop = node.loop] table, completion in
+            // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
+            member.liveCounts(table, trace: .none) { counts in loop.enqueue { completion(counts) } }
         }
         var system = SystemRandomNumberGenerator()
         random = IdentifierGenerator(seededBy: &system)
@@ -53,7 +55,7 @@ final class API: RequestHandler {
         switch route {
         case .item, .items: return node.configuration.maximumItemBytes
         case .batch: return Self.maximumBatchBytes
-        case .replicate, .gossip, .restore: return TransportLimits.messageBytes
+        case .replicate, .gossip, .restore, .restoreRows: return TransportLimits.messageBytes
         default: return Self.maximumCommandBytes
         }
     }
@@ -67,7 +69,7 @@ final class API: RequestHandler {
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
         do {
-            try node.access.admit(exchange, context)
+            try admit(exchange, context)
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
             try requireMethod(exchange.head.method, of: route)
             if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
@@ -79,6 +81,16 @@ final class API: RequestHandler {
             node.access.countRefused(error)
             exchange.fail(error)
         }
+    }
+
+    private func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
+        guard context.route.servesOperatorCommands, node.verifier != nil, exchange.head.has(.xClusterSignature) else {
+            return try node.access.admit(exchange, context)
+        }
+        node.access.identify(exchange, context)
+        try requireOperator(exchange)
+        // [Otherwise: an operator also has a token for some tables, and the backup has only those.]
+        if context.client?.tablePrefix != nil { context.client = nil }
     }
 
     func refuse(_ exchange: Exchange, _ rejection: Rejection) {
@@ -142,6 +154,7 @@ final class API: RequestHandler {
         case .items(let table) where exchange.head.method == .post:
             try createItem(exchange, context, table: table)
         case .items(let table) where exchange.head.method == .delete:
+            try BodyMembers.atLeast([]).check(unread: exchange.body)
             try deleteRange(exchange, context, table: table)
         case .items(let table), .clusterItems(let table): try handleScan(exchange, context, table: table)
         case .tables, .table, .tableCount: try handleTables(exchange, context)
@@ -160,7 +173,7 @@ final class API: RequestHandler {
         case .memberView(let node, let view): try relay(exchange, to: node, view)
         case .replicationBacklog, .replayHints: try handleHints(exchange, context)
         case .traces: try handleTraces(exchange)
-        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore:
+        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows:
             try handleInternal(exchange, context)
         case .unknown: throw .noSuchPath
         }
@@ -267,11 +280,11 @@ final class API: RequestHandler {
         let (body, maximumBytes) = (takeBody(exchange), maximumBodyBytes(of: context.route))
         do {
             try node.workers.offload({
-                Result { () throws(Failure) in try Gzip.unpack(body, maximumBytes: maximumBytes) }
+                Result { () throws(GzipError) in try Gzip.unpack(body, maximumBytes: maximumBytes) }
             }) { [self] result in
                 guard exchange.isOpen else { return }
                 do throws(Failure) {
-                    exchange.body = try result.get()
+                    exchange.body = try result.mapError { Failure($0) }.get()
                     try dispatch(exchange, context)
                 } catch {
                     exchange.fail(error)

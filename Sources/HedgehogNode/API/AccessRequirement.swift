@@ -26,9 +26,18 @@ extension Route {
         case .memberView(_, let view): view.route.requirement(method)
         case .replicate, .gossip: .member
         case .abortBootstrap, .acceptDataLoss, .backUp, .restore, .replayHints, .clusterNode, .memberChange: .operator
-        case .memberChanges, .changePlan: .operator
+        case .memberChanges, .changePlan, .restoreRows: .operator
         case .clusterNodes where method == .post: .operator
         default: .role(method == .get || method == .head ? .read : .write)
+        }
+    }
+
+    /// Whether a signature with the cluster secret may take the place of a token, because a backup, a restore or a
+    /// change of the members needs the route. None of these routes has a query, which a signature would not cover.
+    var servesOperatorCommands: Bool {
+        switch self {
+        case .tables, .clusterStatus: true
+        default: false
         }
     }
 

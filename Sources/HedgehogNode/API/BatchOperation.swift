@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Document
 internal import HTTP
 
 /// One operation of a batch request: a read, a write or a delete of one item.
@@ -21,14 +22,8 @@ struct BatchOperation: Equatable, Sendable {
 
     /// Reads the operations of a batch request from its body. May run on any thread. Throws if one of them is not
     /// valid, so that nothing of a refused batch is carried out.
-    static func list(in body: [UInt8], maximumItemBytes: Int) throws(Failure) -> [BatchOperation] {
-        let text: [UInt8]
-        do {
-            text = try JSONObject.check(body)
-        } catch {
-            throw .badJSON(error)
-        }
-        guard let list = JSONMembers(text[...])["operations"], let elements = jsonElements(of: list) else {
+    static func list(in body: JSONMembers, maximumItemBytes: Int) throws(Failure) -> [BatchOperation] {
+        guard let list = body["operations"], let elements = jsonElements(of: list) else {
             throw .missingInBody(
                 #""operations" that is an array; an example is {"operations":[{"op":"get","key":"a"}]}"#)
         }
@@ -65,7 +60,7 @@ struct BatchOperation: Equatable, Sendable {
     private init(_ text: ArraySlice<UInt8>, maximumItemBytes: Int) throws(Failure) {
         var members: [String: ArraySlice<UInt8>] = [:]
         for (name, value) in JSONMembers(text).all {
-            guard let name = string(name), Self.memberNames.contains(name),
+            guard let name = jsonString(name), Self.memberNames.contains(name),
                 members.updateValue(value, forKey: name) == nil
             else {
                 throw .invalidOperation(
@@ -77,7 +72,7 @@ struct BatchOperation: Equatable, Sendable {
             throw .invalidOperation(#""key" is required and must be a string"#)
         }
         self.key = try ItemKey(ofRequest: Array(key))
-        switch (members["op"].flatMap(string), members["item"]) {
+        switch (members["op"].flatMap(jsonString), members["item"]) {
         case ("get", nil): kind = .get
         case ("delete", nil): kind = .delete
         case ("put", let item?) where item.first == UInt8(ascii: "{"):
@@ -123,8 +118,4 @@ extension ItemKey {
             throw .badKey(error)
         }
     }
-}
-
-private func string(_ text: ArraySlice<UInt8>) -> String? {
-    jsonStringContent(text).map { String(decoding: $0, as: UTF8.self) }
 }

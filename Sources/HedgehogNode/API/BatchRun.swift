@@ -9,8 +9,7 @@ internal import Reactor
 /// only on the event loop's thread.
 final class BatchRun {
     private enum Limits {
-        /// The most operations of one batch request that run at the same time. Running operations finish even after the
-        /// batch's results have reached their size limit, so the results may exceed that limit.
+        /// The most operations of one batch request that run at the same time.
         static let running = 128
         /// The size in bytes that the results of a batch request may reach. After that, the remaining reads of the
         /// batch are not carried out.
@@ -22,9 +21,13 @@ final class BatchRun {
     private let table: TableState
     private let consistency: Consistency
     private let operations: [BatchOperation]
+    private let warnings: [String]
     private let startedAtMilliseconds: UInt64
     private var results: [[UInt8]]
     private var resultBytes = 0
+    /// The size of the largest item that the batch has read; nil before the first.
+    private var largestItemBytes: Int?
+    private var runningReads = 0
     /// The index of the next operation to take from the batch request. Each operation before this index has started, or
     /// is queued behind another operation on the same key.
     private var next = 0
@@ -42,13 +45,14 @@ final class BatchRun {
 
     init(
         _ api: API, _ exchange: Exchange, _ table: TableState, _ consistency: Consistency,
-        _ operations: [BatchOperation]
+        _ request: BatchRequest
     ) {
         self.api = api
         self.exchange = exchange
         self.table = table
         self.consistency = consistency
-        self.operations = operations
+        operations = request.operations
+        warnings = request.warnings
         startedAtMilliseconds = api.node.loop.nowMilliseconds
         results = Array(repeating: [], count: operations.count)
     }
@@ -60,11 +64,16 @@ final class BatchRun {
         guard exchange.isOpen else { return }
         if endedCount == operations.count { return answer() }
         var started = 0
-        while running < Limits.running, started < Limits.running, let index = takeNext() {
+        while running < Limits.running, started < Limits.running, hasRoomForRead, let index = takeNext() {
             started += 1
             start(index)
         }
         startPuts()
+    }
+
+    /// Whether the items of the running reads are expected to take less memory than the results may.
+    private var hasRoomForRead: Bool {
+        runningReads * (largestItemBytes ?? api.node.configuration.maximumItemBytes) < Limits.resultBytes
     }
 
     private func takeNext() -> Int? {
@@ -91,6 +100,7 @@ final class BatchRun {
         let began = EventLoop.monotonicNanoseconds()
         switch operations[index].kind {
         case .get:
+            runningReads += 1
             let answer = member.get(table: table, key: key, consistency: consistency, trace: trace) { [self] in
                 endRead(index, $0, began: began)
             }
@@ -151,8 +161,11 @@ final class BatchRun {
 extension BatchRun {
     private func endRead(_ index: Int, _ answer: Coordinator.ReadAnswer, began: UInt64) {
         count(.get, CoordinatorMetrics.Outcome(answer), began: began)
+        runningReads -= 1
         switch answer {
+        case .found where resultBytes >= Limits.resultBytes: end(index, .resultsTooLarge(maximum: Limits.resultBytes))
         case .found(let item):
+            largestItemBytes = max(largestItemBytes ?? 0, item.value.count)
             end(index, .ok) {
                 $0.member("version") { $0.plain(item.version.appendHex) }
                 $0.member("item") { $0.raw { $0.append(contentsOf: item.value) } }
@@ -207,14 +220,11 @@ extension BatchRun {
     }
 
     private func answer() {
-        var body: [UInt8] = []
-        body.reserveCapacity(resultBytes + results.count + 16)
-        body.append(#"{"results":["#)
-        for (index, result) in results.enumerated() {
-            if index > 0 { body.append(",") }
-            body.append(contentsOf: result)
+        let body = JSONWriter.line {
+            $0.bytes.reserveCapacity(resultBytes + results.count + 16)
+            $0.array("results", results) { json, result in json.raw { $0.append(contentsOf: result) } }
+            $0.warnings(warnings)
         }
-        body.append("]}\n")
         exchange.answer(.ok, body)
     }
 }
@@ -243,19 +253,19 @@ extension API {
         let consistency = try consistency(exchange)
         let table = try self.table(table, exchange, context).state
         guard exchange.head.method == .post else {
-            return try start(try BatchOperation.reads(in: context.query), consistency, table, exchange)
+            return try start(BatchRequest(try BatchOperation.reads(in: context.query)), consistency, table, exchange)
         }
         try rejectConditions(exchange)
         let maximumItemBytes = node.configuration.maximumItemBytes
         let body = takeBody(exchange)
         guard body.count > Self.largeBatchBytes else {
-            let operations = try BatchOperation.list(in: body, maximumItemBytes: maximumItemBytes)
-            return try start(operations, consistency, table, exchange)
+            let request = try BatchRequest(body: body, maximumItemBytes: maximumItemBytes)
+            return try start(request, consistency, table, exchange)
         }
         do {
             try node.workers.offload({
                 Result { () throws(Failure) in
-                    try BatchOperation.list(in: body, maximumItemBytes: maximumItemBytes)
+                    try BatchRequest(body: body, maximumItemBytes: maximumItemBytes)
                 }
             }) { [self] result in
                 guard exchange.isOpen else { return }
@@ -271,11 +281,12 @@ extension API {
     }
 
     private func start(
-        _ operations: [BatchOperation], _ consistency: Consistency?, _ table: TableState, _ exchange: Exchange
+        _ request: BatchRequest, _ named: Consistency?, _ table: TableState, _ exchange: Exchange
     ) throws(Failure) {
-        if consistency == .eventual, let index = operations.firstIndex(where: { !$0.preconditions.isEmpty }) {
+        let consistency = request.isStrong ? .strong : named
+        if consistency == .eventual, let index = request.operations.firstIndex(where: { !$0.preconditions.isEmpty }) {
             throw .badOperation(index: index, .editIsStrong)
         }
-        BatchRun(self, exchange, table, consistency ?? .eventual, operations).proceed()
+        BatchRun(self, exchange, table, consistency ?? .eventual, request).proceed()
     }
 }

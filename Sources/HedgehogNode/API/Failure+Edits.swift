@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Document
 
 // Error answers to conditional writes.
 extension Failure {
@@ -56,7 +57,7 @@ extension JSONEditError {
         case .repeatedName(let name):
             "the item has the name \(String(repairing: name.span)) twice in one object, so that it is not clear which "
                 + "of the two to change; replace the item with PUT"
-        case .notFound: "the item has no value at this pointer; \"initial\" creates the last part of it in an object"
+        case .notFound: "the item has no value at this pointer; \"initial\" creates missing members of objects"
         case .notAnInteger: "the value at this pointer is not an integer of 64 bits with a sign"
         case .overflow: "the sum is outside the range of an integer of 64 bits with a sign"
         }

@@ -1,8 +1,11 @@
 internal import Authentication
 internal import Base
 internal import Cluster
+internal import Compression
+internal import Document
 internal import HTTP
 internal import HTTPServer
+internal import Importing
 internal import Observability
 
 /// An error answer of the API: a code and more fields for programs, and a sentence for people.
@@ -17,6 +20,8 @@ struct Failure: Error {
     var retryAfterSeconds: Int?
     var unavailable: Unavailable?
     var limitBytes: Int?
+    /// The number of items that the deletion of a range has deleted before it failed.
+    var deletedItems: Int?
     /// The item that did not meet the conditions of a request, so that the error answer can state its version; nil for
     /// errors with another cause.
     var seen: SeenItem?
@@ -60,6 +65,7 @@ struct Failure: Error {
             json.member("outcome", unavailable.outcome.rawValue)
         }
         if let limitBytes { json.member("limit", limitBytes) }
+        if let deletedItems { json.member("deleted", deletedItems) }
         if let seen {
             json.member("etag") {
                 if let version = seen.version { $0.text(version.entityTag.span) } else { $0.null() }
@@ -215,21 +221,20 @@ extension Failure {
 
 // Error answers to requests with an invalid compressed body, and to scans with an invalid filter.
 extension Failure {
-    static let notGzip = Failure(.invalidBody, "the body is not valid gzip, as its Content-Encoding says")
+    init(_ error: GzipError) {
+        switch error {
+        case .damaged: self.init(.invalidBody, "the body is not valid gzip, as its Content-Encoding says")
+        case .ratioTooHigh(let ratio):
+            self.init(
+                .bodyTooLarge, "the body unpacks to more than \(ratio) times its size; send it without compression")
+        case .tooLarge(let maximum):
+            self.init(.bodyTooLarge, "the unpacked body is larger than the \(maximum) bytes allowed")
+            limitBytes = maximum
+        }
+    }
 
     static let gzipCut = Failure(
         .invalidBody, "the gzip body ends before its last part is complete; check the file with gzip -t")
-
-    static func unpacksTooFar(ratio: Int) -> Failure {
-        Failure(
-            .bodyTooLarge, "the body unpacks to more than \(ratio) times its size; send it without compression")
-    }
-
-    static func unpackedBodyTooLarge(maximum: Int) -> Failure {
-        var failure = Failure(.bodyTooLarge, "the unpacked body is larger than the \(maximum) bytes allowed")
-        failure.limitBytes = maximum
-        return failure
-    }
 
     static func badFilter(_ given: [UInt8], _ reason: String) -> Failure {
         .badParameter(
@@ -270,27 +275,18 @@ extension Failure {
     private static let row = #"each line is {"key":"...","item":{...}}"#
 
     static func badRow(_ problem: JSONObject.Problem) -> Failure {
-        let reason =
-            switch problem {
-            case .empty, .notAnObject: "it is not a JSON object"
-            case .syntax(let offset): "it is not valid JSON at column \(offset + 1)"
-            case .encoding(let offset):
-                "it has invalid UTF-8, or an escape that is half of a surrogate pair, at column \(offset + 1)"
-            case .numberTooBig(let offset):
-                "the number at column \(offset + 1) is outside the range of a double; send it as a string"
-            case .tooDeep(let offset):
-                "it nests deeper than the \(JSONObject.maximumDepth) levels allowed, at column \(offset + 1)"
-            }
-        return Failure(.invalidBody, "\(reason); \(row)")
+        Failure(.invalidBody, "\(problem.rowExplanation); \(row)")
     }
+
+    static let rowWithZeroBytes = Failure(
+        .invalidBody, "it has zero bytes: the file is damaged, or is UTF-16, which `hedgehogctl import` reads")
 
     static let rowWithoutKey = Failure(.invalidBody, #""key" is missing or no string; \#(row)"#)
     static let rowWithoutItem = Failure(.invalidBody, #""item" is missing or no object; \#(row)"#)
 
     /// The error for an import of a file that an interrupted export wrote. The last line of such a file says that the
     /// export is incomplete.
-    static let rowOfIncompleteExport = Failure(
-        .invalidBody, "the export that wrote this file ended here before it was complete; export the rest, too")
+    static let rowOfIncompleteExport = Failure(.invalidBody, ExportLine.incompleteExplanation)
 
     static func rowTooLong(maximum: Int) -> Failure {
         var failure = Failure(.bodyTooLarge, "the line is longer than an item of \(maximum) bytes needs; \(row)")

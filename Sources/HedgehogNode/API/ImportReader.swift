@@ -1,5 +1,8 @@
 internal import Base
 internal import Cluster
+internal import Compression
+internal import Document
+internal import Importing
 
 /// Finds the rows of an import in the parts of its body, however the body is split into parts. A row is one line:
 /// a JSON object with a key and an item. Used on one thread at a time; it holds at most one incomplete line.
@@ -66,7 +69,7 @@ struct ImportReader: Sendable {
     /// `bytes` is new compressed input; it must be empty while earlier input remains (`hasMore` in the last result). A
     /// line that is incomplete because the body is damaged or truncated is not parsed.
     mutating func take(_ bytes: [UInt8], isLast: Bool, unpackedBy gzip: GzipReader) -> Rows {
-        do throws(Failure) {
+        do throws(GzipError) {
             if !bytes.isEmpty { gzip.append(bytes) }
             let text = try gzip.next()
             let isEnd = isLast && !gzip.hasInput
@@ -75,7 +78,7 @@ struct ImportReader: Sendable {
             if isEnd, !gzip.isAtEnd { rows.failure = .gzipCut }
             return rows
         } catch {
-            return Rows(failure: error)
+            return Rows(failure: Failure(error))
         }
     }
 
@@ -101,10 +104,14 @@ struct ImportReader: Sendable {
             return rows.bad.append(BadLine(line: lineCount, failure: .rowTooLong(maximum: maximumItemBytes)))
         }
         do throws(JSONObject.Problem) {
-            guard line.contains(where: { $0 > UInt8(ascii: " ") }) else { return }
+            if line.first != UInt8(ascii: "{") {
+                line = line.withoutByteOrderMark
+                if line.allSatisfy(\.isFiller) { return }
+            }
             try read(line, &rows)
         } catch {
-            rows.bad.append(BadLine(line: lineCount, column: error.offset.map { $0 + 1 }, failure: .badRow(error)))
+            let failure: Failure = line.contains(0) ? .rowWithZeroBytes : .badRow(error)
+            rows.bad.append(BadLine(line: lineCount, column: error.offset.map { $0 + 1 }, failure: failure))
         }
     }
 
@@ -112,30 +119,21 @@ struct ImportReader: Sendable {
     /// JSON object. So that exported files can be imported, other JSON fields are ignored, and so is the last line that
     /// marks an export as complete.
     private func read(_ line: ArraySlice<UInt8>, _ rows: inout Rows) throws(JSONObject.Problem) {
-        var (key, item): (ArraySlice<UInt8>?, ArraySlice<UInt8>?)
-        var isComplete: Bool?
-        try JSONObject.readMembers(of: line) { name, value in
-            if name.elementsEqual(#""key""#.utf8) {
-                key = value
-            } else if name.elementsEqual(#""item""#.utf8) {
-                item = value
-            } else if name.elementsEqual(#""complete""#.utf8) {
-                isComplete = value.elementsEqual("true".utf8)
-            }
-        }
-        if key == nil, isComplete == true { return }
+        let parsed = try ExportLine(line)
         do throws(Failure) {
-            if key == nil, isComplete == false { throw .rowOfIncompleteExport }
-            rows.good.append(try row(key, item))
+            switch parsed {
+            case .row(let key, let item): rows.good.append(try row(key, item))
+            case .end(let isComplete): if !isComplete { throw .rowOfIncompleteExport }
+            case .withoutKey: throw .rowWithoutKey
+            case .withoutItem: throw .rowWithoutItem
+            }
         } catch {
             rows.bad.append(BadLine(line: lineCount, failure: error))
         }
     }
 
-    private func row(_ key: ArraySlice<UInt8>?, _ item: ArraySlice<UInt8>?) throws(Failure) -> Row {
-        guard let bytes = key.flatMap(jsonStringContent).map({ Array($0) }) else { throw .rowWithoutKey }
-        let key = try ItemKey(ofRequest: bytes)
-        guard let item, item.first == UInt8(ascii: "{") else { throw .rowWithoutItem }
+    private func row(_ key: ArraySlice<UInt8>, _ item: ArraySlice<UInt8>) throws(Failure) -> Row {
+        let key = try ItemKey(ofRequest: Array(key))
         guard item.count <= maximumItemBytes else { throw .itemTooLarge(item.count, maximum: maximumItemBytes) }
         if key.bytes.isDotSegment { throw .dotSegment(key: key.bytes) }
         return Row(line: lineCount, key: key, value: Array(item))

@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Compression
 internal import HTTP
 internal import HTTPServer
 internal import Reactor

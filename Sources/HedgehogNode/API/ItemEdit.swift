@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Document
 internal import HTTP
 
 /// The result of an edit of an item: its new JSON text, or its deletion.
@@ -40,7 +41,9 @@ struct ItemEdit: Sendable {
     func result(on item: StoredItem?) throws(Refusal) -> EditedItem {
         guard item != nil || createsItem else { throw .noItem }
         let tags = item?.equivalentVersions.map { EntityTag($0) } ?? []
-        guard preconditions.allowWrite(to: tags.first, aliases: Array(tags.dropFirst())) else {
+        // A proxy that compresses an answer marks its ETag as weak. The tag still names one version of the item.
+        let aliases = Array(tags.dropFirst()) + tags.map { EntityTag($0.opaque, isWeak: true) }
+        guard preconditions.allowWrite(to: tags.first, aliases: aliases) else {
             throw .preconditionFailed
         }
         let edited: EditedItem

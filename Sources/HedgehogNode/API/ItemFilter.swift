@@ -1,4 +1,4 @@
-internal import Base
+internal import Document
 
 /// The condition that a scan's parameter `filter` sets for items: comparisons that must all hold, such as
 /// `/city eq "Rome" and /age ge 18`. Each has a JSON pointer (RFC 6901) to a value in the item, an operator, and a JSON
@@ -12,7 +12,7 @@ struct ItemFilter: Equatable, Sendable {
 
     fileprivate enum Value: Equatable {
         case string([UInt8])
-        case number(Double)
+        case number(JSONNumber)
         case flag(Bool)
         case null
         /// A JSON object or array. A filter can test whether such a value exists, but cannot compare it with another
@@ -21,7 +21,7 @@ struct ItemFilter: Equatable, Sendable {
     }
 
     fileprivate struct Term: Equatable, Sendable {
-        let path: [[UInt8]]
+        let pointer: JSONPointer
         let comparison: Operator
         let operand: Value
     }
@@ -52,11 +52,10 @@ struct ItemFilter: Equatable, Sendable {
 
 extension ItemFilter.Term {
     fileprivate init(takingFrom rest: inout ArraySlice<UInt8>, of text: [UInt8]) throws(Failure) {
-        guard let pointer = rest.takeWord(), pointer.first == UInt8(ascii: "/") else {
+        guard let pointer = rest.takeWord().flatMap({ JSONPointer($0, allowsBareTilde: true) }) else {
             throw .badFilter(text, "a term begins with a pointer such as /age")
         }
-        path = pointer.dropFirst().split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-            .map { unescaped($0) }
+        self.pointer = pointer
         let word = rest.takeWord().map { String(decoding: $0, as: UTF8.self) } ?? ""
         guard let comparison = ItemFilter.Operator(rawValue: word) else {
             throw .badFilter(text, "the operators are eq, ne, lt, le, gt, ge, prefix and exists")
@@ -75,11 +74,7 @@ extension ItemFilter.Term {
     }
 
     fileprivate func admits(_ item: ArraySlice<UInt8>) -> Bool {
-        var text = item
-        for name in path {
-            guard let value = member(name, of: text) else { return comparison == .exists && operand == .flag(false) }
-            text = value
-        }
+        guard let text = pointer.value(in: item) else { return comparison == .exists && operand == .flag(false) }
         if comparison == .exists { return operand == .flag(true) }
         guard let value = ItemFilter.Value(text) else { return false }
         switch comparison {
@@ -111,8 +106,8 @@ extension ItemFilter.Value {
             case "true": self = .flag(true)
             case "false": self = .flag(false)
             case "null": self = .null
-            case let digits:
-                guard let number = Double(digits), number.isFinite else { return nil }
+            default:
+                guard let number = JSONNumber(text) else { return nil }
                 self = .number(number)
             }
         }
@@ -136,34 +131,6 @@ extension ItemFilter.Value {
     }
 }
 
-/// Returns the value with the given name in a JSON object, or the element with this index in a JSON array, from 0 on.
-private func member(_ name: [UInt8], of text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
-    if text.first == UInt8(ascii: "[") {
-        guard let index = Int(String(decoding: name, as: UTF8.self)), let elements = jsonElements(of: text),
-            elements.indices.contains(index)
-        else { return nil }
-        return elements[index]
-    }
-    return JSONMembers(text).all.first { jsonStringContent($0.quotedName)?.elementsEqual(name) ?? false }?.value
-}
-
-/// Decodes one part of a JSON pointer: `~1` stands for a slash and `~0` for a tilde.
-private func unescaped(_ part: ArraySlice<UInt8>) -> [UInt8] {
-    var (rest, bytes): (ArraySlice<UInt8>, [UInt8]) = (part, [])
-    while let byte = rest.popFirst() {
-        switch (byte, rest.first) {
-        case (UInt8(ascii: "~"), UInt8(ascii: "0")?):
-            rest.removeFirst()
-            bytes.append(UInt8(ascii: "~"))
-        case (UInt8(ascii: "~"), UInt8(ascii: "1")?):
-            rest.removeFirst()
-            bytes.append(UInt8(ascii: "/"))
-        default: bytes.append(byte)
-        }
-    }
-    return bytes
-}
-
 extension ArraySlice<UInt8> {
     /// Removes and returns the next space-separated word of a scan's filter expression, such as `/age ge 18`. Returns
     /// nil if only spaces are left.
@@ -180,8 +147,7 @@ extension ArraySlice<UInt8> {
         self = drop { $0 == UInt8(ascii: " ") }
         let text = first == UInt8(ascii: "\"") ? takeQuoted() : takeWord()
         guard let text else { return nil }
-        let isValid = (try? JSONObject.validate((Array(#"{"v":"#.utf8) + text + Array("}".utf8))[...])) != nil
-        return isValid ? text : nil
+        return JSONObject.isValue(text) ? text : nil
     }
 
     private mutating func takeQuoted() -> ArraySlice<UInt8>? {

@@ -1,3 +1,5 @@
+internal import Document
+
 /// The JSON schemas of requests and answers, by their names in the OpenAPI document.
 enum OpenAPISchema: String, CaseIterable {
     case object = "Object"
@@ -140,14 +142,14 @@ enum OpenAPISchema: String, CaseIterable {
         case .newNode:
             """
             {"type":"object","required":["node"],"properties":{"node":{"type":"string","maxLength":64},\
-            "replace":{"type":"string","maxLength":64}}}
+            "replace":{"type":"string","maxLength":64}},"additionalProperties":false}
             """
         case .memberChange:
             """
             {"type":"object","properties":{"join":{"type":"string","maxLength":64},\
             "leave":{"type":"string","maxLength":64},"replication_n":{"type":"integer","minimum":1},\
             "read_quorum":{"type":"integer","minimum":1},"write_quorum":{"type":"integer","minimum":1},\
-            "epoch":{"type":"integer","minimum":0,"maximum":4294967295}}}
+            "epoch":{"type":"integer","minimum":0,"maximum":4294967295}},"additionalProperties":false}
             """
         case .plan:
             """
@@ -161,11 +163,16 @@ enum OpenAPISchema: String, CaseIterable {
             "bytes_to_copy":{"type":"integer"},"zone":{"type":"string"}}}},\
             "warnings":{"type":"array","items":{"type":"string"}}}}
             """
-        case .pace: #"{"type":"object","properties":{"paused":{"type":"boolean"},"copy_rate":{"type":"string"}}}"#
+        case .pace:
+            """
+            {"type":"object","properties":{"paused":{"type":"boolean"},"copy_rate":{"type":"string"}},\
+            "additionalProperties":false}
+            """
         case .change:
             """
             {"type":"object","required":["name"],\
-            "properties":{"name":{"type":"string"},"message":{"type":"string"}}}
+            "properties":{"name":{"type":"string"},"message":{"type":"string"},\
+            "warnings":{"type":"array","items":{"type":"string"}}}}
             """
         case .table:
             """
@@ -188,14 +195,15 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["operations"],"properties":{"operations":{"type":"array","minItems":1,\
             "maxItems":1000,"items":{"type":"object","required":["op","key"],"properties":{\
             "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"type":"object"},\
-            "if_match":{"type":"string"},"if_none_match":{"type":"string"}}}}}}
+            "if_match":{"type":"string"},"if_none_match":{"type":"string"}}}},\
+            "consistency":{"enum":["strong","eventual"]}}}
             """
         case .batchResults:
             """
             {"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object",\
             "required":["key","status"],"properties":{"key":{"type":"string"},"status":{"type":"integer"},\
             "version":{"type":"string"},"item":{"type":"object"},"error":{"type":"string"},"code":{"type":"string"},\
-            "etag":{"type":["string","null"]}}}}}}
+            "etag":{"type":["string","null"]}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
             """
         case .cluster:
             """

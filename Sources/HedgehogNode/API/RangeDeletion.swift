@@ -111,6 +111,8 @@ final class RangeDeletion {
     /// batch is complete, the answer has a cursor from which the client can continue; otherwise the answer is the
     /// error.
     private func end(_ failure: Failure) {
+        var failure = failure
+        failure.deletedItems = deleted
         guard let pageStart else { return exchange.fail(failure) }
         answer(next: pageStart)
     }

@@ -1,6 +1,7 @@
 internal import Authentication
 internal import Base
 internal import Cluster
+internal import Compression
 internal import HTTP
 internal import HTTPServer
 internal import Observability

@@ -30,7 +30,7 @@ enum Route {
     /// The routes to which other nodes send operations and heartbeats.
     case replicate, gossip
     /// The routes for an operator's commands to one node.
-    case abortBootstrap, acceptDataLoss, backUp, restore
+    case abortBootstrap, acceptDataLoss, backUp, restore, restoreRows
     /// The route `DELETE /api/v1/cluster/nodes/{node}`, which removes a member from the cluster.
     case clusterNode(node: Range<Int>)
     /// The route with which an operator cancels, pauses or slows a change of the members that is under way.
@@ -68,7 +68,7 @@ enum Route {
         case .table: [.get, .head, .delete]
         case .item: [.get, .head, .put, .patch, .delete]
         case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
-            .restore, .memberChanges, .changePlan:
+            .restore, .restoreRows, .memberChanges, .changePlan:
             [.post]
         case .clusterNode: [.delete]
         case .memberChange: [.put, .delete]
@@ -121,7 +121,7 @@ enum Route {
         case .importItems: .importItems
         case .exportItems: .exportItems
         case .clusterStatus, .clusterNodes, .clusterTableCounts, .memberView, .clusterNode, .memberChange,
-            .memberChanges, .changePlan, .abortBootstrap, .acceptDataLoss, .backUp, .restore:
+            .memberChanges, .changePlan, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows:
             .cluster
         case .replicate: .replicate
         case .gossip: .gossip
@@ -171,6 +171,7 @@ enum Route {
         case .acceptDataLoss: "/internal/v1/admin/accept-data-loss"
         case .backUp: "/internal/v1/admin/backup"
         case .restore: "/internal/v1/admin/restore"
+        case .restoreRows: "/internal/v1/admin/restore-rows"
         case .unknown: nil
         }
     }
@@ -180,7 +181,7 @@ enum Route {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
             .clusterTableCounts, .clusterNode, .memberChange, .replicaNodes, .replicationBacklog, .replayHints, .backUp,
-            .restore, .memberChanges, .changePlan:
+            .restore, .restoreRows, .memberChanges, .changePlan:
             true
         default: false
         }
@@ -207,7 +208,7 @@ enum Route {
     /// Whether the route is only for other nodes and `hedgehogctl`. Such routes reject requests from web pages.
     var isInternal: Bool {
         switch self {
-        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore: true
+        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows: true
         default: false
         }
     }
@@ -257,6 +258,7 @@ private struct Path {
         case 4 where matches(2, "admin") && matches(3, "accept-data-loss"): return .acceptDataLoss
         case 4 where matches(2, "admin") && matches(3, "backup"): return .backUp
         case 4 where matches(2, "admin") && matches(3, "restore"): return .restore
+        case 4 where matches(2, "admin") && matches(3, "restore-rows"): return .restoreRows
         default: return nil
         }
     }

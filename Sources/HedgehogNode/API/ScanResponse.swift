@@ -1,5 +1,6 @@
 internal import Base
 internal import Cluster
+internal import Compression
 internal import HTTP
 internal import HTTPServer
 internal import Reactor
@@ -103,15 +104,36 @@ final class ScanResponse {
         // whose error tells the client the reason.
         if !hasStarted { timer.stop() }
         pages(scan.round) { [self] answer in
-            queue.endPage()
-            pageRead(answer)
+            prepare(answer) { [self] prepared, examined in
+                queue.endPage()
+                pageRead(prepared, examined: examined)
+            }
         }
         return true
     }
 
-    private func pageRead(_ answer: Coordinator.PageAnswer) {
-        guard exchange.isOpen else { return }
+    /// Does the work that looks at each byte of a page on a worker thread: the filter, and putting each item of an
+    /// export on one line. `completion` also receives the number of items before the filter.
+    private func prepare(
+        _ answer: Coordinator.PageAnswer, completion: @escaping (Coordinator.PageAnswer, Int) -> Void
+    ) {
+        guard case .page(let page) = answer, filter != nil || form == .lines, timer.isOpen else {
+            return completion(answer, 0)
+        }
+        do {
+            try workers.offload({ [filter, form] in
+                let admitted = page.entries.filter { filter?.admits($0.item.value) ?? true }
+                return Page(entries: form == .lines ? admitted.map(\.onOneLine) : admitted, next: page.next)
+            }) { completion(.page($0), page.entries.count) }
+        } catch {
+            completion(.unavailable(Unavailable(reason: .overloaded, acks: 0, required: 1, outcome: .notApplied)), 0)
+        }
+    }
+
+    private func pageRead(_ answer: Coordinator.PageAnswer, examined: Int) {
+        guard exchange.isOpen, timer.isOpen else { return }
         timer.stop()
+        examinedCount += examined
         let waited = EventLoop.monotonicNanoseconds() - waitBegan
         remainingNanoseconds -= min(waited, remainingNanoseconds)
         switch answer {
@@ -141,11 +163,7 @@ final class ScanResponse {
     }
 
     private func send(_ page: Page) {
-        examinedCount += page.entries.count
-        let admitted = filter.map { filter in
-            Page(entries: page.entries.filter { filter.admits($0.item.value) }, next: page.next)
-        }
-        let (items, progress) = scan.take(admitted ?? page)
+        let (items, progress) = scan.take(page)
         var bytes: [UInt8] = []
         for item in items { append(item, to: &bytes) }
         guard progress == .unfinished, filter == nil || examinedCount < Self.examinedItems else {
@@ -196,9 +214,7 @@ final class ScanResponse {
         bytes.appendJSONString(entry.key.bytes)
         if !keysOnly {
             bytes.append(#","item":"#)
-            let start = bytes.count
             bytes.append(contentsOf: entry.item.value)
-            if form == .lines { bytes.replaceLineFeeds(from: start) }
         }
         if versions {
             let version = entry.item.version
@@ -258,12 +274,13 @@ final class ScanResponse {
     private func end(because failure: Failure) { end(isWhole: false, failure) }
 }
 
-extension Array where Element == UInt8 {
-    /// Replaces the line feeds in the JSON text of an item, which begins at `start`, by spaces, so that the item takes
-    /// one line of an export. In valid JSON text a line feed is white space between values, never within a string, so
-    /// the meaning stays the same.
-    fileprivate mutating func replaceLineFeeds(from start: Int) {
-        for index in start..<count where self[index] == UInt8(ascii: "\n") { self[index] = UInt8(ascii: " ") }
+extension Page.Entry {
+    /// The entry with spaces in place of the line feeds in its item, so that it takes one line of an export. In valid
+    /// JSON text a line feed is white space between values, never within a string, so the meaning stays the same.
+    fileprivate var onOneLine: Page.Entry {
+        guard item.value.contains(UInt8(ascii: "\n")) else { return self }
+        let value = item.value.map { $0 == UInt8(ascii: "\n") ? UInt8(ascii: " ") : $0 }
+        return Page.Entry(key: key, item: StoredItem(version: item.version, isTombstone: false, value: value))
     }
 }
 

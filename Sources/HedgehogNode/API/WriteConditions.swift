@@ -26,10 +26,12 @@ struct WriteConditions {
     private static func idempotencyKey(_ head: RequestHead) throws(Failure) -> ArraySlice<UInt8>? {
         switch head.values(of: .idempotencyKey) {
         case .absent: return nil
-        case .single(let range) where (1...maximumKeyBytes).contains(range.count):
-            let key = head.bytes[range]
-            if key.allSatisfy(isAllowed) { return key }
-        case .single, .repeated: break
+        case .single(let range):
+            var key = head.bytes[range]
+            // The IETF's draft of this field writes the key in quotes.
+            if key.first == UInt8(ascii: "\""), key.last == key.first { key = key.dropFirst().dropLast() }
+            if (1...maximumKeyBytes).contains(key.count), key.allSatisfy(isAllowed) { return key }
+        case .repeated: break
         }
         throw .badParameter(
             "Idempotency-Key", given: head.value(of: .idempotencyKey),

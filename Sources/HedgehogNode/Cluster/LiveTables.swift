@@ -19,9 +19,10 @@ final class LiveTable {
 final class LiveTables {
     private var catalog: Catalog
     private var tables: [[UInt8]: LiveTable] = [:]
-    /// All existing tables, in the order of their names. The list is kept because the metrics page needs it at each
-    /// scrape. Nil after a table was created or deleted, until the list is needed again.
-    private var sorted: [LiveTable]?
+    /// All tables that exist, in the order of their names.
+    private(set) var all: [LiveTable] = []
+    /// The tables that have metric series of their own.
+    private(set) var labelled: [LiveTable] = []
     /// The table that was looked up last, with its name. Nil after any table was created or deleted.
     private var last: (name: [UInt8], table: LiveTable)?
     private let metrics: HTTPMetrics
@@ -46,20 +47,14 @@ final class LiveTables {
         return last.table
     }
 
-    /// All tables that exist, in the order of their names.
-    var all: [LiveTable] {
-        if let sorted { return sorted }
-        let list = catalog.liveTables.compactMap { tables[Array($0.name.description.utf8)] }
-        sorted = list
-        return list
-    }
-
     /// Updates the list of existing tables with `state`, which describes the creation or deletion of one table and must
     /// be on this node's disk already. Does nothing if a later creation or deletion of that table is known.
     func merge(_ state: TableState, nowNanoseconds: UInt64) {
         guard catalog.merge(state) else { return }
-        (sorted, last) = (nil, nil)
+        last = nil
         if let old = tables.removeValue(forKey: Array(state.name.description.utf8)) {
+            all.remove(at: position(of: state.name))
+            labelled.removeAll { $0 === old }
             metrics.retire(old.series, nowNanoseconds: nowNanoseconds)
         }
         if !state.isDeleted { add(state) }
@@ -77,7 +72,23 @@ final class LiveTables {
 
     private func add(_ state: TableState) {
         let name = state.name.description
-        (sorted, last) = (nil, nil)
-        tables[Array(name.utf8)] = LiveTable(state: state, series: metrics.table(name))
+        let table = LiveTable(state: state, series: metrics.table(name))
+        last = nil
+        if tables.updateValue(table, forKey: Array(name.utf8)) == nil {
+            all.insert(table, at: position(of: state.name))
+        } else {
+            all[position(of: state.name)] = table
+        }
+        if !table.series.isShared { labelled.append(table) }
+    }
+
+    /// The index in `all` at which the table `name` is or belongs.
+    private func position(of name: TableName) -> Int {
+        var (low, high) = (0, all.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if all[middle].state.name < name { low = middle + 1 } else { high = middle }
+        }
+        return low
     }
 }

@@ -95,6 +95,8 @@ final class LocalReplica: ReplicaStore {
 
     func bytes(of partition: PartitionID) -> UInt64 { store.bytes(of: partition) }
 
+    func rowCount(of partition: PartitionID) -> UInt64 { store.rowCount(of: partition) }
+
     func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void) {
         let reader = store.reader
         workers.read({ () throws(StoreError) in try reader.rowPage(from: start) }, then: completion)

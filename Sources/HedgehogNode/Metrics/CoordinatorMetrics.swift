@@ -1,6 +1,8 @@
 internal import Cluster
 internal import Observability
 
+extension RestoreOutcome: LabelValue {}
+
 /// Counts the operations that this node coordinates, for the metrics page. Only the event loop may use it.
 final class CoordinatorMetrics {
     /// How an operation that this node coordinated ended: the values of the metric label `result`.
@@ -38,6 +40,7 @@ final class CoordinatorMetrics {
     private let edits: LabelTable<EditKind, LabelTable<EditOutcome, Counter>>
     private let requests: LabelTable<ReceivedOperation.Kind, LabelTable<Consistency, LabelTable<Outcome, Counter>>>
     private let durations: LabelTable<ReceivedOperation.Kind, LabelTable<Consistency, Histogram>>
+    private let restored: LabelTable<RestoreOutcome, Counter>
     private let hedges: Counter
     private let writeBacks: Counter
     private let conflicts: Counter
@@ -60,6 +63,7 @@ final class CoordinatorMetrics {
         durations = LabelTable { operation in
             LabelTable { registry.histogram(.coordinatorRequestDuration, operation.rawValue, $0.rawValue) }
         }
+        restored = LabelTable { registry.counter(.restoredRows, $0.rawValue) }
         hedges = registry.counter(.coordinatorHedges)
         writeBacks = registry.counter(.coordinatorWriteBacks)
         conflicts = registry.counter(.versionConflicts)
@@ -80,6 +84,10 @@ final class CoordinatorMetrics {
     /// first read. Called once for each member.
     func member(_ nodeID: NodeID) -> RemoteReadSeries {
         RemoteReadSeries(nodeID, registry: registry)
+    }
+
+    func countRestored(_ outcomes: [RestoreOutcome]) {
+        for outcome in outcomes { registry.increment(restored[outcome]) }
     }
 
     func countHedge() { registry.increment(hedges) }

@@ -103,7 +103,11 @@ extension MetricSamples {
         gauge(.rocksDBBackgroundErrors, value: Int64(gauges.backgroundErrors))
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))
         gauge(.tables, value: Int64(services.tables.all.count))
-        let totals = services.tables.all.map { (series: $0.series, source: services.store.total(of: $0.id)) }
+        let labelled = services.tables.labelled
+        var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }
+        if let other = services.tables.all.first(where: \.series.isShared) {
+            totals.append((other.series, services.store.total(without: labelled.map(\.id))))
+        }
         tableGauges(.storageItems, of: totals) { Int64($0.live) }
         tableGauges(.storageTombstones, of: totals) { Int64($0.tombstones) }
         tableGauges(.storageBytes, of: totals) { Int64($0.bytes) }

@@ -1,4 +1,5 @@
 internal import Base
+internal import Document
 
 /// The settings in the file that `--config` names: a JSON object whose values are strings or numbers.
 ///
@@ -18,6 +19,7 @@ package struct ConfigurationFile {
 
     /// Parses `text`, the content of the configuration file at `path`. Errors name the file and the line.
     package init(_ text: [UInt8], path: String) throws(ConfigurationError) {
+        let text = Array(text[...].withoutByteOrderMark)
         func place(_ offset: Int) -> String { "\(path):\(1 + text.prefix(offset).count { $0 == UInt8(ascii: "\n") })" }
         do {
             try JSONObject.validate(text[...])

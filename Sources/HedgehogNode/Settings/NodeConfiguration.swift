@@ -66,6 +66,9 @@ package struct NodeConfiguration: Sendable {
     package let tracing: TracingSettings
     /// Warnings about environment variables for tracing that the node ignores, one sentence for each.
     package let tracingWarnings: [String]
+    let variableWarnings: [String]
+    /// The text of each setting that was given, by which a reload finds those that have changed.
+    let givenTexts: [Setting: String]
 
     /// Reads and checks all settings. The default log format is text if `terminalOutput` is true. `descriptorLimit`,
     /// the process's limit on open files, bounds the number of connections.
@@ -74,6 +77,8 @@ package struct NodeConfiguration: Sendable {
     ) throws(ConfigurationError) {
         nodeID = try sources.value(
             .nodeID, default: "node-1", allowed: "1 to 64 letters, digits, underscores, dots or dashes", Self.nodeID)
+        variableWarnings = sources.warnings
+        givenTexts = Setting.allCases.reduce(into: [:]) { $0[$1] = sources.text($1)?.value }
         isNodeIDGiven = sources.isGiven(.nodeID)
         bind = try sources.addresses(.bind, default: "127.0.0.1:8081")
         advertise = try Self.advertised(sources, bind: bind[0])

@@ -74,9 +74,11 @@ package struct SettingSources {
     /// are read by OpenTelemetry's rules.
     let environment: [String: String]
     private let file: ConfigurationFile
+    /// One sentence for each variable that looks like a setting and is ignored.
+    private(set) var warnings: [String] = []
 
-    /// Collects the settings from flags, environment and configuration file. Throws if the file or the environment
-    /// names an unknown setting, so that a misspelled name is not silently ignored.
+    /// Collects the settings from flags, environment and configuration file. Throws if the file names an unknown
+    /// setting, or the environment a misspelled one for access or TLS.
     package init(
         flags: [Setting: String], environment: [String: String], file: ConfigurationFile = ConfigurationFile()
     ) throws(ConfigurationError) {
@@ -85,8 +87,9 @@ package struct SettingSources {
                 "\(entry.place): \"\(name)\" is not a setting; \(SettingName.advice(for: name, among: .file))")
         }
         for name in environment.keys.sorted() where SettingName.isUnknownVariable(name, environment[name] ?? "") {
-            throw ConfigurationError(
-                "\(name) is not a setting; \(SettingName.advice(for: name, among: .environment)), or unset it")
+            let problem = "\(name) is not a setting; \(SettingName.advice(for: name, among: .environment))"
+            if SettingName.resemblesProtection(name) { throw ConfigurationError("\(problem), or unset it") }
+            warnings.append(problem)
         }
         self.flags = flags
         self.environment = environment

@@ -32,13 +32,38 @@ enum SettingName {
         return !Source.environment.names.contains(name) && !isOfKubernetes(name, value)
     }
 
+    /// The settings without which a node is open to more clients than its operator wants.
+    private static let protections: [Setting] = [
+        .clusterSecretFile, .tlsCertificateFile, .tlsKeyFile, .tlsPeerCAFile, .tlsMode, .tlsMinimum, .authTokenFile,
+        .authMode, .metricsAccess, .allowedHosts, .corsOrigin,
+    ]
+
+    /// Whether an unknown variable is a near miss of a setting for access or TLS.
+    static func resemblesProtection(_ name: String) -> Bool {
+        let nearest = nearest(to: name, among: .environment)
+        return protections.contains { $0.environmentName == nearest }
+    }
+
     /// Returns advice about a misspelled setting: the most similar valid name, or where all names are listed.
     static func advice(for name: String, among source: Source) -> String {
-        let wanted = source == .environment ? name.uppercased() : name.lowercased()
-        guard let nearest = NearestName.find(wanted, among: source.names, maximumDistance: maximumDistance) else {
-            return "see hedgehogdb --help for all names"
-        }
+        guard let nearest = nearest(to: name, among: source) else { return "see hedgehogdb --help for all names" }
         return "did you mean \(nearest)? See hedgehogdb --help for all names"
+    }
+
+    private static func nearest(to name: String, among source: Source) -> String? {
+        let wanted = source == .environment ? name.uppercased() : name.lowercased()
+        let shortened = protections.map(\.environmentName).first { isShortForm(wanted, of: $0) }
+        return shortened ?? NearestName.find(wanted, among: source.names, maximumDistance: maximumDistance)
+    }
+
+    /// Whether a variable is the name of a setting with words cut short or left out, such as `HEDGEHOG_TLS_CERT`.
+    private static func isShortForm(_ name: String, of setting: String) -> Bool {
+        let words = name.split(separator: "_")
+        var rest = setting.split(separator: "_")[...]
+        return words.count > 2 && words.allSatisfy { word in
+            rest = rest.drop { !$0.hasPrefix(word) }
+            return rest.popFirst() != nil
+        }
     }
 
     /// Whether an environment variable is one of those that Kubernetes sets for each service NAME: NAME_SERVICE_HOST,

@@ -5,7 +5,7 @@ extension NodeConfiguration {
     /// Returns warnings about risky or ignored settings, one sentence for each, to be logged when the node starts.
     /// `isBootstrapped` tells whether the node's data directory already belongs to a cluster.
     func startWarnings(isBootstrapped: Bool) -> [String] {
-        var warnings = tracingWarnings
+        var warnings = variableWarnings + tracingWarnings + credentialWarnings
         if sync == .interval {
             warnings.append(
                 "--sync interval: a crash of the machine loses the acknowledged writes of up to the last second; "
@@ -32,11 +32,6 @@ extension NodeConfiguration {
                 "listening on \(publicAddress) without --tls-certificate-file: whoever can read the network can read "
                     + "tokens and items, unless a proxy encrypts them")
         }
-        if let expiry = tls?.credentials.expirySeconds, expiry < Int64(EventLoop.wallMilliseconds() / 1_000) {
-            warnings.append(
-                "the certificate of --tls-certificate-file is no longer valid, so clients and nodes refuse it: replace "
-                    + "the file and send SIGHUP")
-        }
         if access.tokens != nil, !access.isEnforced {
             warnings.append("--auth-mode warn: requests without a valid token are served, and counted")
         }
@@ -50,6 +45,12 @@ extension NodeConfiguration {
             warnings.append("other users of this machine can read \(dataDirectory): run chmod 700 on it")
         }
         return warnings
+    }
+
+    /// Warnings about the files with tokens and certificates, to be logged whenever they are read.
+    var credentialWarnings: [String] {
+        let certificate = tls?.problem(for: nodeID, hasPeers: true).map { "\($0): replace the file and send SIGHUP" }
+        return (access.tokens?.warnings ?? []) + (certificate.map { [$0] } ?? [])
     }
 }
 

@@ -30,6 +30,15 @@ package struct TLSSettings: Sendable {
     /// Whether a message from another node is accepted only if the sender has a certificate for its node id.
     var requiresPeerCertificate: Bool { mode == .require && peerCertificates != nil }
 
+    /// Returns why clients, or peers with the same authorities, refuse the node's certificate; nil if they accept it.
+    func problem(for nodeID: NodeID, hasPeers: Bool) -> String? {
+        let subject = "the certificate of --tls-certificate-file"
+        if let problem = credentials.timeProblem { return "\(subject) \(problem), so clients and nodes refuse it" }
+        guard hasPeers, let reason = credentials.refusal(of: credentials, as: "\(nodeID)") else { return nil }
+        return "other nodes refuse \(subject) (\(reason)); it needs the name \(nodeID), the usages serverAuth and "
+            + "clientAuth, and an authority of --tls-peer-ca-file"
+    }
+
     /// Reads the TLS settings of the node, and the files with certificates and keys that they name. Returns nil if TLS
     /// is off.
     static func read(

@@ -1,3 +1,4 @@
+internal import Compression
 internal import HTTPClient
 internal import Observability
 internal import Reactor

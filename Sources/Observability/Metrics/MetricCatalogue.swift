@@ -32,6 +32,7 @@ extension MetricFamily {
     private static let coordinator = [
         coordinatorRequests, coordinatorRequestDuration, coordinatorRemoteReads, coordinatorRemoteReadDuration,
         coordinatorRunning, coordinatorWaitingWriteBytes, replicaWindowBytes, replicaWindowLimitBytes,
+        restoredRows,
         coordinatorHedges, coordinatorWriteBacks, conditionalWrites, conditionalRounds, fences, fenceAge, fenceRefusals,
         settled, concluded, writesThroughFence, versionConflicts,
     ]
@@ -281,6 +282,11 @@ extension MetricFamily {
         "hedgehog_coordinator_request_duration_seconds",
         "Time of an operation coordinated by this node, from start to response.",
         labels: ["op", "consistency"], unit: .seconds, bounds: fineBounds)
+    package static let restoredRows = counter(
+        "hedgehog_restored_rows_total",
+        "Rows of backups that this node was asked to restore: stored with the same_version or a new_version; left "
+            + "out because the table has an identical or a different item; failed.",
+        labels: ["result"])
     package static let conditionalWrites = counter(
         "hedgehog_conditional_writes_total",
         "Writes that depend on the item as it is: done; refused by the item, such as a false condition; repeated when "

@@ -8,7 +8,7 @@ package final class TableSeries {
     let encodedLabel: [UInt8]
     /// Whether these series have the label `table="__other__"`. Only a limited number of tables get series of their
     /// own; requests to all further tables are counted together under that label.
-    var isShared: Bool { label == HTTPMetrics.otherLabel }
+    package var isShared: Bool { label == HTTPMetrics.otherLabel }
 
     struct Request: BitwiseCopyable {
         let count: Counter

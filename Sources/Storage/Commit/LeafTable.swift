@@ -8,13 +8,16 @@ struct LeafTable: Sendable {
     /// The Merkle root of each partition, which replicas compare in anti-entropy: the XOR of the digests of the
     /// partition's items and tombstones in all tables.
     private(set) var roots: [UInt64]
-    /// The number of tombstones in each partition, over all tables. A partition without tombstones needs no purge.
-    private var tombstones: [UInt64]
+    /// The counts of each partition over all tables. A partition without tombstones needs no purge.
+    private var partitions: [EntrySums]
+    /// The digest of each leaf over all tables, partition after partition.
+    private var digests: [UInt64]
 
     init(partitions: Int) {
         partitionCount = partitions
         roots = Array(repeating: 0, count: partitions)
-        tombstones = roots
+        self.partitions = Array(repeating: EntrySums(), count: partitions)
+        digests = Array(repeating: 0, count: partitions * KeyPlace.leavesPerPartition)
     }
 
     func sums(of address: LeafAddress) -> EntrySums {
@@ -28,17 +31,31 @@ struct LeafTable: Sendable {
     mutating func set(_ sums: EntrySums, of address: LeafAddress) {
         let before = tables[address.table, default: TableLeaves(partitions: partitionCount)]
             .set(sums, of: address.place)
-        let partition = address.place.partition
-        roots[partition] ^= before.digest ^ sums.digest
-        tombstones[partition] = tombstones[partition] - before.tombstones + sums.tombstones
+        replace(before, with: sums, at: address.place)
     }
 
     mutating func drop(_ table: TableID) {
         guard let dropped = tables.removeValue(forKey: table) else { return }
-        for (partition, sums) in dropped.partitions.enumerated() {
-            roots[partition] ^= sums.digest
-            tombstones[partition] -= sums.tombstones
+        for (partition, sums) in dropped.partitions.enumerated() where !sums.isEmpty {
+            for leaf in 0..<KeyPlace.leavesPerPartition {
+                let place = KeyPlace(partition: PartitionID(partition), leaf: UInt8(leaf))
+                replace(dropped.sums(of: place), with: EntrySums(), at: place)
+            }
         }
+    }
+
+    private mutating func replace(_ before: EntrySums, with after: EntrySums, at place: KeyPlace) {
+        let (partition, change) = (place.partition.index, before.digest ^ after.digest)
+        roots[partition] ^= change
+        digests[partition * KeyPlace.leavesPerPartition + Int(place.leaf)] ^= change
+        partitions[partition].remove(before)
+        partitions[partition].add(after)
+    }
+
+    func total(without tables: [TableID]) -> EntrySums {
+        var rest = partitions.reduce(into: EntrySums()) { $0.add($1) }
+        for table in tables { rest.remove(total(of: table)) }
+        return rest
     }
 
     func total(of table: TableID) -> EntrySums { tables[table]?.total ?? EntrySums() }
@@ -52,23 +69,16 @@ struct LeafTable: Sendable {
 // Queries of the Merkle trees that combine all tables, for anti-entropy and the removal of old tombstones: digests,
 // tombstone counts, and which tables have rows in a leaf.
 extension LeafTable {
-    func tombstones(of partition: PartitionID) -> UInt64 { tombstones[partition] }
+    func tombstones(of partition: PartitionID) -> UInt64 { partitions[partition].tombstones }
 
-    func bytes(of partition: PartitionID) -> UInt64 {
-        tables.values.reduce(0) { $0 + $1.partitions[partition].bytes }
-    }
+    func bytes(of partition: PartitionID) -> UInt64 { partitions[partition].bytes }
+
+    func rowCount(of partition: PartitionID) -> UInt64 { partitions[partition].live + tombstones(of: partition) }
 
     /// The digests of one partition's Merkle tree leaves over all tables, indexed by leaf. Two replicas compare them to
     /// find the leaves that differ.
     func leaves(of partition: PartitionID) -> [UInt64] {
-        var digests = [UInt64](repeating: 0, count: KeyPlace.leavesPerPartition)
-        for table in tables.values where !table.partitions[partition].isEmpty {
-            for leaf in digests.indices {
-                let place = KeyPlace(partition: partition, leaf: UInt8(leaf))
-                digests[leaf] ^= table.sums(of: place).digest
-            }
-        }
-        return digests
+        digests.dropFirst(partition.index * KeyPlace.leavesPerPartition).prefix(KeyPlace.leavesPerPartition).map(\.self)
     }
 
     /// Returns the tables that have an item or a tombstone in the given Merkle tree leaf, in ascending order. A listing

@@ -16,6 +16,8 @@ final class SharedLeaves: Sendable {
 
     func total(of table: TableID) -> EntrySums { self.table.withLock { $0.total(of: table) } }
 
+    func total(without tables: [TableID]) -> EntrySums { table.withLock { $0.total(without: tables) } }
+
     func summary(of table: TableID) -> TableSummary {
         self.table.withLock {
             let shared = $0.summary(of: table)
@@ -32,6 +34,8 @@ final class SharedLeaves: Sendable {
     func tombstones(of partition: PartitionID) -> UInt64 {
         table.withLock { $0.tombstones(of: partition) }
     }
+
+    func rowCount(of partition: PartitionID) -> UInt64 { table.withLock { $0.rowCount(of: partition) } }
 
     func bytes(of partition: PartitionID) -> UInt64 {
         table.withLock { $0.bytes(of: partition) }

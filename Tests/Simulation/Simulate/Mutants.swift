@@ -69,6 +69,7 @@ struct Mutants {
         .rowsBeforeFences: .fenceEndsAfterComparison,
         .settleNever: .coordinatorDiesAfterEachRound,
         .fenceNotHeldOff: .editsInQuickSuccession,
+        .restoreIgnoresTombstone: .restoreAfterDelete, .restoreWritesBlindly: .writeDuringRestore,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]

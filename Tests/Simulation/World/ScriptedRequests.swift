@@ -111,6 +111,25 @@ final class ScriptedRequests {
         }
     }
 
+    /// Restores a row of a backup unless the item exists. For the history this is a conditional write.
+    func restore(_ row: StoredItem, at node: SimulatedNode) -> Request<RestoreOutcome> {
+        let action = HistoryOperation.Action.change(from: nil, to: String(decoding: row.value, as: UTF8.self))
+        let number = begin(action, .strong)
+        let request = Request<RestoreOutcome>()
+        node.process?.enqueue { [self] in
+            let rows = [Page.Entry(key: subject.key, item: row)]
+            node.member?.restore(rows, table: subject.table, .keep, trace: .none) { [self] report in
+                switch report.outcomes[0] {
+                case .storedWithVersion, .storedWithNewVersion: end(number, action, .done)
+                case .identical, .different: end(number, action, .notApplied)
+                case .failed: end(number, action, .unknown)
+                }
+                request.answer = report.outcomes[0]
+            }
+        }
+        return request
+    }
+
     /// Records a delete whose coordinator has failed, so that the linearizability check treats the delete as one that
     /// may or may not have taken effect.
     func noteLostDelete() { _ = begin(.delete, .strong) }

@@ -115,6 +115,8 @@ final class ScriptedRun {
         case .rollbackAfterFence: rollBackAfterGrant()
         case .coordinatorDiesAfterEachRound: killCoordinatorAfterEachRound()
         case .readDuringPurge: readDuringPurge()
+        case .restoreAfterDelete: restoreAfterDelete()
+        case .writeDuringRestore: writeDuringRestore()
         case .editsInQuickSuccession: editInQuickSuccession()
         default: preconditionFailure("the situation \(situation.rawValue) has no script")
         }

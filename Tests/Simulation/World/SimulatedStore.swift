@@ -132,6 +132,10 @@ extension SimulatedStore {
 
     var hintTotals: [MemberIndex: HintTotals] { disk.hintTotals }
 
+    func rowCount(of partition: PartitionID) -> UInt64 {
+        UInt64(disk.rows(of: partition, partitions: partitions).count)
+    }
+
     func bytes(of partition: PartitionID) -> UInt64 {
         let rows = disk.rows(of: partition, partitions: partitions)
         return UInt64(rows.reduce(0) { $0 + $1.place.key.bytes.count + $1.item.value.count })

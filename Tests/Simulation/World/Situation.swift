@@ -213,6 +213,10 @@ package enum Situation: String, CaseIterable, Sendable {
     case coordinatorDiesAfterEachRound = "coordinator-dies-after-each-round"
     /// Simulated situation: a deleted item is read when some replicas have purged its tombstone and one has not.
     case readDuringPurge = "read-during-purge"
+    /// Simulated situation: an item is restored after its delete, during the purge of its tombstone, and after that.
+    case restoreAfterDelete = "restore-after-delete"
+    /// Simulated situation: a client creates an item while a restore that has found it absent is about to write it.
+    case writeDuringRestore = "write-during-restore"
     /// Simulated situation: eight clients change one item with conditional, plain and eventual writes, under random
     /// faults.
     case hotKey = "hot-key"
@@ -296,7 +300,7 @@ extension Scenario {
         case .rollbackBehindPurge:
             gcGraceMilliseconds = 1_000
             faults.losesDisks = true
-        case .purgeWithMissingItem, .lateDeleteDuringPurge:
+        case .purgeWithMissingItem, .lateDeleteDuringPurge, .restoreAfterDelete:
             gcGraceMilliseconds = 1_000
             hintBudgetBytes = 0
             antiEntropyIntervalMilliseconds = 60_000

@@ -143,6 +143,13 @@ def conditional_writes(board):
             per("node_id", rate("hedgehog_writes_through_fence_total")),
         ),
         series(
+            "Restored rows",
+            "Rows of backups. A row gets a new version if its key was deleted, or may have been.",
+            "ops",
+            per("result", rate("hedgehog_restored_rows_total")),
+            stack=True,
+        ),
+        series(
             "Age of the oldest fence",
             "A fence makes a replica refuse older writes of an item while a conditional write of it is under way. One "
             "that stays is settled after 10 s.",

@@ -1,0 +1,151 @@
+/// Stores one row of a backup, in up to three steps:
+///
+/// 1. A strong read finds the key's item, its tombstone, or the purge mark of its partition.
+/// 2. If the row is newer than that, it is written with its version. For the replicas this is a client's write that
+///    arrives late, so they refuse it if they have promised a purge or a conditional write since.
+/// 3. Otherwise, or if they refuse, it is written with a new version.
+///
+/// [Without step 1: a tombstone supersedes the row, which counts as an acknowledgement, and the item stays deleted.]
+final class RowRestore {
+    enum Answer {
+        case done(RestoreOutcome)
+        case failed(RestoreReport.Obstacle)
+    }
+
+    private let key: ItemKey
+    private let row: StoredItem
+    private let table: TableState
+    private let policy: RestorePolicy
+    private let coordinator: Coordinator
+    private let trace: RequestTrace
+    private let completion: (Answer) -> Void
+
+    init(
+        _ entry: Page.Entry, in table: TableState, _ policy: RestorePolicy, _ coordinator: Coordinator,
+        trace: RequestTrace, completion: @escaping (Answer) -> Void
+    ) {
+        (key, row) = (entry.key, entry.item)
+        self.table = table
+        self.policy = policy
+        self.coordinator = coordinator
+        self.trace = trace
+        self.completion = completion
+    }
+
+    private var scheduler: OperationScheduler { coordinator.services.scheduler }
+
+    func start() {
+        let read = StrongRead(coordinator.replicas(of: key, in: table), coordinator.context(trace)) { outcome in
+            self.scheduler.complete { self.readEnded(outcome) }
+        }
+        scheduler.start(read)
+    }
+
+    private func readEnded(_ outcome: StrongRead.Outcome) {
+        switch outcome {
+        case .item(let found): decide(found)
+        case .noTable: completion(.failed(.noTable))
+        case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
+        case .undecided: preconditionFailure("a read that may settle its key has given up")
+        }
+    }
+
+    private func decide(_ found: StoredItem?) {
+        let present = found?.isTombstone == false ? found : nil
+        guard isWanted(over: present) else { return completion(.done(outcome(leaving: present))) }
+        let isNewest = row.version > found?.version ?? .zero || PlantedFault.restoreIgnoresTombstone.isPlanted
+        // A version from a clock that was ahead would win over the writes that follow the restore.
+        guard isNewest, row.version.clock.milliseconds <= coordinator.services.time.milliseconds else {
+            return writeWithNewVersion()
+        }
+        let replicas = coordinator.replicas(of: key, in: table)
+        scheduler.start(
+            VersionedWrite(row, replicas, coordinator.context(trace)) { [self] isStored in
+                if isStored { completion(.done(.storedWithVersion)) } else { writeWithNewVersion() }
+            })
+    }
+
+    private func isWanted(over present: StoredItem?) -> Bool {
+        present.map { policy.replaces($0, with: row) } ?? !row.isTombstone
+    }
+
+    private func outcome(leaving present: StoredItem?) -> RestoreOutcome {
+        present?.value ?? [] == row.value ? .identical : .different
+    }
+
+    /// The write is conditional unless it may replace any item. [Otherwise: a client creates the item after the read,
+    /// and the restore overwrites it.]
+    private func writeWithNewVersion() {
+        guard policy != .replace, !PlantedFault.restoreWritesBlindly.isPlanted else { return writeUnconditionally() }
+        // Each write id is issued once, so no earlier request has this identity.
+        let identity = OperationIdentity(hash: coordinator.services.stamper.stamp(above: nil).writeID, fingerprint: 0)
+        let change = ItemChange(identity: identity) { [self] present in
+            !isWanted(over: present) ? .nothing : row.isTombstone ? .delete : .put(row.value)
+        }
+        coordinator.change(key, in: table, change, trace: trace) { [self] answer in
+            switch answer {
+            case .written, .repeated: completion(.done(.storedWithNewVersion))
+            case .unchanged(let present?) where present.equivalentVersions.contains(row.version):
+                completion(.done(.storedWithVersion))
+            case .unchanged(let present): completion(.done(outcome(leaving: present)))
+            case .otherRequest: writeWithNewVersion()
+            case .unsupported: writeUnconditionally()
+            case .noTable: completion(.failed(.noTable))
+            case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
+            }
+        }
+    }
+
+    private func writeUnconditionally() {
+        if row.isTombstone {
+            coordinator.delete(key, in: table, .strong, trace: trace, completion: writeEnded)
+        } else {
+            coordinator.put(row.value, key, in: table, .strong, trace: trace, completion: writeEnded)
+        }
+    }
+
+    private func writeEnded(_ answer: Coordinator.WriteAnswer) {
+        switch answer {
+        case .done: completion(.done(.storedWithNewVersion))
+        case .noItem: completion(.done(.identical))
+        case .noTable: completion(.failed(.noTable))
+        case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
+        }
+    }
+}
+
+/// Writes an item that has its version already, and reports whether a write quorum has acknowledged it in time.
+private final class VersionedWrite: Operation {
+    private let item: StoredItem
+    private let replicas: ReplicaSet
+    private let context: OperationContext
+    private var completion: ((Bool) -> Void)?
+
+    init(
+        _ item: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, completion: @escaping (Bool) -> Void
+    ) {
+        self.item = item
+        self.replicas = replicas
+        self.context = context
+        self.completion = completion
+    }
+
+    var isFinished: Bool { completion == nil }
+
+    func start() {
+        let deadline = context.scheduler.nextDeadline
+        let round = WriteRound(replicas, context, item: item, WriteRound.Options(quorum: .write)) { [self] outcome in
+            finish(isStored: outcome == .acknowledged && !context.scheduler.isPast(deadline))
+        }
+        round.start()
+    }
+
+    func expire(afterMilliseconds timeout: UInt64) { finish(isStored: false) }
+
+    func membersChanged() { finish(isStored: false) }
+
+    private func finish(isStored: Bool) {
+        guard let completion = completion.take() else { return }
+        context.scheduler.enqueue { completion(isStored) }
+    }
+}

@@ -1,0 +1,31 @@
+internal import Cluster
+internal import Document
+
+/// The operations of a batch, with the options that its body gives for all of them.
+struct BatchRequest: Sendable {
+    /// The levels of the body around an item: the object, its list, and the operation.
+    private static let enclosingLevels: Int = 3
+
+    let operations: [BatchOperation]
+    private(set) var isStrong: Bool = false
+    private(set) var warnings: [String] = []
+
+    init(_ operations: [BatchOperation]) { self.operations = operations }
+
+    /// May run on any thread.
+    init(body: [UInt8], maximumItemBytes: Int) throws(Failure) {
+        let members: JSONMembers
+        do {
+            members = JSONMembers(try JSONObject.check(body, enclosingLevels: Self.enclosingLevels)[...])
+        } catch {
+            throw .badJSON(error)
+        }
+        operations = try BatchOperation.list(in: members, maximumItemBytes: maximumItemBytes)
+        warnings = try BodyMembers.atLeast(["operations", "consistency"]).check(members)
+        guard let given = members["consistency"], !given.elementsEqual("null".utf8) else { return }
+        guard let consistency = jsonString(given).flatMap(Consistency.init) else {
+            throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)
+        }
+        isStrong = consistency == .strong
+    }
+}

@@ -1,0 +1,52 @@
+internal import Document
+
+/// Converts an item of DynamoDB, in which each value names its type, such as `{"age":{"N":"41"}}`, to plain JSON.
+/// Numbers keep their digits, sets become arrays, and binary values stay base64 strings.
+struct DynamoItem {
+    private var json: [UInt8] = []
+
+    /// Requires: `typed` is valid JSON, whose limited depth bounds the recursion.
+    static func plain(_ typed: ArraySlice<UInt8>) throws(RowRefusal) -> ArraySlice<UInt8> {
+        var item = DynamoItem()
+        try item.append(typed, ofType: "M")
+        try checkObject(item.json[...])
+        return item.json[...]
+    }
+
+    private mutating func append(typed value: ArraySlice<UInt8>) throws(RowRefusal) {
+        let members = JSONMembers(value).all
+        guard members.count == 1, let type = jsonString(members[0].quotedName) else { throw Self.refusal(value) }
+        try append(members[0].value, ofType: type)
+    }
+
+    private mutating func append(_ value: ArraySlice<UInt8>, ofType type: String) throws(RowRefusal) {
+        switch (type, value.first ?? 0) {
+        case ("S", .quote), ("B", .quote), ("BOOL", UInt8(ascii: "t")), ("BOOL", UInt8(ascii: "f")): json += value
+        case ("NULL", UInt8(ascii: "t")): json += "null".utf8
+        case ("N", _):
+            guard let number = JSONNumber.text(of: jsonStringContent(value) ?? value) else { throw Self.refusal(value) }
+            json += number
+        case ("M", .openBrace):
+            json.append(.openBrace)
+            for (index, member) in JSONMembers(value).all.enumerated() {
+                if index > 0 { json.append(.comma) }
+                json += member.quotedName
+                json.append(.colon)
+                try append(typed: member.value)
+            }
+            json.append(.closeBrace)
+        case ("L", .openBracket), ("SS", .openBracket), ("NS", .openBracket), ("BS", .openBracket):
+            json.append(.openBracket)
+            for (index, element) in (jsonElements(of: value) ?? []).enumerated() {
+                if index > 0 { json.append(.comma) }
+                if type == "L" { try append(typed: element) } else { try append(element, ofType: "\(type.prefix(1))") }
+            }
+            json.append(.closeBracket)
+        default: throw Self.refusal(value)
+        }
+    }
+
+    private static func refusal(_ value: ArraySlice<UInt8>) -> RowRefusal {
+        RowRefusal(#"it is read as an item of DynamoDB, but \#(quoted(value)) is no value such as {"S":"text"}"#)
+    }
+}

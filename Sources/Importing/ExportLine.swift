@@ -1,0 +1,41 @@
+package import Document
+
+/// One line of an export, as both the node and `hedgehogctl` import it.
+package enum ExportLine {
+    case row(key: ArraySlice<UInt8>, item: ArraySlice<UInt8>)
+    /// The last line of an export, which holds no item.
+    case end(isComplete: Bool)
+    case withoutKey
+    case withoutItem
+
+    package static let incompleteExplanation: String =
+        "the export that wrote this file ended here before it was complete; export the rest, too"
+
+    /// Parses a line such as `{"key":"a","item":{}}`. Other members are ignored.
+    package init(_ text: ArraySlice<UInt8>) throws(JSONObject.Problem) {
+        var key: ArraySlice<UInt8>?
+        var item: ArraySlice<UInt8>?
+        try JSONObject.readMembers(of: text, enclosingLevels: 1) { quotedName, value in
+            if isJSONString(quotedName, of: "key".utf8) {
+                key = value
+            } else if isJSONString(quotedName, of: "item".utf8) {
+                item = value
+            }
+        }
+        switch (key.flatMap(jsonStringContent), item) {
+        case (let key?, let item?) where item.first == .openBrace: self = .row(key: key, item: item)
+        case (_?, _): self = .withoutItem
+        case (nil, _): self = Self.end(JSONMembers(text)) ?? .withoutKey
+        }
+    }
+
+    /// Only the members that an export writes make its last line. [Otherwise: the row `{"id":1,"complete":true}` of a
+    /// list of tasks is dropped without a word.]
+    private static func end(_ members: JSONMembers) -> ExportLine? {
+        guard let complete = members["complete"] else { return nil }
+        guard complete.elementsEqual("true".utf8) else {
+            return members["count"] != nil || members.names.count == 1 ? .end(isComplete: false) : nil
+        }
+        return members.names.allSatisfy { $0 == "complete" || $0 == "count" } ? .end(isComplete: true) : nil
+    }
+}

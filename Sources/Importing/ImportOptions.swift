@@ -1,0 +1,39 @@
+/// The choices of the user about how a file is read. Whatever is nil is recognised from the file's content.
+package struct ImportOptions: Sendable {
+    package enum Format: String, CaseIterable, Sendable {
+        case json, csv, tsv
+    }
+
+    package enum Encoding: String, CaseIterable, Sendable {
+        case utf8 = "utf-8"
+        case utf16LittleEndian = "utf-16le"
+        case utf16BigEndian = "utf-16be"
+        case windows1252 = "windows-1252"
+    }
+
+    /// The field or column that holds each row's key; nil if the rows are those of an export.
+    package var keyField: String?
+    package var format: Format?
+    package var encoding: Encoding?
+    package var delimiter: UInt8?
+    package var headerLine: Int?
+    package var types: ColumnTypes?
+    /// The size of the longest row that is read: the highest `--max-item-bytes` of a node, and room for a key.
+    package var maximumRowBytes: Int = (32 << 20) + (16 << 10)
+
+    package init(keyField: String? = nil) { self.keyField = keyField }
+}
+
+enum ImportLimits {
+    /// The bytes at the beginning of a file in which its format, its delimiter and its header are looked for.
+    static let sampleBytes: Int = 256 << 10
+    /// The most rows above the header of a table.
+    static let titleRows: Int = 50
+    /// The most columns of a table, as in spreadsheets.
+    static let columns: Int = 16_384
+    /// The bytes of a row that is too long after which its end is no longer looked for, because it may have none.
+    static let skippedBytes: Int = 256 << 20
+    /// The most characters of a value, and the most names, that a message quotes.
+    static let quotedCharacters: Int = 40
+    static let quotedNames: Int = 12
+}

@@ -1,0 +1,56 @@
+/// One row of a file: an item to store, or the reason why it is none.
+package struct InputRow: Equatable, Sendable {
+    package struct Item: Equatable, Sendable {
+        package let key: [UInt8]
+        /// A valid JSON object.
+        package let value: ArraySlice<UInt8>
+    }
+
+    package let place: InputPlace
+    package let content: Result<Item, RowRefusal>
+}
+
+/// The position of a row in its file.
+package struct InputPlace: Equatable, Sendable, CustomStringConvertible {
+    package let lines: ClosedRange<Int>
+    /// The number of the row in its JSON array, from 1 on, because an array may have a single line.
+    var element: Int?
+
+    package var description: String {
+        "line \(lines.lowerBound)" + (lines.count > 1 ? " to \(lines.upperBound)" : "")
+            + (element.map { ", row \($0)" } ?? "")
+    }
+}
+
+/// The reason why one row is not imported. The rows after it are read as usual.
+package struct RowRefusal: Error, Equatable, Sendable, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) { self.description = description }
+
+    static func tooLong(maximumBytes: Int) -> RowRefusal {
+        RowRefusal("it is longer than \(maximumBytes) bytes, more than any node stores in one item")
+    }
+
+    static let notUTF8: RowRefusal = RowRefusal(
+        "it is not valid UTF-8; save the file as UTF-8, or name its encoding, such as --encoding windows-1252")
+    static let zeroBytes: RowRefusal = RowRefusal("it has zero bytes, so the file may be damaged or incomplete")
+}
+
+/// The reason why the rest of a file cannot be read.
+package struct InputError: Error, Equatable, Sendable, CustomStringConvertible {
+    package let description: String
+
+    package init(_ description: String) { self.description = description }
+}
+
+/// Returns the beginning of a value in quotes, for a message.
+func quoted(_ bytes: some Collection<UInt8>) -> String {
+    let text = String(decoding: bytes.prefix(4 * ImportLimits.quotedCharacters), as: UTF8.self)
+    return "\"\(text.prefix(ImportLimits.quotedCharacters))\(text.count > ImportLimits.quotedCharacters ? "..." : "")\""
+}
+
+func quoted(names: [ArraySlice<UInt8>]) -> String {
+    let shown = names.prefix(ImportLimits.quotedNames).map { quoted($0) }.joined(separator: ", ")
+    return names.isEmpty ? "none" : shown + (names.count > ImportLimits.quotedNames ? ", ..." : "")
+}

@@ -1,0 +1,181 @@
+internal import Document
+
+/// Finds where each row of a JSON file begins and ends, by its brackets and quotes alone. The rows either follow one
+/// another, or are the elements of lists.
+///
+/// Among rows that follow one another, a broken one ends where a line begins that is not indented under it, so it costs
+/// no other row. In a list nothing shows where the row after a broken one begins, so reading ends with an error.
+final class JSONSplitter {
+    struct Piece {
+        let place: InputPlace
+        let text: RowBytes
+        let list: JSONList?
+    }
+
+    private enum State {
+        case beforeList
+        case inList(JSONList, elements: Int)
+        case betweenRows
+    }
+
+    private let input: TextInput
+    private let options: ImportOptions
+    private var state: State = .beforeList
+    /// The number of blanks with which the current line begins.
+    private var indentation: Int = 0
+    /// Whether CR alone ends the lines of this file. In other files it is white space, which an exported item may have.
+    private var endsLinesWithReturn: Bool = false
+
+    init(_ input: TextInput, _ options: ImportOptions) {
+        self.input = input
+        self.options = options
+        readIndentation()
+    }
+
+    func next() throws(InputError) -> Piece? {
+        while true {
+            skipSpace(andCommas: true)
+            switch state {
+            case .beforeList: openList()
+            case .betweenRows: return input.peek() == nil ? nil : try readRow()
+            case .inList(let list, _) where input.peek() == .closeBracket: try close(list)
+            case .inList(let list, let elements):
+                state = .inList(list, elements: elements + 1)
+                let text = try readValue()
+                return Piece(
+                    place: InputPlace(lines: text.line...input.line, element: elements + 1), text: text, list: list)
+            }
+        }
+    }
+
+    private func skipSpace(andCommas: Bool = false) {
+        while let byte = input.peek() {
+            if byte.isLineEnd {
+                endsLinesWithReturn = input.isAtLoneReturn
+                input.takeLineEnd()
+                readIndentation()
+            } else if byte.isFiller || andCommas && byte == .comma {
+                input.advance()
+            } else if !input.takeByteOrderMark() {
+                return
+            }
+        }
+    }
+
+    private func readIndentation() {
+        indentation = 0
+        // The sample does not reach the end of the input, so the row before it counts as whole.
+        while let byte = input.sample(1).first, byte == .blank || byte == .tab {
+            input.advance()
+            indentation += 1
+        }
+    }
+
+    private func newRow() -> RowBytes { RowBytes(line: input.line, maximumBytes: options.maximumRowBytes) }
+}
+
+// Rows that follow one another.
+extension JSONSplitter {
+    private func readRow() throws(InputError) -> Piece {
+        var row = newRow()
+        var lastLine = row.line
+        var isDelimited = false
+        if input.peek() == .openBrace {
+            isDelimited = try !readObject(into: &row, &lastLine) || takeSeparator()
+        }
+        while !isDelimited, let byte = input.peek(), !byte.isLineEnd {
+            try row.append(byte)
+            input.advance()
+        }
+        return Piece(place: InputPlace(lines: row.line...lastLine), text: row, list: nil)
+    }
+
+    /// Reads an object. Returns false if it breaks off; the input is then at the next row.
+    private func readObject(into row: inout RowBytes, _ lastLine: inout Int) throws(InputError) -> Bool {
+        let margin = indentation
+        var nesting = JSONNesting()
+        while let byte = input.peek() {
+            if byte.isLineEnd, endsLinesWithReturn || nesting.isInString || !input.isAtLoneReturn {
+                skipSpace()
+                guard continues(row, margin: margin, depth: nesting.depth) else { return false }
+                // No string has a line end. Closing it here lets the end of the broken row be found.
+                while nesting.isInString { nesting.pass(.quote) }
+                try row.append(.lineFeed)
+                lastLine = input.line
+                continue
+            }
+            nesting.pass(byte)
+            try row.append(byte)
+            input.advance()
+            if nesting.isOutside { return true }
+        }
+        return false
+    }
+
+    /// Whether the line that begins at the input belongs to an unfinished row.
+    private func continues(_ row: RowBytes, margin: Int, depth: Int) -> Bool {
+        guard let first = input.peek() else { return false }
+        if indentation > margin || [.quote, .comma, .closeBrace, .closeBracket].contains(first) { return true }
+        // A printer that puts each value on a line without indenting it begins a row with a brace alone.
+        return depth > 1 && row.bytes.starts(with: [.openBrace, .lineFeed])
+            && (row.bytes.last == .comma || row.bytes.last == .openBracket)
+    }
+
+    /// Reads what may stand between two rows of one line. Returns false if something else follows: the object before it
+    /// may then be only a part of its row.
+    private func takeSeparator() -> Bool {
+        while let byte = input.peek(), !byte.isLineEnd, byte != .openBrace {
+            if input.takeByteOrderMark() { continue }
+            guard byte.isFiller || byte == .comma else { return false }
+            input.advance()
+        }
+        return true
+    }
+}
+
+// Lists.
+extension JSONSplitter {
+    private func openList() {
+        state = .betweenRows
+        guard let (list, bytes) = JSONList.opening(input.sample(), keyField: options.keyField) else { return }
+        for _ in 0..<bytes {
+            if input.peek() == .lineFeed || input.isAtLoneReturn { input.takeLineEnd() } else { input.advance() }
+        }
+        state = .inList(list, elements: 0)
+    }
+
+    private func close(_ list: JSONList) throws(InputError) {
+        input.advance()
+        state = .beforeList
+        skipSpace(andCommas: true)
+        while list != .bare, !input.take(.closeBrace) {
+            let name = try readValue(endedBy: [.colon])
+            guard JSONList.mayFollowList(name.bytes[...]), input.take(.colon) else {
+                throw InputError("line \(name.line): the list of rows is followed by a member that is not known")
+            }
+            skipSpace()
+            _ = try readValue(endedBy: [.comma, .closeBrace])
+            skipSpace(andCommas: true)
+        }
+    }
+
+    /// Reads one value. Throws unless one of the bytes `ends` follows it.
+    private func readValue(endedBy ends: [UInt8] = [.comma, .closeBracket]) throws(InputError) -> RowBytes {
+        var value = newRow()
+        var nesting = JSONNesting()
+        while let byte = input.peek(), !nesting.isOutside || !(byte.isFiller || ends.contains(byte)) {
+            if byte.isLineEnd, nesting.isInString { break }
+            nesting.pass(byte)
+            try value.append(byte)
+            if byte.isLineEnd { input.takeLineEnd() } else { input.advance() }
+        }
+        let follower = input.sample(1_024).first { !$0.isFiller }
+        if nesting.isOutside, !value.bytes.isEmpty, follower.map(ends.contains) ?? true {
+            if ends == [.colon] { skipSpace() }
+            return value
+        }
+        let problem =
+            input.peek() == nil ? "the file ends within a JSON array" : "a quote, bracket or comma is missing or extra"
+        throw InputError("line \(value.line): \(problem), so the rows from here on are not read")
+    }
+}

@@ -1,0 +1,64 @@
+internal import Document
+
+/// Reads the rows of a file one by one, with memory for one row. Every byte of the file belongs to a row that is
+/// returned, to the frame of its format (white space, a header, the brackets of a list), or to the rest that an error
+/// reports as unread. The result does not depend on the sizes of the pieces in which the bytes arrive.
+package final class RowReader {
+    /// Returns the next bytes of the file; none at its end.
+    package typealias Source = () throws(InputError) -> [UInt8]
+
+    private enum Rows {
+        case json(JSONSplitter, JSONRowDecoder)
+        case table(TableReader)
+    }
+
+    private let input: TextInput
+    private let rows: Rows
+
+    /// Reads the beginning of the file to recognise its format. `name` decides only where the content does not.
+    package init(name: String, _ options: ImportOptions, source: @escaping Source) throws(InputError) {
+        input = TextInput(try TextDecoder(source, encoding: options.encoding).next)
+        if let key = options.keyField, Self.isTable(input, name: name.lowercased(), options) {
+            rows = .table(try TableReader(input, keyColumn: key, options))
+            return
+        }
+        guard options.types == nil, options.delimiter == nil, options.headerLine == nil else {
+            throw InputError("--types, --delimiter and --header-line are for CSV and TSV, and this is read as JSON")
+        }
+        rows = .json(JSONSplitter(input, options), JSONRowDecoder(keyField: options.keyField))
+    }
+
+    private static func isTable(_ input: TextInput, name: String, _ options: ImportOptions) -> Bool {
+        if let format = options.format { return format != .json }
+        let endings = name.split(separator: ".").dropFirst().suffix(2)
+        switch input.sample().first(where: { !$0.isJSONSpace }) {
+        case .openBrace: return false
+        case .openBracket: return endings.contains("csv") || endings.contains("tsv")
+        default: return !endings.contains { ["json", "jsonl", "ndjson"].contains($0) }
+        }
+    }
+
+    /// The line of a table's header if there is text above it, which is not imported.
+    package var lineBelowTitle: Int? {
+        if case .table(let table) = rows { table.lineBelowTitle } else { nil }
+    }
+
+    /// Returns the next row; nil at the end of the file.
+    package func next() throws(InputError) -> InputRow? {
+        let row = Result(catching: read)
+        // A row that reaches the place where the input failed may be incomplete although it looks whole.
+        try input.checkEnd()
+        return try row.get()
+    }
+
+    private func read() throws(InputError) -> InputRow? {
+        switch rows {
+        case .table(let table): return try table.next()
+        case .json(let splitter, let decoder):
+            while let piece = try splitter.next() {
+                if let row = decoder.row(of: piece) { return row }
+            }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,84 @@
+internal import Base
+
+/// Turns each row of a CSV or TSV file into an item that has one member for each column.
+final class TableReader {
+    private struct Column {
+        let name: ArraySlice<UInt8>
+        /// The name as a JSON string, and a colon.
+        let opening: [UInt8]
+        /// Whether the header has a name for the column. The empty cells of other columns are left out.
+        let isNamed: Bool
+        var type: CellType
+    }
+
+    let lineBelowTitle: Int?
+    private let splitter: CSVSplitter
+    private var columns: [Column] = []
+    private var keyIndex: Int = 0
+    /// The number of cells up to the last named column, which every row must have.
+    private var requiredCells: Int = 0
+    /// Whether the file has a blank after each delimiter, as its header shows.
+    private var isPadded: Bool = false
+
+    init(_ input: TextInput, keyColumn: String, _ options: ImportOptions) throws(InputError) {
+        let sample = input.sample()
+        let isEmpty = sample.count < ImportLimits.sampleBytes && sample.allSatisfy(\.isFiller)
+        let header = isEmpty ? nil : try TableHeader.find(in: sample, keyColumn: keyColumn, options)
+        splitter = CSVSplitter(
+            input: input, delimiter: header?.delimiter ?? .comma, maximumRowBytes: options.maximumRowBytes)
+        lineBelowTitle = header?.titles.isEmpty == false ? header?.record.place.lines.lowerBound : nil
+        guard let header else { return }
+        let line = header.record.place.lines.lowerBound
+        var record = try splitter.next()
+        while let title = record, title.place.lines.lowerBound < line { record = try splitter.next() }
+        guard record?.cells == header.record.cells else { throw InputError("line \(line): the header is too long") }
+        try name(header.record.cells, line: line, types: options.types ?? ColumnTypes())
+        keyIndex = header.keyIndex
+    }
+
+    private func name(_ cells: [ArraySlice<UInt8>], line: Int, types: ColumnTypes) throws(InputError) {
+        var names: Set<ArraySlice<UInt8>> = []
+        for (index, cell) in cells.map(\.trimmed).enumerated() {
+            let name = cell.isEmpty ? ArraySlice("column \(index + 1)".utf8) : cell
+            guard names.insert(name).inserted else {
+                throw InputError("line \(line): the header has the column \(quoted(name)) twice; rename one of them")
+            }
+            var opening: [UInt8] = []
+            opening.appendJSONString(name.span)
+            columns.append(Column(name: name, opening: opening + [.colon], isNamed: !cell.isEmpty, type: types.others))
+            if !cell.isEmpty { requiredCells = index + 1 }
+        }
+        for (name, type) in types.named {
+            guard let index = TableHeader.index(of: name, in: columns.map(\.name)) else {
+                throw InputError("--types names \(quoted(name.utf8)), but the columns are \(quoted(names: cells))")
+            }
+            columns[index].type = type
+        }
+        isPadded = cells.count > 1 && cells.dropFirst().allSatisfy { $0.first == .blank }
+    }
+
+    func next() throws(InputError) -> InputRow? {
+        guard let record = try splitter.next() else { return nil }
+        return InputRow(place: record.place, content: Result { () throws(RowRefusal) in try item(of: record) })
+    }
+
+    private func item(of record: CSVSplitter.Record) throws(RowRefusal) -> InputRow.Item {
+        if let refusal = record.refusal { throw refusal }
+        let cells = isPadded ? record.cells.map(\.trimmed) : record.cells
+        guard cells.count >= max(requiredCells, keyIndex + 1), cells.dropFirst(columns.count).allSatisfy(\.isEmpty)
+        else { throw RowRefusal("it has \(cells.count) cells, and the header has \(requiredCells)") }
+        if columns.count > 1, zip(columns, cells).allSatisfy({ !$0.isNamed || $0.name == $1.trimmed }) {
+            throw RowRefusal("it repeats the header")
+        }
+        var json: [UInt8] = [.openBrace]
+        for (column, cell) in zip(columns, cells) where column.isNamed || !cell.isEmpty {
+            if json.count > 1 { json.append(.comma) }
+            json += column.opening
+            guard column.type.append(cell, to: &json) else {
+                throw RowRefusal("\(quoted(cell)) in the column \(quoted(column.name)) is not \(column.type.example)")
+            }
+        }
+        json.append(.closeBrace)
+        return InputRow.Item(key: Array(cells[keyIndex]), value: json[...])
+    }
+}

@@ -1,0 +1,53 @@
+internal import Base
+internal import Document
+
+/// Prints the items of a range as they arrive, with memory for one item.
+final class Export {
+    let progress: TransferProgress = TransferProgress()
+    private let session: Session
+    private let table: String
+    private var range: ScanRange
+    private var printedCount: Int = 0
+    /// The line that was printed last, if it belongs to the page that is arriving.
+    private var lastLine: [UInt8] = []
+
+    init(_ session: Session, _ table: String, _ range: ScanRange) {
+        self.session = session
+        self.table = table
+        self.range = range
+    }
+
+    /// The cursor from which another export prints the remaining items. Within a page it is made as a node makes it.
+    var cursor: String? {
+        guard let key = JSONMembers(lastLine[...])["key"].flatMap(jsonStringContent) else { return range.after }
+        var text = Array("1".utf8)
+        for byte in key { text.appendHex(UInt64(byte), digitCount: 2) }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    /// `total` is the expected number of items, for the progress.
+    func run(total: Int?) throws {
+        defer { progress.end() }
+        Interruption.watch()
+        while let next = try printPage(total: total) {
+            try range.advance(to: next)
+            lastLine = []
+        }
+    }
+
+    /// Returns the cursor of the next page.
+    private func printPage(total: Int?) throws -> String? {
+        var answer = ScanAnswer()
+        try session.stream(.scan(table, range)) { [self] bytes in
+            if Interruption.hasCome { throw ControlFailure.interrupted }
+            try answer.take(bytes) { entry in
+                lastLine = jsonLines(of: entry)
+                try session.output.write(lastLine)
+                printedCount += 1
+            }
+            progress.show(printedCount, share: total.map { Double(printedCount) / Double($0) })
+        }
+        guard answer.isComplete else { throw ControlFailure.invalidAnswer("it is not a complete page of items") }
+        return try ScanEnvelope(decodingJSON: answer.envelope).next
+    }
+}

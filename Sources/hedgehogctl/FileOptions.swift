@@ -1,0 +1,45 @@
+internal import ArgumentParser
+internal import Importing
+
+extension ImportOptions.Format: ExpressibleByArgument {}
+extension ImportOptions.Encoding: ExpressibleByArgument {}
+
+/// The options of `import` that say how its file is read.
+struct FileOptions: ParsableArguments {
+    @Option(help: "The field or column with each row's key, or a JSON pointer such as /user/id.") var key: String?
+    @Option(
+        help: """
+            Types of columns, such as price=number,active=boolean. There are string (the default), number, \
+            decimal-comma, boolean, json and auto; auto alone stands for all other columns.
+            """)
+    var types: String?
+    @Option(help: "The file's format, if it is not recognised.") var format: ImportOptions.Format?
+    @Option(help: "The encoding of a file without a byte order mark.") var encoding: ImportOptions.Encoding?
+    @Option(help: "The character between cells, or tab, if it is not recognised.") var delimiter: String?
+    @Option(help: "The line that names the columns, if it is not recognised.") var headerLine: Int?
+
+    func validate() throws {
+        if let key { return try checkNotEmpty(key, "field of --key") }
+        guard types == nil, delimiter == nil, headerLine == nil, format ?? .json == .json else {
+            throw ValidationError("CSV and TSV need --key COLUMN")
+        }
+    }
+
+    func options() throws -> ImportOptions {
+        var options = ImportOptions(keyField: key)
+        (options.format, options.encoding, options.headerLine) = (format, encoding, headerLine)
+        do throws(InputError) {
+            if let types { options.types = try ColumnTypes(parsing: types) }
+        } catch {
+            throw ValidationError(printable(error.description))
+        }
+        if let delimiter {
+            let bytes = Array((["tab", #"\t"#].contains(delimiter) ? "\t" : delimiter).utf8)
+            guard bytes.count == 1, !"\"\r\n".utf8.contains(bytes[0]) else {
+                throw ValidationError("--delimiter is tab, or one ASCII character other than a quote")
+            }
+            options.delimiter = bytes[0]
+        }
+        return options
+    }
+}

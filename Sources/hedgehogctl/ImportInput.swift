@@ -1,0 +1,118 @@
+internal import Base
+internal import Cluster
+internal import Importing
+
+/// Yields the rows of a file that can be stored, and reports and counts all others.
+final class ImportInput {
+    struct Row {
+        let place: InputPlace
+        let item: InputRow.Item
+    }
+
+    private enum Limits {
+        /// The refusals for one reason that are printed one by one before the first usable row. More of them mean that
+        /// the whole file is misread.
+        static let sameRefusals: Int = 5
+        /// The most keys whose hashes are kept to notice repetitions. They take 16 MiB.
+        static let watchedKeys: Int = 1_500_000
+    }
+
+    private let file: InputFile
+    private let reader: RowReader
+    private let firstLine: Int
+    private let maximumRefusals: Int
+    private let progress: TransferProgress = TransferProgress()
+    private var keyHashes: Set<UInt64> = []
+    private var leadingRefusals: (reason: String, count: Int, lines: ClosedRange<Int>?) = ("", 0, nil)
+    private var repetitions: (count: Int, first: InputPlace)?
+    private(set) var refusedCount: Int = 0
+    /// The line in which the row that was read last begins.
+    private(set) var line: Int
+    /// The reason why the input has ended before the file.
+    private(set) var failure: ControlFailure?
+
+    init(path: String, _ options: ImportOptions, fromLine: Int, maximumRefusals: Int) throws(ControlFailure) {
+        let file = try InputFile(path: path)
+        do {
+            reader = try RowReader(name: path, options, source: file.next)
+        } catch {
+            throw .unreadableInput(file.name, reason: printable(error.description))
+        }
+        self.file = file
+        self.maximumRefusals = maximumRefusals
+        (firstLine, line) = (fromLine, fromLine)
+        if let header = reader.lineBelowTitle {
+            Output.complain("line \(header) is the header; the text above it is not imported")
+        }
+    }
+
+    /// Returns nil at the end of the file, and after a `failure`.
+    func next() -> Row? {
+        defer { reportLeadingRefusals() }
+        while failure == nil, let row = read() {
+            guard row.place.lines.lowerBound >= firstLine else { continue }
+            line = row.place.lines.lowerBound
+            switch row.content {
+            case .failure(let refusal): refuse(row.place, refusal.description)
+            case .success(let item) where !Self.isKey(item.key):
+                refuse(row.place, "its key is empty, is . or .., or is longer than \(ItemKey.maximumBytes) bytes")
+            case .success(let item):
+                watch(item.key, at: row.place)
+                return Row(place: row.place, item: item)
+            }
+        }
+        return nil
+    }
+
+    func refuse(_ place: InputPlace, _ reason: String) {
+        refusedCount += 1
+        if refusedCount >= maximumRefusals { failure = failure ?? .linesRefused(refusedCount) }
+        progress.end()
+        if !keyHashes.isEmpty || leadingRefusals.reason != reason { reportLeadingRefusals() }
+        leadingRefusals.reason = reason
+        leadingRefusals.count += 1
+        guard leadingRefusals.count > Limits.sameRefusals else {
+            return Output.complain("\(place): \(printable(reason))")
+        }
+        leadingRefusals.lines = (leadingRefusals.lines ?? place.lines).lowerBound...place.lines.upperBound
+    }
+
+    func showProgress(_ count: Int) { progress.show(count, share: file.share) }
+
+    /// Ends the progress line, and tells of rows that have replaced earlier ones.
+    func finish() {
+        progress.end()
+        guard let (count, first) = repetitions else { return }
+        Output.complain(
+            "\(keyHashes.count < Limits.watchedKeys ? "" : "at least ")\(count) rows have the key of an earlier row, "
+                + "the first in \(first); the last row of a key wins")
+    }
+
+    private func read() -> InputRow? {
+        do {
+            if !Interruption.hasCome { return try reader.next() }
+            failure = .interrupted
+        } catch {
+            failure = .unreadableInput(file.name, reason: printable(error.description))
+        }
+        return nil
+    }
+
+    private static func isKey(_ key: [UInt8]) -> Bool {
+        (1...ItemKey.maximumBytes).contains(key.count) && !(key.count <= 2 && key.allSatisfy(".".utf8.contains))
+    }
+
+    private func watch(_ key: [UInt8], at place: InputPlace) {
+        let hash = xxh3(key)
+        if keyHashes.count < Limits.watchedKeys ? !keyHashes.insert(hash).inserted : keyHashes.contains(hash) {
+            repetitions = ((repetitions?.count ?? 0) + 1, repetitions?.first ?? place)
+        }
+    }
+
+    private func reportLeadingRefusals() {
+        if let lines = leadingRefusals.lines {
+            Output.complain("line \(lines.lowerBound) to \(lines.upperBound): every row is refused for the same reason")
+        }
+        leadingRefusals = ("", 0, nil)
+    }
+}

@@ -1,0 +1,26 @@
+internal import ArgumentParser
+internal import Cluster
+
+/// The options of `restore` that say which items go where.
+struct RestoreOptions: ParsableArguments {
+    @Option(name: .customLong("table"), help: "Only this table; may be repeated.") var tables: [String] = []
+    @Option(name: .customLong("as"), help: "Restore the table of --table under this name.") var newName: String?
+    @Option(help: "Only keys that begin with this text.") var prefix: String?
+    @Flag(help: "Tables may have items: add those that are absent, and change no other.") var missing: Bool = false
+    @Flag(help: "Tables may have items: add those that are absent, and replace those that differ.")
+    var overwrite: Bool = false
+    @Flag(name: .customLong("continue"), help: "Go on after a restore that failed: of two items, the newer one stays.")
+    var continues: Bool = false
+
+    var allowsItems: Bool { missing || overwrite || continues }
+    var policy: RestorePolicy { overwrite ? .replace : continues && !missing ? .replaceOlder : .keep }
+
+    func validate() throws {
+        if missing, overwrite { throw ValidationError("give either --missing or --overwrite") }
+        guard let newName else { return }
+        guard tables.count == 1 else { throw ValidationError("--as needs exactly one --table") }
+        guard (try? TableName(validating: Array(newName.utf8))) != nil else {
+            throw ValidationError("--as: a table's name has 1 to \(TableName.maximumBytes) letters, digits and . _ -")
+        }
+    }
+}

@@ -1,0 +1,35 @@
+internal import Base
+internal import Cluster
+
+/// Counts what the cluster has done with the items of a restore.
+struct RestoreSummary {
+    /// The number of the backup's items that were asked for.
+    var wanted: Int = 0
+    private var counts: [RestoreOutcome: Int] = [:]
+
+    subscript(outcome: RestoreOutcome) -> Int {
+        get { counts[outcome] ?? 0 }
+        set { counts[outcome] = newValue }
+    }
+
+    var stored: Int { self[.storedWithVersion] + self[.storedWithNewVersion] }
+    var finished: Int { stored + self[.identical] + self[.different] }
+
+    var text: String {
+        let details: [(count: Int, words: String)] = [
+            (self[.storedWithNewVersion], "of them have a new version"), (self[.identical], "were there already"),
+            (self[.different], "differ from the backup and were left as they are"), (wanted - finished, "are missing"),
+        ]
+        return "restored \(stored) rows" + details.filter { $0.count > 0 }.map { "; \($0.count) \($0.words)" }.joined()
+    }
+
+    func json(isPartial: Bool) -> [UInt8] {
+        JSONWriter.line {
+            $0.member("rows", stored)
+            $0.member("new_versions", self[.storedWithNewVersion])
+            $0.member("identical", self[.identical])
+            $0.member("different", self[.different])
+            $0.member("partial", isPartial)
+        }
+    }
+}
