@@ -37,6 +37,7 @@ test: ## set up, build and run all unit tests
 lint: ## check lengths, imports, words, names and documents, and test the rules themselves
 	@scripts/setup --with checks
 	@scripts/lint
+	@scripts/lint-new
 	@scripts/check-docs
 	@scripts/document-settings check
 	@python3 Tests/Lint/test_linting.py
@@ -99,7 +100,7 @@ simulate: ## run the code of the cluster under simulated faults and check its pr
 mutants: ## plant one fault after another and check that the simulation detects each
 	@scripts/simulate --mutants
 
-fuzz: ## fuzz the parser, percent coding and record decoding under AddressSanitizer (SECONDS=60)
+fuzz: ## fuzz the parser, percent coding, records and import readers under AddressSanitizer (SECONDS=60)
 	@scripts/fuzz $(FUZZ_SECONDS)
 
 crash-test: ## kill -9 one node under load; no acknowledged write is lost (ROUNDS=50 SEED=...)
@@ -185,6 +186,21 @@ rescue: ## the survivors of a cluster that has lost too many members become a ne
 
 backup: ## back up a cluster under load, kill it, restore into clusters of other sizes (SIZES=1,3,5)
 	$(call system_test,SIZES)
+
+restore: ## deleted items return into a cluster that has had purges and a replaced node (ITEMS=1000 SEED=...)
+	$(call system_test,ITEMS SEED)
+
+user-files: ## files as people bring them are imported with exact counts, in little memory (ROWS=1000000 SEED=...)
+	$(call system_test,ROWS SEED)
+
+outcomes: ## requests and commands do what they report, or refuse
+	$(call system_test,)
+
+reloads: ## certificates and tokens that would cut a node off are refused
+	$(call system_test,)
+
+manual: ## run the commands of the README, the guide and the runbooks
+	$(call system_test,)
 
 host-names: ## nodes with host names find a node again that moved to another address (LIMIT=10)
 	$(call system_test,LIMIT)

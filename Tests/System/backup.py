@@ -113,7 +113,7 @@ class Backups:
 
     def _restore_cut_copy(self, node):
         copy = shutil.copytree(self.folder, self.folder + "-cut", dirs_exist_ok=True)
-        os.truncate(f"{copy}/node-3.rows", os.path.getsize(f"{copy}/node-3.rows") - 1)
+        os.truncate(f"{copy}/items.rows", os.path.getsize(f"{copy}/items.rows") - 1)
         done = self.control(node, "restore", copy)
         self.checks.expect(done.returncode == 1 and node.ask("GET", "/api/v1/tables").json() == {"tables": []},
                            f"a damaged backup is refused before anything is written: {done.stderr.strip()}")
