@@ -153,15 +153,15 @@ static inline int hedgehog_tls_use_key(SSL_CTX *context, const char *path, int *
     return is_loaded && X509_check_private_key(certificate, SSL_CTX_get0_privatekey(context)) == 1;
 }
 
-/// Returns why the authorities of `judge` do not accept the certificate of `shown` for the host `name` and for
+/// Returns why the authorities of a context do not accept its own certificate for the host `name` and for
 /// `purpose`; NULL if they do.
-static inline const char *hedgehog_tls_refusal(SSL_CTX *judge, SSL_CTX *shown, const char *name, int purpose) {
+static inline const char *hedgehog_tls_refusal(SSL_CTX *context, const char *name, int purpose) {
     STACK_OF(X509) *chain = NULL;
-    SSL_CTX_get0_chain_certs(shown, &chain);
+    SSL_CTX_get0_chain_certs(context, &chain);
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     int result = X509_V_ERR_OUT_OF_MEM;
     if (check != NULL &&
-        X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(judge), SSL_CTX_get0_certificate(shown), chain) == 1) {
+        X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain) == 1) {
         X509_VERIFY_PARAM *rules = X509_STORE_CTX_get0_param(check);
         X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
         X509_VERIFY_PARAM_set1_host(rules, name, 0);

@@ -2,27 +2,47 @@
 /// large numbers and the order of names, but an item must be stored and printed exactly as it was sent. The text must
 /// have been validated before. Invalid text yields nil or a wrong value, but never crashes the process.
 package struct JSONMembers {
-    /// All members of the JSON object in their order: each name as its text with the quotes, and the text of its value.
-    package private(set) var all: [(quotedName: ArraySlice<UInt8>, value: ArraySlice<UInt8>)] = []
+    package typealias Member = (quotedName: ArraySlice<UInt8>, value: ArraySlice<UInt8>)
+
+    private let text: ArraySlice<UInt8>
 
     package init(_ text: ArraySlice<UInt8>) {
+        self.text = text
+    }
+
+    /// All members of the JSON object in their order: each name as its text with the quotes, and the text of its value.
+    package var all: [Member] { first(.max) }
+
+    package func first(_ count: Int) -> [Member] {
+        var members: [Member] = []
+        forEach { if members.count < count { members.append($0) } }
+        return members
+    }
+
+    /// Whether the object has no other members than those with these names.
+    package func hasOnly(_ names: [String]) -> Bool {
+        var hasOther = false
+        forEach { member in hasOther = hasOther || !names.contains { isJSONString(member.quotedName, of: $0.utf8) } }
+        return !hasOther
+    }
+
+    private func forEach(_ visit: (Member) -> Void) {
         var scanner = JSONScanner(text)
         guard scanner.take(UInt8(ascii: "{")) else { return }
         while let name = scanner.takeValue(), scanner.take(UInt8(ascii: ":")), let value = scanner.takeValue() {
-            all.append((name, value))
+            visit((name, value))
             guard scanner.take(UInt8(ascii: ",")) else { break }
         }
     }
-
-    /// The names of all members in their order, without quotes and escapes.
-    package var names: [String] { all.map { jsonString($0.quotedName) ?? "" } }
 
     /// The value of the member `name`. If the object repeats the name, the last value counts, as it does in the JSON
     /// parsers of most clients.
     package subscript(_ name: String) -> ArraySlice<UInt8>? { value(named: name.utf8) }
 
     func value(named name: some Collection<UInt8>) -> ArraySlice<UInt8>? {
-        all.last { isJSONString($0.quotedName, of: name) }?.value
+        var found: ArraySlice<UInt8>?
+        forEach { if isJSONString($0.quotedName, of: name) { found = $0.value } }
+        return found
     }
 }
 

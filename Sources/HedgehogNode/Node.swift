@@ -48,6 +48,8 @@ package final class Node {
     private var pendingSignals: PendingSignals?
     /// The settings of the last reload that succeeded; nil if there was none.
     private var reloadedConfiguration: NodeConfiguration?
+    /// Numbers the reloads, so that one which has waited for a peer does not undo a later one.
+    private var reloads: (begun: Int, applied: Int) = (0, 0)
     private let logDescriptor: Int32
 
     /// Stops the node from any thread. The first call lets running requests finish, like the signal SIGTERM; the second
@@ -249,17 +251,23 @@ extension Node {
     }
 
     private func applyIfSafe(_ read: NodeConfiguration) {
+        guard case .serving(let services, _) = state else { return }
         var new = read
         new.nodeID = configuration.nodeID
         let reload = Reload(
             started: configuration, current: reloadedConfiguration ?? configuration, new: new,
-            peers: services?.member.members.filter { !$0.isSelf }.map(\.state) ?? [])
-        if let refusal = reload.refusal {
-            return log.warn("settings not reloaded, the old ones stay in force: \(refusal)")
+            peers: services.member.members.filter { !$0.isSelf })
+        reloads.begun += 1
+        let finish = { [self, number = reloads.begun] (refusal: String?) in
+            guard case .serving = state, number > reloads.applied else { return }
+            if let refusal { return log.warn("settings not reloaded, the old ones stay in force: \(refusal)") }
+            reloads.applied = number
+            for warning in reload.new.credentialWarnings { log.warn(warning) }
+            for name in reload.postponed { log.warn("the change of --\(name.rawValue) takes effect at a restart") }
+            apply(reload.new)
         }
-        for warning in new.credentialWarnings { log.warn(warning) }
-        for setting in reload.postponed { log.warn("the change of --\(setting.rawValue) takes effect at a restart") }
-        apply(new)
+        if let refusal = reload.refusal { return finish(refusal) }
+        reload.tryPeers(over: services.transport, completion: finish)
     }
 
     private func apply(_ configuration: NodeConfiguration) {

@@ -12,6 +12,9 @@ struct CSVSplitter {
     let input: TextInput
     let delimiter: UInt8
     let maximumRowBytes: Int
+    let hasQuoting: Bool
+    /// Whether the file has a blank after each delimiter, which is no part of a cell.
+    var isPadded: Bool = false
 
     /// Returns the next record that is not empty; nil at the end of the input.
     func next() throws(InputError) -> Record? {
@@ -39,7 +42,7 @@ struct CSVSplitter {
         if spans.count > ImportLimits.columns { refusal = RowRefusal("it has more than \(ImportLimits.columns) cells") }
         if let tooLong = row.refusal { return Record(place: place, cells: [], refusal: refusal ?? tooLong) }
         return Record(
-            place: place, cells: spans.map { $0.isQuoted ? Self.unquoted(text[$0.range]) : text[$0.range] },
+            place: place, cells: spans.map { $0.isQuoted ? Self.unquoted(text[$0.range]) : unpadded(text[$0.range]) },
             refusal: refusal ?? (text.contains(0) ? .zeroBytes : text.isUTF8 ? nil : .notUTF8))
     }
 
@@ -47,7 +50,7 @@ struct CSVSplitter {
     private func readCell(into row: inout RowBytes, _ refusal: inout RowRefusal?) throws(InputError) -> Bool {
         let line = input.line
         while delimiter != .blank, input.take(.blank) { try row.append(.blank) }
-        var isQuoted = input.peek() == .quote
+        var isQuoted = hasQuoting && input.peek() == .quote
         if isQuoted, try !readQuoted(into: &row) {
             refusal = RowRefusal("the quote that begins a cell in line \(line) is never closed")
         }
@@ -76,13 +79,18 @@ struct CSVSplitter {
         return !isOpen
     }
 
+    private func unpadded(_ cell: ArraySlice<UInt8>) -> ArraySlice<UInt8> { isPadded ? cell.trimmed : cell }
+
     private static func unquoted(_ cell: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let content = cell.trimmed.dropFirst().dropLast()
         guard content.contains(.quote) else { return content }
         var isSecond = true
-        return content.filter { byte in
+        var text: [UInt8] = []
+        text.reserveCapacity(content.count)
+        for byte in content {
             if byte == .quote { isSecond.toggle() }
-            return byte != .quote || isSecond
-        }[...]
+            if byte != .quote || isSecond { text.append(byte) }
+        }
+        return text[...]
     }
 }

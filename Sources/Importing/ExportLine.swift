@@ -34,8 +34,8 @@ package enum ExportLine {
     private static func end(_ members: JSONMembers) -> ExportLine? {
         guard let complete = members["complete"] else { return nil }
         guard complete.elementsEqual("true".utf8) else {
-            return members["count"] != nil || members.names.count == 1 ? .end(isComplete: false) : nil
+            return members["count"] != nil || members.hasOnly(["complete"]) ? .end(isComplete: false) : nil
         }
-        return members.names.allSatisfy { $0 == "complete" || $0 == "count" } ? .end(isComplete: true) : nil
+        return members.hasOnly(["complete", "count"]) ? .end(isComplete: true) : nil
     }
 }

@@ -2,6 +2,8 @@
 package struct ImportOptions: Sendable {
     package enum Format: String, CaseIterable, Sendable {
         case json, csv, tsv
+        /// Objects that follow one another, each of which is a row even if it looks like a list of rows.
+        case jsonl
     }
 
     package enum Encoding: String, CaseIterable, Sendable {
@@ -16,6 +18,8 @@ package struct ImportOptions: Sendable {
     package var format: Format?
     package var encoding: Encoding?
     package var delimiter: UInt8?
+    /// Whether a quote at the beginning of a cell encloses it; if not, every line of a table is one row.
+    package var hasQuoting: Bool = true
     package var headerLine: Int?
     package var types: ColumnTypes?
     /// The size of the longest row that is read: the highest `--max-item-bytes` of a node, and room for a key.

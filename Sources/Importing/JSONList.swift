@@ -38,6 +38,10 @@ enum JSONList {
         return found
     }
 
+    static func promisesMore(_ quotedName: ArraySlice<UInt8>, _ value: [UInt8]) -> Bool {
+        ["LastEvaluatedKey", "NextToken"].contains(jsonString(quotedName)) && !value.elementsEqual("null".utf8)
+    }
+
     static func mayFollowList(_ quotedName: ArraySlice<UInt8>) -> Bool {
         jsonString(quotedName).map(otherNames.contains) ?? false
     }

@@ -51,12 +51,12 @@ struct JSONRowDecoder {
             item = try DynamoItem.plain(text)
         }
         var key = value(of: field, in: item)
-        if key == nil, JSONMembers(item).names == ["Item"], let typed = JSONMembers(item)["Item"] {
+        if key == nil, JSONMembers(item).hasOnly(["Item"]), let typed = JSONMembers(item)["Item"] {
             item = try DynamoItem.plain(typed)
             key = value(of: field, in: item)
         }
         guard let key else {
-            let names = JSONMembers(item).all.compactMap { jsonStringContent($0.quotedName) }
+            let names = JSONMembers(item).first(ImportLimits.quotedNames + 1).compactMap { jsonStringContent($0.quotedName) }
             throw RowRefusal("it has no field \(quoted(field.utf8)) for --key; its fields: \(quoted(names: names))")
         }
         guard let bytes = Self.key(key) else {
@@ -68,7 +68,7 @@ struct JSONRowDecoder {
     /// Other programs also write `{"rows":[...]}`. Their rows have other members than CouchDB's, and are the items.
     private func couchDocument(_ row: ArraySlice<UInt8>) throws(RowRefusal) -> ArraySlice<UInt8> {
         let members = JSONMembers(row)
-        let isOfCouch = members.names.allSatisfy(["id", "key", "value", "doc"].contains)
+        let isOfCouch = members.hasOnly(["id", "key", "value", "doc"])
         if isOfCouch, let document = members["doc"], document.first == .openBrace { return document }
         if isOfCouch, members["value"].flatMap({ JSONMembers($0)["rev"] }) != nil {
             throw RowRefusal(#"it has no "doc": the document is deleted, or the export lacks include_docs=true"#)
@@ -83,8 +83,9 @@ struct JSONRowDecoder {
 
     private static func key(_ value: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         guard value.first == .openBrace else { return jsonStringContent(value) ?? JSONNumber(value).map { _ in value } }
-        let members = JSONMembers(value)
-        guard members.names.count == 1, let name = members.names.first, let inner = members[name] else { return nil }
+        let members = JSONMembers(value).first(2)
+        guard members.count == 1, let name = jsonString(members[0].quotedName) else { return nil }
+        let inner = members[0].value
         if name == "$binary" { return JSONMembers(inner)["base64"].flatMap(jsonStringContent) }
         return keyWrappers.contains(name) ? key(inner) : nil
     }

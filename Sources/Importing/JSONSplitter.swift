@@ -137,6 +137,7 @@ extension JSONSplitter {
 extension JSONSplitter {
     private func openList() {
         state = .betweenRows
+        guard options.format != .jsonl else { return }
         guard let (list, bytes) = JSONList.opening(input.sample(), keyField: options.keyField) else { return }
         for _ in 0..<bytes {
             if input.peek() == .lineFeed || input.isAtLoneReturn { input.takeLineEnd() } else { input.advance() }
@@ -147,14 +148,18 @@ extension JSONSplitter {
     private func close(_ list: JSONList) throws(InputError) {
         input.advance()
         state = .beforeList
+        if list == .dynamoItems { input.notes = [] }
         skipSpace(andCommas: true)
         while list != .bare, !input.take(.closeBrace) {
             let name = try readValue(endedBy: [.colon])
             guard JSONList.mayFollowList(name.bytes[...]), input.take(.colon) else {
-                throw InputError("line \(name.line): the list of rows is followed by a member that is not known")
+                throw InputError("line \(name.line): more follows the list of rows; if all is one row, give --format jsonl")
             }
             skipSpace()
-            _ = try readValue(endedBy: [.comma, .closeBrace])
+            let value = try readValue(endedBy: [.comma, .closeBrace])
+            if JSONList.promisesMore(name.bytes[...], value.bytes) {
+                input.notes = ["line \(name.line): this is only one page of a scan; the table has more items"]
+            }
             skipSpace(andCommas: true)
         }
     }

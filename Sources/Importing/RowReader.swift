@@ -14,6 +14,8 @@ package final class RowReader {
 
     private let input: TextInput
     private let rows: Rows
+    /// The number of rows since the last line of an export.
+    private var exportedRows: Int = 0
 
     /// Reads the beginning of the file to recognise its format. `name` decides only where the content does not.
     package init(name: String, _ options: ImportOptions, source: @escaping Source) throws(InputError) {
@@ -29,7 +31,7 @@ package final class RowReader {
     }
 
     private static func isTable(_ input: TextInput, name: String, _ options: ImportOptions) -> Bool {
-        if let format = options.format { return format != .json }
+        if let format = options.format { return format == .csv || format == .tsv }
         let endings = name.split(separator: ".").dropFirst().suffix(2)
         switch input.sample().first(where: { !$0.isJSONSpace }) {
         case .openBrace: return false
@@ -38,10 +40,8 @@ package final class RowReader {
         }
     }
 
-    /// The line of a table's header if there is text above it, which is not imported.
-    package var lineBelowTitle: Int? {
-        if case .table(let table) = rows { table.lineBelowTitle } else { nil }
-    }
+    /// Sentences about what was read so far: text that is left out, or a sign that the file is incomplete.
+    package var notes: [String] { input.notes }
 
     /// Returns the next row; nil at the end of the file.
     package func next() throws(InputError) -> InputRow? {
@@ -56,9 +56,21 @@ package final class RowReader {
         case .table(let table): return try table.next()
         case .json(let splitter, let decoder):
             while let piece = try splitter.next() {
-                if let row = decoder.row(of: piece) { return row }
+                if let row = decoder.row(of: piece) {
+                    exportedRows += 1
+                    return row
+                }
+                endExport(at: piece)
             }
             return nil
         }
+    }
+
+    private func endExport(at piece: JSONSplitter.Piece) {
+        let stated = JSONMembers(piece.text.bytes[...])["count"].flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+        if let stated, stated > exportedRows, input.notes.isEmpty {
+            input.notes.append("\(piece.place): the export had \(stated) items, and this file has \(exportedRows)")
+        }
+        exportedRows = 0
     }
 }

@@ -6,6 +6,8 @@ struct TableHeader {
     let keyIndex: Int
     /// The rows above the header that are not empty.
     let titles: [CSVSplitter.Record]
+    /// Orders the rows that could be the header, the most likely first.
+    private let rank: [Int]
 
     static func find(
         in sample: ArraySlice<UInt8>, keyColumn: String, _ options: ImportOptions
@@ -14,13 +16,13 @@ struct TableHeader {
         var candidates: [TableHeader] = []
         var widest: [ArraySlice<UInt8>] = []
         for delimiter in delimiters {
-            let records = try firstRecords(of: sample, delimiter, headerLine: options.headerLine)
+            let records = try firstRecords(of: sample, delimiter, options)
             if let first = records.first(where: { $0.filledCells > 1 }) ?? records.first {
                 widest = first.cells.count > widest.count ? first.cells : widest
             }
-            if let header = TableHeader(among: records, delimiter, keyColumn) { candidates.append(header) }
+            candidates += records.indices.compactMap { TableHeader(row: $0, of: records, delimiter, keyColumn) }
         }
-        guard let header = candidates.max(by: { $0.record.cells.count < $1.record.cells.count }) else {
+        guard let header = candidates.min(by: { $0.rank.lexicographicallyPrecedes($1.rank) }) else {
             throw InputError(
                 "no header names the column \(quoted(keyColumn.utf8)) of --key; found: \(quoted(names: widest))"
                     + (widest.allSatisfy(\.isUTF8) ? "" : "; \(RowRefusal.notUTF8)"))
@@ -30,24 +32,26 @@ struct TableHeader {
     }
 
     private static func firstRecords(
-        of sample: ArraySlice<UInt8>, _ delimiter: UInt8, headerLine: Int?
+        of sample: ArraySlice<UInt8>, _ delimiter: UInt8, _ options: ImportOptions
     ) throws(InputError) -> [CSVSplitter.Record] {
-        let splitter = CSVSplitter(input: TextInput(sample), delimiter: delimiter, maximumRowBytes: .max)
+        let splitter = CSVSplitter(input: TextInput(sample), delimiter: delimiter, maximumRowBytes: .max, hasQuoting: options.hasQuoting)
         var records: [CSVSplitter.Record] = []
         while records.count <= ImportLimits.titleRows, let record = try splitter.next() {
-            if headerLine == nil || headerLine == record.place.lines.lowerBound { records.append(record) }
+            if options.headerLine == nil || options.headerLine == record.place.lines.lowerBound { records.append(record) }
         }
         return records
     }
 
-    private init?(among records: [CSVSplitter.Record], _ delimiter: UInt8, _ keyColumn: String) {
-        let naming = records.indices.filter { Self.index(of: keyColumn, in: records[$0].cells) != nil }
-        // A title may consist of the very name of the key's column.
-        guard let row = naming.first(where: { records[$0].filledCells > 1 }) ?? naming.first,
-            let index = Self.index(of: keyColumn, in: records[row].cells)
-        else { return nil }
+    private init?(row: Int, of records: [CSVSplitter.Record], _ delimiter: UInt8, _ keyColumn: String) {
+        guard let index = Self.index(of: keyColumn, in: records[row].cells) else { return nil }
         self.delimiter = delimiter
         (record, keyIndex, titles) = (records[row], index, Array(records[..<row]))
+        let isExact = record.cells[index].trimmed.elementsEqual(keyColumn.utf8)
+        // A title may consist of the very name of the key's column, and then has an empty line below it.
+        let standsAlone =
+            records.dropFirst(row + 1).first.map { $0.place.lines.lowerBound > records[row].place.lines.upperBound + 1 }
+        let isDoubtful = standsAlone == true && (record.filledCells == 1 || !isExact)
+        rank = [isDoubtful ? 1 : 0, record.place.lines.lowerBound, -record.cells.count]
     }
 
     /// Returns the position of the column `name`. Case counts only if several columns differ in nothing else.
@@ -60,10 +64,13 @@ struct TableHeader {
         let line = record.place.lines.lowerBound
         if let refusal = record.refusal { throw InputError("line \(line), the header: \(refusal)") }
         // [Otherwise: --key names no column but equals a cell, and the rows above that cell are dropped as a title.]
-        if let above = titles.last, above.place.lines.upperBound == line - 1, above.filledCells >= record.filledCells {
+        var top = line
+        for above in titles.reversed() where above.place.lines.upperBound == top - 1 {
+            top = above.place.lines.lowerBound
+            guard above.filledCells >= record.filledCells else { continue }
             throw InputError(
-                "line \(line) has the name of --key, but the line above it looks like a row of the table; "
-                    + "if it is the header, give --header-line \(line)")
+                "line \(line) has the name of --key, but line \(top) looks like a row of the table; "
+                    + "if line \(line) is the header, give --header-line \(line)")
         }
     }
 }

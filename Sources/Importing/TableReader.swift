@@ -11,24 +11,22 @@ final class TableReader {
         var type: CellType
     }
 
-    let lineBelowTitle: Int?
-    private let splitter: CSVSplitter
+    private var splitter: CSVSplitter
     private var columns: [Column] = []
     private var keyIndex: Int = 0
     /// The number of cells up to the last named column, which every row must have.
     private var requiredCells: Int = 0
-    /// Whether the file has a blank after each delimiter, as its header shows.
-    private var isPadded: Bool = false
+    private var hasNotedQuotes: Bool = false
 
     init(_ input: TextInput, keyColumn: String, _ options: ImportOptions) throws(InputError) {
         let sample = input.sample()
         let isEmpty = sample.count < ImportLimits.sampleBytes && sample.allSatisfy(\.isFiller)
         let header = isEmpty ? nil : try TableHeader.find(in: sample, keyColumn: keyColumn, options)
         splitter = CSVSplitter(
-            input: input, delimiter: header?.delimiter ?? .comma, maximumRowBytes: options.maximumRowBytes)
-        lineBelowTitle = header?.titles.isEmpty == false ? header?.record.place.lines.lowerBound : nil
+            input: input, delimiter: header?.delimiter ?? .comma, maximumRowBytes: options.maximumRowBytes, hasQuoting: options.hasQuoting)
         guard let header else { return }
         let line = header.record.place.lines.lowerBound
+        if !header.titles.isEmpty { input.notes = ["line \(line) is the header; the text above it is not imported"] }
         var record = try splitter.next()
         while let title = record, title.place.lines.lowerBound < line { record = try splitter.next() }
         guard record?.cells == header.record.cells else { throw InputError("line \(line): the header is too long") }
@@ -54,23 +52,28 @@ final class TableReader {
             }
             columns[index].type = type
         }
-        isPadded = cells.count > 1 && cells.dropFirst().allSatisfy { $0.first == .blank }
+        splitter.isPadded = cells.count > 1 && cells.dropFirst().allSatisfy { $0.first == .blank }
     }
 
     func next() throws(InputError) -> InputRow? {
         guard let record = try splitter.next() else { return nil }
+        if splitter.delimiter == .tab, record.place.lines.count > 1, !hasNotedQuotes {
+            hasNotedQuotes = true
+            splitter.input.notes.append("\(record.place): quotes make one row of these lines; if not, give --no-quotes")
+        }
         return InputRow(place: record.place, content: Result { () throws(RowRefusal) in try item(of: record) })
     }
 
     private func item(of record: CSVSplitter.Record) throws(RowRefusal) -> InputRow.Item {
         if let refusal = record.refusal { throw refusal }
-        let cells = isPadded ? record.cells.map(\.trimmed) : record.cells
+        let cells = record.cells
         guard cells.count >= max(requiredCells, keyIndex + 1), cells.dropFirst(columns.count).allSatisfy(\.isEmpty)
         else { throw RowRefusal("it has \(cells.count) cells, and the header has \(requiredCells)") }
         if columns.count > 1, zip(columns, cells).allSatisfy({ !$0.isNamed || $0.name == $1.trimmed }) {
             throw RowRefusal("it repeats the header")
         }
         var json: [UInt8] = [.openBrace]
+        json.reserveCapacity(zip(columns, cells).reduce(2) { $0 + $1.0.opening.count + 2 * $1.1.count + 4 })
         for (column, cell) in zip(columns, cells) where column.isNamed || !cell.isEmpty {
             if json.count > 1 { json.append(.comma) }
             json += column.opening

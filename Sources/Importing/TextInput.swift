@@ -9,6 +9,9 @@ final class TextInput {
     /// The number of the line at the position, from 1 on.
     private(set) var line: Int = 1
 
+    /// Sentences for the user about places at which the file may not be what it is read as.
+    var notes: [String] = []
+
     init(_ source: @escaping RowReader.Source) { self.source = source }
 
     init(_ text: ArraySlice<UInt8>) { buffer = Array(text) }

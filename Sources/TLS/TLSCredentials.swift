@@ -31,6 +31,12 @@ package final class TLSCredentials: Sendable {
 
     deinit { SSL_CTX_free(context) }
 
+    /// Whether the certificate is for this host name or IP address.
+    package func names(_ host: String) -> Bool {
+        let certificate = SSL_CTX_get0_certificate(context)
+        return X509_check_ip_asc(certificate, host, 0) == 1 || X509_check_host(certificate, host, 0, 0, nil) == 1
+    }
+
     /// Why the certificate is not valid at this time; nil if it is.
     package var timeProblem: String? {
         let certificate = SSL_CTX_get0_certificate(context)
@@ -38,13 +44,13 @@ package final class TLSCredentials: Sendable {
         return X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0 ? "is not valid yet" : nil
     }
 
-    /// Returns why a node with these authorities refuses the certificate of `other` as that of its peer `name`. Nil if
+    /// Returns why a node with these authorities refuses this certificate as that of its peer `name`. Nil if
     /// it accepts it both from a server and from a client, or has no authorities.
-    package func refusal(of other: TLSCredentials, as name: String) -> String? {
+    package func refusal(as name: String) -> String? {
         guard SSL_CTX_get_verify_mode(context) != SSL_VERIFY_NONE else { return nil }
         let reason =
-            hedgehog_tls_refusal(context, other.context, name, X509_PURPOSE_SSL_SERVER)
-            ?? hedgehog_tls_refusal(context, other.context, name, X509_PURPOSE_SSL_CLIENT)
+            hedgehog_tls_refusal(context, name, X509_PURPOSE_SSL_SERVER)
+            ?? hedgehog_tls_refusal(context, name, X509_PURPOSE_SSL_CLIENT)
         return reason.map { String(cString: $0) }
     }
 

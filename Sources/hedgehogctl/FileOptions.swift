@@ -17,10 +17,11 @@ struct FileOptions: ParsableArguments {
     @Option(help: "The encoding of a file without a byte order mark.") var encoding: ImportOptions.Encoding?
     @Option(help: "The character between cells, or tab, if it is not recognised.") var delimiter: String?
     @Option(help: "The line that names the columns, if it is not recognised.") var headerLine: Int?
+    @Flag(help: "Quotes in CSV or TSV are text like any other.") var noQuotes: Bool = false
 
     func validate() throws {
         if let key { return try checkNotEmpty(key, "field of --key") }
-        guard types == nil, delimiter == nil, headerLine == nil, format ?? .json == .json else {
+        guard types == nil, delimiter == nil, headerLine == nil, format != .csv, format != .tsv else {
             throw ValidationError("CSV and TSV need --key COLUMN")
         }
     }
@@ -28,6 +29,7 @@ struct FileOptions: ParsableArguments {
     func options() throws -> ImportOptions {
         var options = ImportOptions(keyField: key)
         (options.format, options.encoding, options.headerLine) = (format, encoding, headerLine)
+        options.hasQuoting = !noQuotes
         do throws(InputError) {
             if let types { options.types = try ColumnTypes(parsing: types) }
         } catch {

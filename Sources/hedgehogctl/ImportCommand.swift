@@ -15,6 +15,7 @@ struct ImportCommand: ParsableCommand {
             """)
 
     private static let shownItems: Int = 10
+    private static let standardItemBytes: Int = 1 << 20
 
     @OptionGroup var place: TablePlace
     @Argument(help: "The file; - or nothing reads standard input.") var file: String = "-"
@@ -63,7 +64,11 @@ struct ImportCommand: ParsableCommand {
         while let row = input.next() {
             count += 1
             input.showProgress(count)
-            guard count <= Self.shownItems, shown.joined().count < ControlLimits.outputBufferBytes else { continue }
+            if row.item.value.count > Self.standardItemBytes {
+                Output.complain("\(row.place): the item is larger than a node takes without --max-item-bytes")
+                continue
+            }
+            guard count <= Self.shownItems else { continue }
             shown.append(JSONWriter.line {
                 $0.member("key") { $0.text(row.item.key.span) }
                 $0.member("item") { $0.raw { $0 += printableJSON(row.item.value) } }

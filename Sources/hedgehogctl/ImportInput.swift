@@ -41,9 +41,6 @@ final class ImportInput {
         self.file = file
         self.maximumRefusals = maximumRefusals
         (firstLine, line) = (fromLine, fromLine)
-        if let header = reader.lineBelowTitle {
-            Output.complain("line \(header) is the header; the text above it is not imported")
-        }
     }
 
     /// Returns nil at the end of the file, and after a `failure`.
@@ -79,9 +76,10 @@ final class ImportInput {
 
     func showProgress(_ count: Int) { progress.show(count, share: file.share) }
 
-    /// Ends the progress line, and tells of rows that have replaced earlier ones.
+    /// Ends the progress line, and tells of repeated keys and of doubts about the file.
     func finish() {
         progress.end()
+        for note in reader.notes { Output.complain(note) }
         guard let (count, first) = repetitions else { return }
         Output.complain(
             "\(keyHashes.count < Limits.watchedKeys ? "" : "at least ")\(count) rows have the key of an earlier row, "

@@ -9,7 +9,7 @@ struct RestoreOptions: ParsableArguments {
     @Flag(help: "Tables may have items: add those that are absent, and change no other.") var missing: Bool = false
     @Flag(help: "Tables may have items: add those that are absent, and replace those that differ.")
     var overwrite: Bool = false
-    @Flag(name: .customLong("continue"), help: "Go on after a restore that failed: of two items, the newer one stays.")
+    @Flag(name: .customLong("continue"), help: "Go on after a failure: add absent items, and replace older ones.")
     var continues: Bool = false
 
     var allowsItems: Bool { missing || overwrite || continues }

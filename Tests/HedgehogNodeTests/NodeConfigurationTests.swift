@@ -73,15 +73,22 @@ import Storage
         #expect(configuration.cluster.antiEntropyIntervalMilliseconds == 100)
     }
 
-    @Test("A variable that begins with HEDGEHOG_ and is no setting is refused with the nearest name", arguments: [
+    @Test("A variable that begins with HEDGEHOG_ and is no setting is logged with the nearest name", arguments: [
         ("HEDGEHOG_NODE_IDD", "did you mean HEDGEHOG_NODE_ID?"),
         ("HEDGEHOG_DATADIR", "did you mean HEDGEHOG_DATA_DIR?"),
         ("hedgehog_bind", "did you mean HEDGEHOG_BIND?"), ("HEDGEHOG_TRACE_KEY", "did you mean HEDGEHOG_TRACE_KEYS?"),
         ("HEDGEHOG_COMPLETELY_DIFFERENT", "see hedgehogdb --help"), ("HEDGEHOG_PORTS", "is not a setting"),
     ])
-    func misspelledVariable(name: String, advice: String) {
-        let error = #expect(throws: ConfigurationError.self) { try configuration(environment: [name: "x"]) }
-        #expect(error?.description.contains(name) == true && error?.description.contains(advice) == true)
+    func misspelledVariable(name: String, advice: String) throws {
+        let warning = try #require(try configuration(environment: [name: "x"]).variableWarnings.first)
+        #expect(warning.contains(name) && warning.contains(advice))
+    }
+
+    @Test("A near miss of a setting for access or TLS is refused", arguments: [
+        "TLS_KEYFILE", "AUTH_TOKEN_PATH", "AUTH_TOKENS", "TOKENS_FILE", "CLUSTER_SECRET", "SSL_CERT_FILE", "AUTHMODE",
+    ])
+    func misspelledProtection(name: String) {
+        #expect(throws: ConfigurationError.self) { try configuration(environment: ["HEDGEHOG_" + name: "x"]) }
     }
 
     @Test("Variables of hedgehogctl, of tracing, of Kubernetes and empty ones are no misspelled settings", arguments: [

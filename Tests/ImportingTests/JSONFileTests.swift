@@ -55,6 +55,13 @@ import Testing
         }
     }
 
+    @Test("A file that shows that it is only a part of its table is noted")
+    func part() {
+        let page = #"{"Items":[],"LastEvaluatedKey":{}}"#
+        #expect(ReadFile(page.utf8).notes.count == 1 && ReadFile((page + #"{"Items":[]}"#).utf8).notes.isEmpty)
+        #expect(ReadFile(#"\#(Self.a){"complete":true,"count":2}"#.utf8, ImportOptions()).notes.count == 1)
+    }
+
     @Test("A row past the limit is refused, and the next one is read")
     func limit() {
         var options = ImportOptions(keyField: "id")

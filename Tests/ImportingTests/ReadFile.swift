@@ -5,6 +5,7 @@ struct ReadFile {
     /// `KEY=ITEM` for each item, and the place of each refused row.
     var rows: [String] = []
     var reasons = ""
+    var notes: [String] = []
     var error: String?
 
     init(_ bytes: some Collection<UInt8>, _ options: ImportOptions = .init(keyField: "id"), pieceBytes: Int = 3) {
@@ -15,6 +16,7 @@ struct ReadFile {
                 return Array(rest.prefix(pieceBytes))
             }
             while let row = try reader.next() { add(row) }
+            notes = reader.notes
         } catch {
             self.error = error.description
         }

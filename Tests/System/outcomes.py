@@ -26,6 +26,7 @@ REFUSED = [
     ("POST tables", {"name": "u"}, {"ttl": 60}),
     ("POST tables", {"name": "u"}, {"dry_run": True}),
     ("DELETE tables/t/items?prefix=k", {}, {"dry_run": True}),
+    ("DELETE tables/t/items/k", {}, {"dry_run": True}),
     ("DELETE tables/t", {"confirm": "t"}, {"dry_run": True}),
 ]
 

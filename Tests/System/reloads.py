@@ -64,9 +64,8 @@ def certificates(test, folder):
     cluster.start_all()
     cluster.make_table("t")
     node, tls = cluster.node(1), folder / "tls"
-    Certificates(folder / "other", ["node-1"])
-    good, other = [{name: (place / name).read_bytes() for name in ("node-1.pem", "node-1.key", "authority.pem")}
-                   for place in (tls, folder / "other")]
+    Certificates(folder / "other", ["node-1", "node-2"])
+    good, other = [{path.name: path.read_bytes() for path in place.iterdir()} for place in (tls, folder / "other")]
 
     def openssl(words, given=None):
         return subprocess.run(["openssl", *words.split()], input=given, cwd=tls, check=True, capture_output=True).stdout
@@ -80,10 +79,12 @@ def certificates(test, folder):
         for name, content in (good | files).items():
             (tls / name).write_bytes(content)
 
+    both = {"authority.pem": good["authority.pem"] + other["authority.pem"]}
     wrong = {"node-1.key has no": {"node-1.key": openssl("genpkey -algorithm RSA")},
              "pass phrase": {"node-1.key": openssl("pkey -in node-1.key -aes128 -passout pass:example")},
              "purpose": signed(NAMES + "extendedKeyUsage=serverAuth"), "no longer valid": signed(NAMES, days=-1),
-             "mismatch": signed("subjectAltName=DNS:node-2"), "at once": other,
+             "mismatch": signed("subjectAltName=DNS:node-2"), "node-2 cannot be reached": other,
+             "cannot be reached": other | both, "lacks the name": signed("subjectAltName=DNS:node-1"),
              "other nodes refuse": {"authority.pem": other["authority.pem"]}}
     for reason, files in wrong.items():
         install(files)
@@ -94,10 +95,10 @@ def certificates(test, folder):
     cluster.node(2).start_and_wait()
     wait_until(lambda: node.ask("PUT", "/api/v1/tables/t/items/k?consistency=strong", b"{}").status == 200,
                "a strong write passes a new connection to the peer")
-    both = {"authority.pem": good["authority.pem"] + other["authority.pem"]}
     for step, files in enumerate([signed(NAMES), both, other | both, other], 1):
         install(files)
-        test.checks.expect("settings reloaded" in reload(node), f"step {step} of a renewal is accepted")
+        test.checks.expect(all("settings reloaded" in reload(member) for member in cluster.nodes),
+                           f"step {step} of a renewal is accepted")
     node.kill()
     install(wrong["node-1.key has no"])
     node.start()

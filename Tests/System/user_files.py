@@ -76,6 +76,8 @@ class Files:
             self.check(*row)
         for mebibytes in (2, 31, 100):
             self.check(f"{A}\n{LARGE % ('x' * (mebibytes << 20))}\n{B}", "", BOTH, "line 2")
+        self.check(json.dumps({f"k{n}": {"a": 1} for n in range(1_000_000)}), "--key id", {}, "no field")
+        self.check("id,x\n" + f'1,"""{"x" * (31 << 20)}"\n' * 2, "--key id", {}, "line 3")
         self.post(f"\ufeff{A}\n{B}", BOTH, 0)
         self.post(f'{A}\n{B}\n{{"id":1,"complete":true}}\n\0\0\0', BOTH, 2)
         before = metric(self.node, "hedgehog_http_requests_total", operation="batch")

@@ -86,7 +86,7 @@ extension API {
     private func create(_ exchange: Exchange) throws(Failure) {
         let body = takeBody(exchange)
         let name = try tableName(body)
-        let warnings = try CreateTableBody.members.check(JSONMembers(body[...]))
+        let warnings = try CreateTableBody.members.check(JSONMembers(body[...]).all)
         if let client = exchange.context.client, !client.mayUse(table: Array(name.description.utf8)) {
             throw .tableForbidden(client)
         }

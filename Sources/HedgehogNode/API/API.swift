@@ -87,10 +87,10 @@ final class API: RequestHandler {
         guard context.route.servesOperatorCommands, node.verifier != nil, exchange.head.has(.xClusterSignature) else {
             return try node.access.admit(exchange, context)
         }
-        node.access.identify(exchange, context)
+        // The signature also takes the place of a token for some tables. [Otherwise: the backup has only those.]
+        if (try? node.access.admit(exchange, context)) != nil, context.client?.tablePrefix == nil { return }
         try requireOperator(exchange)
-        // [Otherwise: an operator also has a token for some tables, and the backup has only those.]
-        if context.client?.tablePrefix != nil { context.client = nil }
+        context.client = nil
     }
 
     func refuse(_ exchange: Exchange, _ rejection: Rejection) {
@@ -147,6 +147,7 @@ final class API: RequestHandler {
     private func dispatch(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         switch context.route {
         case .item(let table, let key), .increment(let table, let key):
+            if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
             try handleItem(exchange, context, table: table, key: key)
         case .batch(let table): try handleBatch(exchange, context, table: table)
         case .importItems(let table): try handleImport(exchange, context, table: table)

@@ -40,7 +40,7 @@ final class AccessControl {
     /// request.
     func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         let route = context.route
-        identify(exchange, context)
+        if let tokens { context.client = client(exchange.head, tokens) }
         // The checks of the Host and Origin fields keep foreign web pages from using the node through a browser. A
         // request with a valid token skips them, because a foreign page has no token. So do health checks, and the
         // routes for nodes and operators, whose handlers refuse all browsers.
@@ -49,10 +49,6 @@ final class AccessControl {
         guard let failure = refusal(exchange.head, context) else { return }
         if settings.isEnforced { throw failure }
         tolerate(failure, exchange)
-    }
-
-    func identify(_ exchange: Exchange, _ context: RequestContext) {
-        if let tokens { context.client = client(exchange.head, tokens) }
     }
 
     private func client(_ head: RequestHead, _ tokens: AccessTokens) -> AccessToken? {

@@ -20,10 +20,10 @@ struct BatchOperation: Equatable, Sendable {
     /// The most operations of one batch request.
     static let maximumCount = 1000
 
-    /// Reads the operations of a batch request from its body. May run on any thread. Throws if one of them is not
+    /// Reads the operations of a batch request from their list. May run on any thread. Throws if one of them is not
     /// valid, so that nothing of a refused batch is carried out.
-    static func list(in body: JSONMembers, maximumItemBytes: Int) throws(Failure) -> [BatchOperation] {
-        guard let list = body["operations"], let elements = jsonElements(of: list) else {
+    static func list(in list: ArraySlice<UInt8>?, maximumItemBytes: Int) throws(Failure) -> [BatchOperation] {
+        guard let list, let elements = jsonElements(of: list) else {
             throw .missingInBody(
                 #""operations" that is an array; an example is {"operations":[{"op":"get","key":"a"}]}"#)
         }

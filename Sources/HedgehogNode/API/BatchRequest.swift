@@ -14,15 +14,16 @@ struct BatchRequest: Sendable {
 
     /// May run on any thread.
     init(body: [UInt8], maximumItemBytes: Int) throws(Failure) {
-        let members: JSONMembers
+        let members: [JSONMembers.Member]
         do {
-            members = JSONMembers(try JSONObject.check(body, enclosingLevels: Self.enclosingLevels)[...])
+            members = JSONMembers(try JSONObject.check(body, enclosingLevels: Self.enclosingLevels)[...]).all
         } catch {
             throw .badJSON(error)
         }
-        operations = try BatchOperation.list(in: members, maximumItemBytes: maximumItemBytes)
+        let value = { (name: String) in members.last { isJSONString($0.quotedName, of: name.utf8) }?.value }
+        operations = try BatchOperation.list(in: value("operations"), maximumItemBytes: maximumItemBytes)
         warnings = try BodyMembers.atLeast(["operations", "consistency"]).check(members)
-        guard let given = members["consistency"], !given.elementsEqual("null".utf8) else { return }
+        guard let given = value("consistency"), !given.elementsEqual("null".utf8) else { return }
         guard let consistency = jsonString(given).flatMap(Consistency.init) else {
             throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)
         }

@@ -17,10 +17,10 @@ enum BodyMembers {
     private static let quotedCharacters: Int = 64
 
     /// Returns a warning for each ignored member of a valid JSON object.
-    func check(_ object: JSONMembers) throws(Failure) -> [String] {
+    func check(_ members: [JSONMembers.Member]) throws(Failure) -> [String] {
         var warnings: [String] = []
         var seen: [String: ArraySlice<UInt8>] = [:]
-        for (quotedName, value) in object.all {
+        for (quotedName, value) in members {
             let name = String((jsonString(quotedName) ?? "").unicodeScalars.prefix(Self.quotedCharacters))
             switch self {
             case .only(let known) where known.contains(name), .atLeast(let known) where known.contains(name):
@@ -41,7 +41,8 @@ enum BodyMembers {
 
     /// Checks the body of a route that reads none. A body that is no JSON object asks for nothing.
     func check(unread body: [UInt8]) throws(Failure) {
-        if (try? JSONObject.validate(body[...])) != nil { _ = try check(JSONMembers(body[...])) }
+        guard !body.isEmpty, (try? JSONObject.validate(body[...])) != nil else { return }
+        _ = try check(JSONMembers(body[...]).all)
     }
 
     private static func asksForGuarantee(_ name: String, _ value: ArraySlice<UInt8>) -> Bool {

@@ -16,7 +16,7 @@ extension Decodable {
         } catch {
             throw .badJSON(error)
         }
-        _ = try members.check(JSONMembers(object[...]))
+        _ = try members.check(JSONMembers(object[...]).all)
         guard let command = try? JSONDecoder().decode(Self.self, from: Data(object)) else {
             throw .missingInBody(required)
         }

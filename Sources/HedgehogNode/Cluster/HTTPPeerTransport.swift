@@ -149,9 +149,9 @@ final class HTTPPeerTransport: PeerTransport {
     }
 
     /// Requests the metrics, status, hints or traces of a peer for a client. `authorization` is the header line with
-    /// which the client has shown its token; nil if it has shown none.
+    /// which the client has shown its token; nil if it has shown none. `trial` takes the place of `certificates`.
     func get(
-        _ target: String, from peer: String, authorization: String?,
+        _ target: String, from peer: String, authorization: String?, trial: ClientCertificates? = nil,
         completion: @escaping (Result<ClientResponse, PeerFailure>) -> Void
     ) {
         guard let endpoint = try? Endpoint(peer), endpoint.isDialable else {
@@ -161,7 +161,9 @@ final class HTTPPeerTransport: PeerTransport {
             switch result {
             case .success(let address):
                 var request = ClientRequest(.get, url: "http://\(address)\(target)")
-                if let certificates { encrypt(&request, with: certificates, to: peer, at: "\(address)", target) }
+                if let certificates = trial ?? certificates {
+                    encrypt(&request, with: certificates, to: peer, at: "\(address)", target)
+                }
                 request.headerLines = authorization.map { [$0] } ?? []
                 request.timeoutMilliseconds = TransportLimits.viewMilliseconds
                 request.connectTimeoutMilliseconds = TransportLimits.connectMilliseconds

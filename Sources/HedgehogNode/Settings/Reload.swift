@@ -1,5 +1,7 @@
 internal import Authentication
 internal import Cluster
+internal import HTTPClient
+internal import Reactor
 internal import TLS
 
 /// Compares the settings that a running node has read again with those in force.
@@ -12,8 +14,7 @@ struct Reload {
     let started: NodeConfiguration
     let current: NodeConfiguration
     let new: NodeConfiguration
-    /// The states of the other members.
-    let peers: [MemberState]
+    let peers: [MemberStatus]
 
     /// The reason why the new settings would cut the node off from its clients or peers; nil if they can be applied.
     var refusal: String? {
@@ -26,18 +27,34 @@ struct Reload {
         }
         // A node whose certificate is refused already loses nothing by another one.
         guard old.problem(for: started.nodeID, hasPeers: !peers.isEmpty) == nil else { return nil }
-        return tls.problem(for: started.nodeID, hasPeers: !peers.isEmpty) ?? authorityRefusal(from: old, to: tls)
+        return tls.problem(for: started.nodeID, hasPeers: !peers.isEmpty) ?? lostName(from: old, to: tls)
     }
 
-    /// Peers that answer work with the old certificate and authorities, so the new ones must fit those.
-    private func authorityRefusal(from old: TLSSettings, to tls: TLSSettings) -> String? {
-        let name = started.nodeID.description
-        guard peers.contains(.alive), started.tls?.messageCertificates != nil,
-            let reason = old.credentials.refusal(of: tls.credentials, as: name)
-                ?? tls.credentials.refusal(of: old.credentials, as: name)
-        else { return nil }
-        return "the certificate and its authority change at once, which other nodes refuse (\(reason)); add the new "
-            + "authority to --tls-peer-ca-file of all nodes, then replace the certificates, then remove the old one"
+    private func lostName(from old: TLSSettings, to tls: TLSSettings) -> String? {
+        let address = started.advertise?.description ?? started.bind[0].description
+        let host = address.prefix(upTo: address.lastIndex(of: ":") ?? address.endIndex).filter { !"[]".contains($0) }
+        guard old.credentials.names(host), !tls.credentials.names(host) else { return nil }
+        return "the new certificate lacks the name \(host), at which clients reach this node; a restart accepts it"
+    }
+
+    /// Connects to each live peer with the new certificates, because only a peer knows whom it trusts. `completion`
+    /// receives a refusal if that fails where the old ones work, and otherwise nil.
+    func tryPeers(over transport: HTTPPeerTransport, from index: Int = 0, completion: @escaping (String?) -> Void) {
+        guard transport.certificates != nil, let trial = new.tls?.messageCertificates,
+            trial != transport.certificates,
+            let next = peers[index...].firstIndex(where: { $0.state == .alive }), let address = peers[next].address
+        else { return completion(nil) }
+        let proceed = { tryPeers(over: transport, from: next + 1, completion: completion) }
+        transport.get("/livez", from: address, authorization: nil, trial: trial) { result in
+            guard case .failure(let failure) = result else { return proceed() }
+            transport.get("/livez", from: address, authorization: nil) { control in
+                guard case .success = control else { return proceed() }
+                completion(
+                    "\(peers[next].nodeID) cannot be reached with the new certificates (\(failure)); add a new "
+                        + "authority to --tls-peer-ca-file of all nodes, then replace the certificates, then remove "
+                        + "the old authority")
+            }
+        }
     }
 
     /// The changed settings that a running node cannot apply.

@@ -41,7 +41,11 @@ enum SettingName {
     /// Whether an unknown variable is a near miss of a setting for access or TLS.
     static func resemblesProtection(_ name: String) -> Bool {
         let nearest = nearest(to: name, among: .environment)
-        return protections.contains { $0.environmentName == nearest }
+        let words = Set(name.uppercased().split(separator: "_").dropFirst())
+        let topics: Set<Substring> = ["AUTH", "TOKEN", "TOKENS", "SECRET", "TLS", "SSL", "CERT", "CERTIFICATE"]
+        let isOfTopic = !words.isDisjoint(with: topics) && words.count > 1
+            && words.isSubset(of: topics.union(["CLUSTER", "PEER", "CA", "KEY", "FILE", "PATH", "ENABLED"]))
+        return isOfTopic || protections.contains { $0.environmentName == nearest }
     }
 
     /// Returns advice about a misspelled setting: the most similar valid name, or where all names are listed.

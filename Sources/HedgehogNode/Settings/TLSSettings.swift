@@ -34,7 +34,7 @@ package struct TLSSettings: Sendable {
     func problem(for nodeID: NodeID, hasPeers: Bool) -> String? {
         let subject = "the certificate of --tls-certificate-file"
         if let problem = credentials.timeProblem { return "\(subject) \(problem), so clients and nodes refuse it" }
-        guard hasPeers, let reason = credentials.refusal(of: credentials, as: "\(nodeID)") else { return nil }
+        guard hasPeers, let reason = credentials.refusal(as: "\(nodeID)") else { return nil }
         return "other nodes refuse \(subject) (\(reason)); it needs the name \(nodeID), the usages serverAuth and "
             + "clientAuth, and an authority of --tls-peer-ca-file"
     }
