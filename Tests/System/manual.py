@@ -28,9 +28,7 @@ from harness.http_client import Connection, ask_once
 from harness.node import BINARY, ROOT, free_port
 
 PAGES = ("README.md", "docs/guide/*.md", "docs/operations/*.md", "docs/alerts.md")
-# The commands of this page need several clusters, which `make backup` has.
-PARSED_PAGES = {"backup.md"}
-PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "secure-cluster.md", *PARSED_PAGES}
+PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "secure-cluster.md"}
 CLUSTER_TARGETS = "run-cluster|stop-cluster|reset-cluster|kill|start|pause|resume|status|seed|add-node|remove-node"
 ONLY_PARSED = re.compile(
     rf"^(apt|editor|systemctl|docker|kubectl) |\bmake (?!({CLUSTER_TARGETS})\b)|example\.com|0\.0\.0\.0| \.\.\.$"
@@ -194,7 +192,7 @@ class Page:
 
     def follow_block(self, block):
         for command, expected in examples_of(block):
-            if self.path.name in PARSED_PAGES or ONLY_PARSED.search(command):
+            if ONLY_PARSED.search(command):
                 self.parse(command)
             elif self.execute(command, expected) and command.startswith("make run-cluster"):
                 self.terminal.wait_for_conditional_writes()
