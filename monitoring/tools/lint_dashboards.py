@@ -23,9 +23,11 @@ import yaml
 
 from dashboard_queries import ROOT, boards, catalogue, filled, matchers_of, name_of, panels, rules, selectors
 from grafana_rules import GrafanaRules
+from panel_rules import panel_faults
 from prometheus_config import MONITORING, committed
+from service_rules import service_faults
 
-UNITS = {"none", "short", "s", "bytes", "Bps", "ops", "reqps", "cps", "percentunit"}
+UNITS = {"none", "short", "s", "bytes", "Bps", "ops", "reqps", "cps", "percentunit", "string"}
 RATES = {"rate", "irate", "increase", "resets", "changes"}
 RANGES = {"$__rate_interval", "$__range"}
 # The largest number of panels that a dashboard may have outside of folded rows. While a dashboard is open, Grafana runs
@@ -276,6 +278,8 @@ def main():
     dashboards, alerts = Dashboards(faults, families, recorded), Alerts(faults, families, recorded)
     dashboards.check()
     GrafanaRules(faults).check()
+    for fault in (*panel_faults(), *service_faults()):
+        faults.add(*fault)
     alerts.check()
     for family in sorted(set(families) - dashboards.used):
         faults.add("shown", family, "is on no dashboard")

@@ -5,6 +5,7 @@ import math
 import re
 import time
 
+from panel_display import colors_by_threshold, empty_cell, ignores_mappings
 from value_format import written
 
 PALETTE = ["#73BF69", "#F2CC0C", "#8AB8FF", "#FF780A", "#F2495C", "#5794F2", "#B877D9", "#CA95E5", "#96D98D", "#FFB357",
@@ -127,8 +128,8 @@ def paths(points, frame, gap_seconds):
     return runs
 
 
-def no_value(width, height):
-    return f'<div class="nothing" style="height:{height}px">No data</div>'
+def no_value(width, height, text="No data"):
+    return f'<div class="nothing" style="height:{height}px">{escaped(text)}</div>'
 
 
 def stacked(lines, times):
@@ -306,6 +307,8 @@ def states(panel, answers, width, height, period, marks):
                     f'{escaped(line.name)}</text>')
         for begin, end, value in merged(line.points, 3.5 * period_step(period)):
             word, color = mapped(panel, value) or (f"{value:g}", "#8e8e8e")
+            if ignores_mappings(panel):
+                word, color = "", threshold_color(panel, value)
             wide = max(1.0, frame.x(end) - frame.x(begin))
             content += (f'<rect x="{frame.x(begin):.1f}" y="{y + tall * 0.12:.1f}" width="{wide:.1f}" '
                         f'height="{tall * 0.76:.1f}" fill="{color}" fill-opacity="0.7"/>')
@@ -343,14 +346,14 @@ def rows_of(panel, answers, width, height, period, marks):
     found = [series for _, every in answers for series in every]
     found.sort(key=lambda series: (SEVERITIES.get(series.labels.get("severity"), 0), sorted(series.labels.items())))
     if not found:
-        return no_value(width, height)
+        return no_value(width, height, panel["fieldConfig"]["defaults"].get("noValue", "No data"))
     head = "".join(f"<th>{escaped(title)}</th>" for title in columns.values())
     limit = max(1, int((height - 26) // 25))
     body = ""
     for series in found[:limit]:
         cells = []
         for name in columns:
-            text = f"{series.last:g}" if name == "Value" else series.labels.get(name, "")
+            text = f"{series.last:g}" if name == "Value" else series.labels.get(name, empty_cell(panel, columns[name]))
             tone = {"firing": "red", "pending": "yellow", "critical": "red", "warning": "orange"}.get(text, "text")
             cells.append(f'<td style="color:{NAMED[tone]}">{escaped(text)}</td>')
         body += f"<tr>{''.join(cells)}</tr>"
@@ -363,12 +366,12 @@ def gauges(panel, answers, width, height, period, marks):
     if not lines:
         return no_value(width, height)
     unit = panel["fieldConfig"]["defaults"]["unit"]
-    highest = max(line.points[-1][1] for line in lines) or 1
+    highest = panel["fieldConfig"]["defaults"].get("max") or max(line.points[-1][1] for line in lines) or 1
     tall = min(34.0, (height - 6) / len(lines))
     content = ""
     for index, line in enumerate(lines):
         value, y = line.points[-1][1], 4 + index * tall
-        color = threshold_color(panel, value)
+        color = threshold_color(panel, value) if colors_by_threshold(panel) else line.color
         wide = (width - 260) * max(0.0, value) / highest
         content += (f'<text x="150" y="{y + tall / 2 + 4:.1f}" class="tick" text-anchor="end">'
                     f'{escaped(line.name)}</text>'
@@ -387,6 +390,8 @@ def graph(panel, answers, width, height, period, marks):
              for _, found in answers for series in found if "source" in series.labels]
     if not nodes:
         return no_value(width, height)
+    if missing := {end for source, target, _ in edges for end in (source, target)} - set(nodes):
+        return no_value(width, height, f"Error: edges refer to missing nodes: {', '.join(sorted(missing))}")
     radius, size = min(width, height) * 0.33, 44
     places = {name: (width / 2 + radius * math.sin(2 * math.pi * index / len(nodes)),
                      height / 2 + 12 - radius * math.cos(2 * math.pi * index / len(nodes)))
@@ -395,8 +400,7 @@ def graph(panel, answers, width, height, period, marks):
                'orient="auto"><path d="M0 0L8 4L0 8z" fill="#9fa7b3"/></marker></defs>')
     busiest = max((value for *_, value in edges), default=1) or 1
     for source, target, value in edges:
-        if source in places and target in places:
-            content += arrow(places[source], places[target], size, value, busiest)
+        content += arrow(places[source], places[target], size, value, busiest)
     for name, (x, y) in places.items():
         content += (f'<circle cx="{x:.1f}" cy="{y:.1f}" r="{size}" fill="#181b1f" stroke="#73BF69" stroke-width="4"/>'
                     f'<text x="{x:.1f}" y="{y - 2:.1f}" class="node">{written(nodes[name], "reqps")}</text>'

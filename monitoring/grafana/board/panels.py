@@ -88,7 +88,10 @@ def series(title, description, unit, targets, stack=False, limit=None, **more):
 
 
 def stat(title, description, unit, text, thresholds, graph=True, **more):
-    """The last value as a large number, coloured by `thresholds`; `graph` draws its history behind it."""
+    """The last value as a large number, coloured by `thresholds`; `graph` draws its history behind it.
+
+    With `graph`, the last value of a series that has ended stays on the panel. Without, the panel shows "No data".
+    """
     options = {
         "reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False},
         "colorMode": "value",
@@ -99,7 +102,7 @@ def stat(title, description, unit, text, thresholds, graph=True, **more):
         "wideLayout": True,
     }
     more["color"] = {"mode": "thresholds"}
-    return panel("stat", title, description, Target(text), unit, thresholds, options, **more)
+    return panel("stat", title, description, Target(text, instant=not graph), unit, thresholds, options, **more)
 
 
 def heatmap(title, description, family, matchers="{@}"):
@@ -129,17 +132,9 @@ def heatmap(title, description, family, matchers="{@}"):
 
 def timeline(title, description, target, words):
     """States over time; `words` lists (value, word, colour)."""
-    options = {
-        "mergeValues": True,
-        "showValue": "auto",
-        "rowHeight": 0.8,
-        "alignValue": "left",
-        "legend": {"displayMode": "list", "placement": "bottom", "showLegend": True},
-        "tooltip": {"mode": "single", "sort": "none"},
-    }
-    custom, color = {"fillOpacity": 75, "lineWidth": 0}, {"mode": "thresholds"}
-    more = {"mappings": value_words(words), "color": color}
-    return panel("state-timeline", title, description, target, options=options, custom=custom, **more)
+    # With threshold colours, Grafana replaces the values by their thresholds and ignores the mappings.
+    color = {"mode": "fixed", "fixedColor": GRAY}
+    return panel("state-timeline", title, description, target, mappings=value_words(words), color=color)
 
 
 def table(title, description, text, columns, overrides=(), **more):
@@ -154,10 +149,11 @@ def table(title, description, text, columns, overrides=(), **more):
         },
     }
     target = Target(text, instant=True, format="table")
-    options = {"showHeader": True, "cellHeight": "sm", "footer": {"show": False}, "sortBy": []}
-    custom = {"align": "auto", "filterable": False}
     more.update(transformations=[organize], overrides=list(overrides))
-    return panel("table", title, description, target, options=options, custom=custom, **more)
+    if "noValue" in more:
+        # Grafana shows the text for an empty table in each empty cell too, unless the column has its own.
+        more["overrides"] += [column(heading, noValue="-") for heading in columns.values()]
+    return panel("table", title, description, target, "string", **more)
 
 
 def column(heading, **properties):
@@ -169,19 +165,10 @@ def column(heading, **properties):
 
 
 def bars(title, description, unit, target, thresholds):
-    """One horizontal bar for each series, with its last value."""
-    options = {
-        "displayMode": "gradient",
-        "orientation": "horizontal",
-        "showUnfilled": True,
-        "valueMode": "color",
-        "minVizWidth": 8,
-        "minVizHeight": 14,
-        "namePlacement": "auto",
-        "sizing": "auto",
-        "reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False},
-    }
-    return panel("bargauge", title, description, target, unit, thresholds, options, min=0)
+    """One horizontal bar for each series, with its current value."""
+    current = Target(target.text, target.legend, instant=True)
+    more = {"min": 0, "max": 1 if unit == "percentunit" else None, "color": {"mode": "thresholds"}}
+    return panel("bargauge", title, description, current, unit, thresholds, {"orientation": "horizontal"}, **more)
 
 
 def node_graph(title, description, nodes, edges):
@@ -197,7 +184,7 @@ def node_graph(title, description, nodes, edges):
         Target(nodes, instant=True, format="table", ref="nodes"),
         Target(edges, instant=True, format="table", ref="edges"),
     ]
-    options = {"nodes": {"mainStatUnit": "reqps"}, "edges": {"mainStatUnit": "reqps"}}
+    options = {"nodes": {"mainStatUnit": "req/s"}, "edges": {"mainStatUnit": "req/s"}}
     return panel("nodeGraph", title, description, targets, "reqps", options=options, transformations=[calculate])
 
 

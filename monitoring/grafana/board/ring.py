@@ -1,5 +1,7 @@
 """Which nodes and links work? Traffic between nodes, and the liveness of each as the others and Prometheus see it."""
 
+from functools import partial
+
 from board.dashboard import Board, variables
 from board.panels import (
     BLUE,
@@ -34,7 +36,12 @@ def renamed(text, *pairs):
 
 def whole_ring(board):
     board.row("All nodes", leads_to="node")
-    nodes = renamed(f"sum by (node_id) ({REQUESTS})", ("node_id", "id"), ("node_id", "title"))
+    # Grafana cannot draw a graph in which an arrow lacks a circle. A dead node is still a target, but has no metrics.
+    clients, sources, targets = (
+        renamed(f"sum by ({label}) ({text})", (label, "id"), (label, "title"))
+        for label, text in (("node_id", REQUESTS), ("node_id", f"0 * {SENDS}"), ("target_node", f"0 * {SENDS}"))
+    )
+    nodes = f"sum by (id, title) ({clients} or {sources} or {targets})"
     edges = renamed(f"sum by (node_id, target_node) ({SENDS})", ("node_id", "source"), ("target_node", "target"))
     board.add(
         12,
@@ -96,17 +103,18 @@ def whole_ring(board):
 
 def one_view(board):
     board.row("As seen by $node", leads_to="node")
+    current = partial(stat, graph=False)
     board.add(
         4,
         5,
-        stat(
+        current(
             "Members alive",
             "Members that this node considers alive, including itself.",
             "none",
             'sum(hedgehog_cluster_members{@,state="alive"})',
             steps(BLUE),
         ),
-        stat(
+        current(
             "Readiness",
             "Whether /readyz of this node returns 200.",
             "none",
@@ -114,7 +122,7 @@ def one_view(board):
             steps(RED, (1, GREEN)),
             mappings=value_words([(0, "not ready", RED), (1, "ready", GREEN)]),
         ),
-        stat(
+        current(
             "Fully replicated partitions",
             "Share of the partitions whose replicas are all alive.",
             "percentunit",
@@ -122,15 +130,15 @@ def one_view(board):
             steps(RED, (0.5, ORANGE), (1, GREEN)),
             decimals=0,
         ),
-        stat(
+        current(
             "Largest clock offset",
             "Largest difference between the wall clock of a node and cluster time, the median of all clocks.",
             "s",
             "max(abs(hedgehog_clock_ahead_seconds{@}))",
             steps(GREEN, (0.1, YELLOW), (0.25, RED)),
         ),
-        stat("Tables", "Tables in the catalog of this node.", "none", "max(hedgehog_tables{@})", steps(BLUE)),
-        stat(
+        current("Tables", "Tables in the catalog of this node.", "none", "max(hedgehog_tables{@})", steps(BLUE)),
+        current(
             "Running operations",
             "Operations that this node coordinates and has not answered yet.",
             "short",
