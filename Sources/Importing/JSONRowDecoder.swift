@@ -56,7 +56,9 @@ struct JSONRowDecoder {
             key = value(of: field, in: item)
         }
         guard let key else {
-            let names = JSONMembers(item).first(ImportLimits.quotedNames + 1).compactMap { jsonStringContent($0.quotedName) }
+            let names = JSONMembers(item).first(ImportLimits.quotedNames + 1).compactMap {
+                jsonStringContent($0.quotedName)
+            }
             throw RowRefusal("it has no field \(quoted(field.utf8)) for --key; its fields: \(quoted(names: names))")
         }
         guard let bytes = Self.key(key) else {

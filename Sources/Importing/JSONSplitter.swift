@@ -24,11 +24,15 @@ final class JSONSplitter {
     /// The number of blanks with which the current line begins.
     private var indentation: Int = 0
     /// Whether CR alone ends the lines of this file. In other files it is white space, which an exported item may have.
-    private var endsLinesWithReturn: Bool = false
+    private var endsLinesWithReturn: Bool
 
     init(_ input: TextInput, _ options: ImportOptions) {
         self.input = input
         self.options = options
+        let sample = input.sample()
+        endsLinesWithReturn =
+            !sample.contains(.lineFeed)
+            && zip(sample, sample.dropFirst()).contains { $0 == .carriageReturn && $1 == .openBrace }
         readIndentation()
     }
 
@@ -153,7 +157,8 @@ extension JSONSplitter {
         while list != .bare, !input.take(.closeBrace) {
             let name = try readValue(endedBy: [.colon])
             guard JSONList.mayFollowList(name.bytes[...]), input.take(.colon) else {
-                throw InputError("line \(name.line): more follows the list of rows; if all is one row, give --format jsonl")
+                throw InputError(
+                    "line \(name.line): more follows the list of rows; if all is one row, give --format jsonl")
             }
             skipSpace()
             let value = try readValue(endedBy: [.comma, .closeBrace])

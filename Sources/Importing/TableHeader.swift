@@ -34,10 +34,13 @@ struct TableHeader {
     private static func firstRecords(
         of sample: ArraySlice<UInt8>, _ delimiter: UInt8, _ options: ImportOptions
     ) throws(InputError) -> [CSVSplitter.Record] {
-        let splitter = CSVSplitter(input: TextInput(sample), delimiter: delimiter, maximumRowBytes: .max, hasQuoting: options.hasQuoting)
+        let splitter = CSVSplitter(
+            input: TextInput(sample), delimiter: delimiter, maximumRowBytes: .max, hasQuoting: options.hasQuoting)
         var records: [CSVSplitter.Record] = []
         while records.count <= ImportLimits.titleRows, let record = try splitter.next() {
-            if options.headerLine == nil || options.headerLine == record.place.lines.lowerBound { records.append(record) }
+            if options.headerLine == nil || options.headerLine == record.place.lines.lowerBound {
+                records.append(record)
+            }
         }
         return records
     }

@@ -23,7 +23,8 @@ final class TableReader {
         let isEmpty = sample.count < ImportLimits.sampleBytes && sample.allSatisfy(\.isFiller)
         let header = isEmpty ? nil : try TableHeader.find(in: sample, keyColumn: keyColumn, options)
         splitter = CSVSplitter(
-            input: input, delimiter: header?.delimiter ?? .comma, maximumRowBytes: options.maximumRowBytes, hasQuoting: options.hasQuoting)
+            input: input, delimiter: header?.delimiter ?? .comma, maximumRowBytes: options.maximumRowBytes,
+            hasQuoting: options.hasQuoting)
         guard let header else { return }
         let line = header.record.place.lines.lowerBound
         if !header.titles.isEmpty { input.notes = ["line \(line) is the header; the text above it is not imported"] }

@@ -38,7 +38,7 @@ private func increment(
     @Test("A change that is not possible is refused with its reason", arguments: [
         ("/f", 1, .notAnInteger), ("/t", 1, .notAnInteger), ("/a", 1, .notAnInteger), ("", 1, .notAnInteger),
         ("/big", -1, .notAnInteger), ("/n", .max, .overflow), ("/a/1/~0", .min, .overflow),
-        ("/x/y", 1, .notFound), ("/a/2", 1, .notFound), ("/a/-", 1, .notFound), ("/a/00", 1, .notFound),
+        ("/a/2/y", 1, .notFound), ("/a/2", 1, .notFound), ("/a/-", 1, .notFound), ("/a/00", 1, .notFound),
         ("/n/x", 1, .notFound), ("/a/99999999999999999999", 1, .notFound),
     ] as [(String, Int64, JSONEditError)])
     func refusals(pointer: String, step: Int64, error: JSONEditError) {

@@ -270,7 +270,7 @@ import Testing
             412 precondition_failed
             {"error":"the members are not changed: the plan is for epoch 7, but the cluster is at epoch 1; make a new \#
             plan"}
-            PUT /api/v1/cluster/changes/current {"pause":true}
+            PUT /api/v1/cluster/changes/current {}
             400 invalid_body
             {"error":"the body has no \"paused\" that is true or false, or \"copy_rate\" that is a text such as \#
             \"64MiB\""}

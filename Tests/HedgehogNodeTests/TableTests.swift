@@ -18,7 +18,7 @@ import Testing
             {"error":"table \"users\" already exists"}
             POST /api/v1/tables/ {"other":[1e308,{}],"name":"A-z_0.9"}
             201
-            {"name":"A-z_0.9","message":"table created"}
+            {"name":"A-z_0.9","message":"table created","warnings":["the member \"other\" is ignored"]}
             POST /api/v1/tables {"name":"\u0041-z_0.9"}
             409 table_exists
             {"error":"table \"A-z_0.9\" already exists"}

@@ -51,10 +51,10 @@ import Testing
 
     @Test("Text that is not UTF-8 is refused until its encoding is named")
     func encoding() {
-        let bytes = Array("id\n".utf8) + [0xE9, 0x80, 0x9F]
+        let bytes = Array("id\n".utf8) + [0x80, 0x9F, 0xE9]
         #expect(ReadFile(bytes).reasons.contains("--encoding"))
         var options = ImportOptions(keyField: "id")
         options.encoding = .windows1252
-        #expect(ReadFile(bytes, options).rows == [#"é€Ÿ={"id":"é€Ÿ"}"#])
+        #expect(ReadFile(bytes, options).rows == [#"€Ÿé={"id":"€Ÿé"}"#])
     }
 }
