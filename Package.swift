@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 // Floors, lowest first; a target depends only on lower ones. docs/internals/architecture.md says what each is for.
@@ -87,7 +87,8 @@ let package = Package(
         systemLibrary("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev", brew: "zlib"),
         systemLibrary("CCrypto", pkgConfig: "libcrypto", apt: "libssl-dev", brew: "openssl@3"),
         systemLibrary("CSSL", pkgConfig: "libssl", apt: "libssl-dev", brew: "openssl@3"),
-        .target(name: "CRapidJSON"),
+        systemLibrary("CRapidJSONHeaders", pkgConfig: "RapidJSON", apt: "rapidjson-dev", brew: "rapidjson"),
+        .target(name: "CRapidJSON", dependencies: ["CRapidJSONHeaders"]),
         .target(name: "CTableFile", dependencies: ["CRocksDB"]),
         .target(name: "CMemtable", dependencies: ["CRocksDB"]),
         .target(name: "CBuild", cSettings: revision),
@@ -190,5 +191,15 @@ let package = Package(
             name: "SimulationTests", dependencies: ["Cluster", "Simulation"], swiftSettings: compositionSettings),
     ] + fuzzers,
     swiftLanguageModes: [.v6],
-    cxxLanguageStandard: .cxx17
+    cxxLanguageStandard: .cxx20
 )
+
+// `make test-rocksdb` sets ONLY_TESTS to the name of one target, so that only it and what it needs are compiled.
+if let name = Context.environment["ONLY_TESTS"] {
+    var needed: Set<String> = [name]
+    for target in package.targets.reversed() where needed.contains(target.name) {
+        for case .byNameItem(let dependency, _) in target.dependencies { needed.insert(dependency) }
+    }
+    package.targets.removeAll { !needed.contains($0.name) }
+    package.products = []
+}

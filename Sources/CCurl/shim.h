@@ -23,6 +23,33 @@ static inline CURLcode hedgehog_curl_set_bytes(CURL *easy, CURLoption option, co
     return curl_easy_setopt(easy, option, &blob);
 }
 
+static inline CURLcode hedgehog_curl_allow_only_http(CURL *easy) {
+#if CURL_AT_LEAST_VERSION(7, 85, 0)
+    return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+#else
+    return curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+#endif
+}
+
+/// When a request ends while its host name is being resolved, the resolver's thread is left to end by itself. Waiting
+/// for it would block the loop, as it can before curl 7.87.
+static inline CURLcode hedgehog_curl_leave_resolver(CURL *easy) {
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+    return curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+#else
+    return CURLE_OK;
+#endif
+}
+
+/// Before 7.87, curl has no such cache.
+static inline CURLcode hedgehog_curl_cache_no_authorities(CURL *easy) {
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+    return curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
+#else
+    return CURLE_OK;
+#endif
+}
+
 static inline const char *hedgehog_curl_version(void) {
     return curl_version_info(CURLVERSION_NOW)->version;
 }

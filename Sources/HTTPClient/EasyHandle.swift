@@ -59,11 +59,9 @@ final class EasyHandle {
 
     private func configureConnection(_ curl: CurlLoop) {
         set(CURLOPT_NOSIGNAL, 1)
-        // When a request ends while its host name is being resolved, the resolver's thread is left to end by itself.
-        // Waiting for it would block the loop.
-        set(CURLOPT_QUICK_EXIT, 1)
         set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1)
-        set(CURLOPT_PROTOCOLS_STR, "http,https")
+        check(hedgehog_curl_allow_only_http(raw))
+        check(hedgehog_curl_leave_resolver(raw))
         // No proxy is used, whatever the environment says: an error of the proxy would be mistaken for one of the
         // called server.
         set(CURLOPT_PROXY, "")
@@ -82,7 +80,7 @@ final class EasyHandle {
         // system's folder, and it would cache the given ones for a day and so miss that their file was replaced.
         if certificates.authorities != nil {
             set(CURLOPT_CAPATH, UnsafeRawPointer?.none)
-            set(CURLOPT_CA_CACHE_TIMEOUT, 0)
+            check(hedgehog_curl_cache_no_authorities(raw))
         }
         set(certificates.authorities, file: CURLOPT_CAINFO, bytes: CURLOPT_CAINFO_BLOB)
         set(certificates.own, file: CURLOPT_SSLCERT, bytes: CURLOPT_SSLCERT_BLOB)

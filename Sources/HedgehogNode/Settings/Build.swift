@@ -10,9 +10,7 @@ package enum Build {
 
     #if compiler(>=6.4)
     static let swiftVersion = "6.4 or later"
-    #elseif compiler(>=6.3)
-    static let swiftVersion = "6.3"
     #else
-    static let swiftVersion = "6.2"
+    static let swiftVersion = "6.3"
     #endif
 }

@@ -74,6 +74,8 @@ final class FamilyOptions {
         table = rocksdb_block_based_options_create()
         rocksdb_options_set_write_buffer_size(pointer, sizes.writeBufferBytes(family))
         rocksdb_options_set_target_file_size_base(pointer, sizes.tableFileBytes)
+        // The sizes of the levels are those given here, whatever the default of this version of RocksDB is.
+        rocksdb_options_set_level_compaction_dynamic_level_bytes(pointer, 0)
         rocksdb_options_set_max_bytes_for_level_base(pointer, sizes.levelBytes)
         rocksdb_options_set_max_bytes_for_level_multiplier(pointer, sizes.levelGrowth)
         rocksdb_options_set_max_compaction_bytes(pointer, sizes.compactionBytes)
