@@ -1,16 +1,18 @@
+internal import Base
 internal import Cluster
 
 /// The rights of a client, in ascending order: each role includes the rights of the roles before it.
 package enum Role: String, CaseIterable, Comparable, Sendable {
-    case read, write, admin
+    case metrics, read, write, admin
 
     package static func < (left: Role, right: Role) -> Bool { left.rank < right.rank }
 
     private var rank: Int {
         switch self {
-        case .read: 0
-        case .write: 1
-        case .admin: 2
+        case .metrics: 0
+        case .read: 1
+        case .write: 2
+        case .admin: 3
         }
     }
 }
@@ -40,7 +42,7 @@ package final class AccessToken: Sendable {
             throw CredentialError("there are \(words.count) words; \(Self.format) is allowed")
         }
         guard let role = Role(rawValue: String(words[1])) else {
-            throw CredentialError("\"\(words[1])\" is not a role; read, write or admin is allowed")
+            throw CredentialError("\"\(words[1])\" is not a role; metrics, read, write or admin is allowed")
         }
         guard let digest = Digest(hex: Array(words[2].utf8)[...]) else {
             throw CredentialError(
@@ -58,6 +60,18 @@ package final class AccessToken: Sendable {
                 "\"\(name)\" is not a name; 1 to \(Self.maximumNameBytes) letters, digits and . _ @ - are allowed")
         }
         self.init(name: name, role: role, tablePrefix: prefix.map { Array($0.utf8) }, digest: digest)
+    }
+
+    /// Returns a new random token or cluster secret: 256 bits as hexadecimal digits.
+    package static func randomText() -> String { (0..<4).map { _ in UInt64.random(in: 0 ... .max).hex }.joined() }
+
+    /// Makes a client with a new token.
+    package static func make(
+        name: String, role: Role, tablePrefix: [UInt8]? = nil
+    ) -> (client: AccessToken, token: String) {
+        let token = "hdb_" + randomText()
+        let digest = Digest(of: Array(token.utf8)[...])
+        return (AccessToken(name: name, role: role, tablePrefix: tablePrefix, digest: digest), token)
     }
 
     package static func isName(_ text: String) -> Bool {

@@ -86,7 +86,9 @@ package final class Node {
         let began = EventLoop.monotonicNanoseconds()
         var configuration = configuration
         do {
-            logFile = try configuration.logFile.map { try LogFile(path: $0) }
+            logFile = try configuration.logFile.map {
+                try LogFile(path: $0, maximumBytes: configuration.logMaximumBytes)
+            }
             (store, partitions, configuration.nodeID) = try Store.open(configuration) { committed.signal() }
         } catch {
             loop.close()
@@ -99,7 +101,7 @@ package final class Node {
         self.configuration = configuration
         metrics = NodeMetrics(configuration)
         do {
-            log = try NodeLog(configuration, descriptor: logFile?.descriptor ?? logDescriptor)
+            log = try NodeLog(configuration, descriptor: logFile?.descriptor ?? logDescriptor, file: logFile)
         } catch {
             store.close()
             loop.close()

@@ -27,7 +27,7 @@ final class BackupRun {
 
     /// Backs up the tables `names`, or all if there are none. A backup that fails leaves no folder.
     func run(tables names: [String], allowsPartial: Bool) throws -> BackupManifest {
-        try makeFolder()
+        try makePrivateFolder(folder)
         defer { progress.end() }
         Interruption.watch()
         do {
@@ -67,12 +67,6 @@ final class BackupRun {
     /// lowered to 1, the other replicas remove their rows, and the backup succeeds without one node.]
     static func requireSamePlacement(_ before: ClusterStatus, _ after: ClusterStatus) throws(ControlFailure) {
         guard before.epoch == after.epoch, before.change?.phase != "rescue" else { throw .backupDuringChange }
-    }
-
-    private func makeFolder() throws(ControlFailure) {
-        guard mkdir(folder, 0o700) != 0 else { return }
-        let reason = errno == EEXIST ? "it exists; name a new folder" : String(cString: strerror(errno))
-        throw .unwritableFile(folder, reason: reason)
     }
 
     /// Returns the tables `names`, or all if there are none. Throws if the cluster lacks one of them.

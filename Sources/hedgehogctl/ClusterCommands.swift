@@ -41,9 +41,10 @@ struct ClusterStatusCommand: ShowingCommand {
         commandName: "cluster-status", abstract: "Show the cluster's settings, members and repair state.")
 
     @OptionGroup var watching: WatchOptions
+    @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .clusterStatus }
+    func call() throws -> Call { Call.clusterStatus.signed(with: try admin.secret()) }
 
     func run() throws { try watching.run { try show() } }
 }

@@ -19,11 +19,12 @@ struct TokenCommand: ParsableCommand {
               kill -HUP PID-OF-THE-NODE
               hedgehogctl --token-file shop.token list-tables
 
-            Roles: read; write, which also changes items and tables; admin, which also gives commands to nodes.
+            Roles: metrics, for Prometheus; read, which also reads items; write, which also changes items and tables; \
+            admin, which also gives commands to nodes.
             """)
 
     @Argument(help: "The name of the client, for logs and traces.") var name: String
-    @Argument(help: "read, write or admin.") var role: Role
+    @Argument(help: "metrics, read, write or admin.") var role: Role
     @Argument(help: "The new file for the token.") var file: String
     @Option(help: "Only tables whose names begin with this may be used.") var tables: String?
 
@@ -31,22 +32,20 @@ struct TokenCommand: ParsableCommand {
         guard AccessToken.isName(name) else {
             throw ValidationError("the name may have 1 to 64 letters, digits and . _ @ -")
         }
+        if tables != nil, role == .metrics { throw ValidationError("the role metrics has no --tables") }
         if let tables, !AccessToken.isTablePrefix(Array(tables.utf8)) {
             throw ValidationError("--tables: give the beginning of table names, with only letters, digits and . _ -")
         }
     }
 
     func run() throws {
-        var random = SystemRandomNumberGenerator()
-        let secret = (0..<4).map { _ in
-            let digits = String(random.next(), radix: 16)
-            return String(repeating: "0", count: 16 - digits.count) + digits
+        let (client, token) = AccessToken.make(name: name, role: role, tablePrefix: tables.map { Array($0.utf8) })
+        do {
+            try writePrivateFile(file, token + "\n")
+        } catch {
+            Output.complain("\(error)")
+            throw ExitCode(1)
         }
-        let token = "hdb_" + secret.joined()
-        try save(token + "\n")
-        let client = AccessToken(
-            name: name, role: role, tablePrefix: tables.map { Array($0.utf8) },
-            digest: Digest(of: Array(token.utf8)[...]))
         do {
             let output = Output()
             try output.write(client.line + "\n")
@@ -54,17 +53,6 @@ struct TokenCommand: ParsableCommand {
         } catch {
             unlink(file)
             Output.complain("no token was made: \(error)")
-            throw ExitCode(1)
-        }
-    }
-
-    private func save(_ line: String) throws {
-        let descriptor = open(file, O_WRONLY | O_CREAT | O_EXCL, 0o600)
-        let written = descriptor < 0 ? -1 : write(descriptor, line, line.utf8.count)
-        let code = errno
-        if descriptor >= 0 { close(descriptor) }
-        guard written == line.utf8.count else {
-            Output.complain("cannot write the token to \(file): \(String(cString: strerror(code)))")
             throw ExitCode(1)
         }
     }

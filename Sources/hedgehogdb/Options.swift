@@ -152,6 +152,9 @@ struct LimitOptions: ParsableArguments {
 struct LogOptions: ParsableArguments {
     @Option(help: "File for the log, which SIGHUP opens again after it was renamed (standard output).")
     var logFile: String?
+
+    @Option(help: "Most space for --log-file and its predecessor FILE.1, which the node then rotates (no limit).")
+    var logMaxSize: String?
     @Option(help: "Log format: text or json (text on a terminal, else json).") var logFormat: String?
     @Option(help: "Minimum level of logged events: debug, info, warn or error (info).") var logLevel: String?
     @Option(help: "Which requests are logged: all, errors, off or sampled:SHARE, such as sampled:0.01 (all).")
@@ -167,7 +170,8 @@ struct LogOptions: ParsableArguments {
 
     var settings: [Setting: String] {
         compact([
-            .logFile: logFile, .logFormat: logFormat, .logLevel: logLevel, .accessLog: accessLog,
+            .logFile: logFile, .logMaximumSize: logMaxSize,
+            .logFormat: logFormat, .logLevel: logLevel, .accessLog: accessLog,
             .accessLogProbes: accessLogProbes, .slow: slowMs,
             .metricsMaximumTables: metricsMaxTables,
             .tracesPerSecond: traceMaxPerSecond,

@@ -9,7 +9,7 @@ import Testing
     /// The credentials that a request can show, in the order of the columns of the table in docs/operations/access.md.
     private enum Credential: String, CaseIterable {
         case none = "no token"
-        case read, write, admin
+        case metrics, read, write, admin
         case secret = "cluster secret"
 
         var fields: [String] { Role(rawValue: rawValue).map { ["Authorization: Bearer \($0.rawValue)-token"] } ?? [] }
@@ -23,6 +23,7 @@ import Testing
 
         func admits(_ credential: Credential) -> Bool {
             let role = Role(rawValue: credential.rawValue)
+            if credential == .secret, route.servesOperatorCommands { return true }
             return switch route.requirement(method) {
             case .none: true
             case .metrics: role != nil

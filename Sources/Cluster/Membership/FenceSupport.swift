@@ -66,10 +66,11 @@ final class FenceSupport {
         return if case .permanent(let text)? = problemOfJoiningNodes { .permanent(text) } else { nil }
     }
 
-    /// A message for operators that names a joining node which has not yet reported whether it supports conditional
-    /// writes; nil if there is no such node. The membership change cannot finish without that report.
+    /// A message for operators while a joining node has not yet reported whether it supports conditional
+    /// writes; nil otherwise. The membership change cannot finish without that report.
     var missingReport: String? {
-        if case .temporary(let text)? = problemOfJoiningNodes { text } else { nil }
+        guard case .temporary? = problemOfJoiningNodes else { return nil }
+        return "the joining node has not reported yet that it knows conditional writes"
     }
 
     private var problemOfJoiningNodes: Problem? {

@@ -68,7 +68,7 @@ final class AccessControl {
         case .operator where hasSecret: return nil
         case .operator: role = .admin
         case .metrics where settings.opensMetrics: return nil
-        case .metrics: role = .read
+        case .metrics: role = .metrics
         case .role(let needed): role = needed
         }
         guard let client = context.client else {

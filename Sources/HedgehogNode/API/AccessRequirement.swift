@@ -4,7 +4,7 @@ internal import HTTP
 /// The proof of its rights that a client must show to use a route of the API, such as a token with a certain role.
 enum AccessRequirement: Equatable {
     case none
-    /// Reading the metrics requires a token with the role `read`, or no token if the node runs with `--metrics-access
+    /// Reading the metrics requires a token with any role, or no token if the node runs with `--metrics-access
     /// open`.
     case metrics
     case role(Role)

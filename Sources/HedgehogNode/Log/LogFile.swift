@@ -12,13 +12,33 @@ internal import Darwin
 final class LogFile: Sendable {
     let descriptor: Int32
     private let path: String
+    private let maximumBytes: Int?
 
-    init(path: String) throws(StartError) {
+    init(path: String, maximumBytes: Int? = nil) throws(StartError) {
+        self.maximumBytes = maximumBytes
         self.path = path
         descriptor = try Self.open(path)
     }
 
     deinit { close(descriptor) }
+
+    /// Begins a new file if `bytes` more would take this one beyond half of the limit. The old one replaces `FILE.1`.
+    /// Returns false if that fails, so that the lines are dropped and counted.
+    func makeRoom(for bytes: Int) -> Bool {
+        var own = stat()
+        guard let maximumBytes, fstat(descriptor, &own) == 0, own.st_mode & S_IFMT == S_IFREG,
+            Int(own.st_size) + bytes > maximumBytes / 2
+        else { return true }
+        guard rename(path, path + ".1") == 0 || errno == ENOENT, (try? reopen()) != nil else { return false }
+        // [Otherwise: an output that goes to the same file keeps its space for good, and takes the text of a crash.]
+        for output in [STDOUT_FILENO, STDERR_FILENO] {
+            var other = stat()
+            if fstat(output, &other) == 0, (other.st_dev, other.st_ino) == (own.st_dev, own.st_ino) {
+                dup2(descriptor, output)
+            }
+        }
+        return true
+    }
 
     /// Opens the file with the log's name again, and creates a new one if another program has renamed the old one. May
     /// be called on any thread.

@@ -9,16 +9,19 @@ internal import Darwin
 /// become one.
 struct LogOutput {
     private let descriptor: Int32
+    private let file: LogFile?
     /// Whether the last log line was written only in part. If so, a line feed is written before the next line.
     private var endsInsideLine = false
 
-    init(descriptor: Int32) {
+    init(descriptor: Int32, file: LogFile? = nil) {
+        self.file = file
         self.descriptor = descriptor
     }
 
     /// Writes complete log lines to the descriptor. Returns how many of them were lost or cut: if the descriptor
     /// reports an error, the rest of the lines is dropped. Blocks while the descriptor is a pipe whose reader is slow.
     mutating func write(_ lines: [UInt8]) -> UInt64 {
+        guard file?.makeRoom(for: lines.count) ?? true else { return Self.lineCount(lines[...]) }
         if endsInsideLine {
             guard writeAll([lineFeed]) == 1 else { return Self.lineCount(lines[...]) }
             endsInsideLine = false

@@ -29,10 +29,10 @@ final class LogWriter {
     var droppedLines: UInt64 { queueFullLines + unwritten.count.load(ordering: .relaxed) }
 
     /// Starts the thread that writes the log. Returns nil if the system cannot create a thread.
-    init?(descriptor: Int32) {
+    init?(descriptor: Int32, file: LogFile? = nil) {
         let (lines, written, ended, unwritten) = (lines, written, ended, unwritten)
         let thread = WorkerThread {
-            var output = LogOutput(descriptor: descriptor)
+            var output = LogOutput(descriptor: descriptor, file: file)
             var batches: [[UInt8]] = []
             while lines.takeAll(into: &batches) {
                 for batch in batches { unwritten.count.add(output.write(batch), ordering: .relaxed) }

@@ -18,8 +18,8 @@ final class NodeLog {
     /// Nil if the log is not exported.
     var exportRecord: (((inout [UInt8]) -> Void) -> Void)?
 
-    init(_ configuration: NodeConfiguration, descriptor: Int32) throws(StartError) {
-        guard let writer = LogWriter(descriptor: descriptor) else {
+    init(_ configuration: NodeConfiguration, descriptor: Int32, file: LogFile? = nil) throws(StartError) {
+        guard let writer = LogWriter(descriptor: descriptor, file: file) else {
             throw StartError("cannot start the log's thread; raise the system's limit on threads")
         }
         self.writer = writer

@@ -50,6 +50,7 @@ package struct NodeConfiguration: Sendable {
     package let sync: Sync
     /// The path of the file for the log; nil for standard output.
     package let logFile: String?
+    let logMaximumBytes: Int?
     package let logFormat: LogFormat
     package let logLevel: LogLevel
     package let accessLog: AccessLog
@@ -109,6 +110,7 @@ package struct NodeConfiguration: Sendable {
             ["always": .always, "interval": .interval][$0]
         }
         logFile = try sources.value(.logFile, default: nil, allowed: "the path of a file") { $0.isEmpty ? nil : $0 }
+        logMaximumBytes = try Self.logMaximumBytes(sources)
         logFormat = try sources.value(
             .logFormat, default: terminalOutput && logFile == nil ? .text : .json, allowed: "text or json"
         ) { try? LogFormat(parsing: $0) }
@@ -136,6 +138,14 @@ package struct NodeConfiguration: Sendable {
         }
         try Self.checkKeyFiles(of: tracing)
         self.tracing = tracing
+    }
+
+    private static func logMaximumBytes(_ sources: SettingSources) throws(ConfigurationError) -> Int? {
+        guard sources.isGiven(.logMaximumSize) else { return nil }
+        guard sources.isGiven(.logFile) else {
+            throw ConfigurationError("--log-max-size was given without --log-file, which it belongs to")
+        }
+        return try size(.logMaximumSize, default: 0, in: (1 << 20)...(1 << 40), sources)
     }
 
     /// Throws if a private key for a collector of telemetry cannot be read, or if other users can read it.

@@ -43,6 +43,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case copyRate = "copy-rate"
     case sync
     case logFile = "log-file"
+    case logMaximumSize = "log-max-size"
     case logFormat = "log-format"
     case logLevel = "log-level"
     case accessLog = "access-log"

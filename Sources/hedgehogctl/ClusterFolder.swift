@@ -1,0 +1,110 @@
+internal import Authentication
+internal import Base
+
+#if canImport(FoundationEssentials)
+internal import FoundationEssentials
+#else
+internal import Foundation
+#endif
+
+/// The folder that `init-cluster` writes. It stays with the operator, and has a folder for each node, which goes to
+/// that node's machine. No node gets the authority's key or a token.
+struct ClusterFolder {
+    /// The content of `cluster.json`, from which the folder of a later node is made. Node n is at `hosts[n - 1]`.
+    struct Plan: Codable {
+        var hosts: [NodeHost] = []
+        var configuration: String = "/etc/hedgehogdb"
+        var data: String = "/var/lib/hedgehogdb"
+        var owner: String = "hedgehogdb"
+    }
+
+    /// A node, with the folders for its settings and its data on its machine.
+    struct Node {
+        let id: String
+        let host: NodeHost
+        let configuration: String
+        let data: String
+    }
+
+    private static let clients: [(name: String, role: Role)] = [
+        ("admin", .admin), ("application", .write), ("prometheus", .metrics),
+    ]
+
+    let path: String
+    var plan: Plan
+
+    /// Makes the folder with the authority, the secret and the first tokens.
+    init(creating path: String) throws {
+        (self.path, plan) = (path, Plan())
+        let authority = try Certificate.authority()
+        try makePrivateFolder(path)
+        try writePrivateFile("\(path)/authority.pem", authority.text)
+        try writePrivateFile("\(path)/authority.key", authority.keyText)
+        try writePrivateFile("\(path)/cluster-secret", AccessToken.randomText() + "\n")
+        let made = Self.clients.map { AccessToken.make(name: $0.name, role: $0.role) }
+        for (client, token) in made { try writePrivateFile("\(path)/\(client.name).token", token + "\n") }
+        try writePrivateFile("\(path)/tokens", made.map { $0.client.line + "\n" }.joined())
+    }
+
+    init(opening path: String) throws(ControlFailure) {
+        let file = "\(path)/cluster.json"
+        let text = try ItemSource.file(file).read()
+        guard let plan = try? Plan(decodingJSON: text) else { throw .unreadableInput(file, reason: "it is damaged") }
+        (self.path, self.plan) = (path, plan)
+    }
+
+    /// Writes the folders of further nodes. The first ones form the cluster, and later ones wait to be added to it.
+    mutating func add(_ hosts: [NodeHost]) throws -> [Node] {
+        let authority = try Certificate(text: read("authority.pem"), keyText: read("authority.key"))
+        let first = plan.hosts.count
+        plan.hosts += hosts
+        let nodes = plan.hosts.indices.dropFirst(first).map(node)
+        for node in nodes { try write(node, bootstrapExpect: first == 0 ? hosts.count : 0, authority) }
+        try JSONEncoder().encode(plan).write(to: URL(fileURLWithPath: "\(path)/cluster.json"), options: .atomic)
+        return nodes
+    }
+
+    /// Nodes on one machine get a folder each. A node at the very address of an earlier one takes its place.
+    private func node(at index: Int) -> Node {
+        let (id, host) = ("node-\(index + 1)", plan.hosts[index])
+        let ending = plan.hosts.contains { $0 != host && $0.sharesMachine(with: host) } ? "/\(id)" : ""
+        return Node(id: id, host: host, configuration: plan.configuration + ending, data: plan.data + ending)
+    }
+
+    private func read(_ name: String) throws(CredentialError) -> [UInt8] {
+        try CredentialFile.read("\(path)/\(name)", isPublic: true)
+    }
+
+    private func write(_ node: Node, bootstrapExpect: Int, _ authority: Certificate) throws {
+        let certificate = try authority.issue(
+            for: node.id, names: ["localhost"] + (node.host.isAddress ? [] : [node.host.host]),
+            addresses: ["127.0.0.1"] + (node.host.isAddress ? [node.host.host] : []))
+        var files = [
+            "node.pem": certificate.text, "node.key": certificate.keyText,
+            "config.json": configuration(of: node, bootstrapExpect: bootstrapExpect),
+        ]
+        for name in ["authority.pem", "cluster-secret", "tokens"] {
+            files[name] = String(decoding: try read(name), as: UTF8.self)
+        }
+        try makePrivateFolder("\(path)/\(node.id)")
+        for (name, text) in files { try writePrivateFile("\(path)/\(node.id)/\(name)", text) }
+    }
+
+    private func configuration(of node: Node, bootstrapExpect: Int) -> String {
+        let seeds = Set(plan.hosts).subtracting([node.host]).map(\.description).sorted().joined(separator: ",")
+        let settings: KeyValuePairs<String, String> = [
+            "node-id": node.id, "bind": node.host.bind, "advertise": node.host.description, "data-dir": node.data,
+            "seed-nodes": seeds, "bootstrap-expect": "\(bootstrapExpect)",
+            "cluster-secret-file": "\(node.configuration)/cluster-secret",
+            "auth-token-file": "\(node.configuration)/tokens",
+            "tls-certificate-file": "\(node.configuration)/node.pem", "tls-key-file": "\(node.configuration)/node.key",
+            "tls-peer-ca-file": "\(node.configuration)/authority.pem",
+        ]
+        let lines = settings.filter { !$0.value.isEmpty }.map { name, value in
+            var line = Array("  \"\(name)\": ".utf8)
+            line.appendJSONString(value)
+            return String(decoding: line, as: UTF8.self)
+        }
+        return "{\n" + lines.joined(separator: ",\n") + "\n}\n"
+    }
+}
