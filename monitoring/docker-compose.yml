@@ -2,10 +2,16 @@
 # `make monitoring-up` checks the requirements and starts them; `PROFILE=logs make monitoring-up` also starts Loki and
 # Alloy.
 #
-# All ports are published on 127.0.0.1 only. On Linux, `extra_hosts` defines the name host.docker.internal, which Docker
-# Desktop defines by itself, and the nodes must listen on an address that containers can reach:
-# make run-cluster BIND=0.0.0.0
+# Alone, this file is for Docker Desktop, whose containers reach the host's loopback address as host.docker.internal.
+# All ports are published on 127.0.0.1 only. On Linux, `make monitoring-up` adds host-network.yml and LISTEN=127.0.0.1.
+# GENERATED is the folder into which it writes the files of Prometheus and Alertmanager for the cluster.
 name: hedgehog-monitoring
+
+x-addresses: &addresses
+  LISTEN: ${LISTEN:-0.0.0.0}
+  PROMETHEUS_HOST: ${LISTEN:-prometheus}
+  TEMPO_HOST: ${LISTEN:-tempo}
+  LOKI_HOST: ${LISTEN:-loki}
 
 services:
   prometheus:
@@ -17,28 +23,34 @@ services:
       - --enable-feature=exemplar-storage
       - --web.enable-remote-write-receiver
       - --web.enable-lifecycle
+      - --web.listen-address=${LISTEN:-0.0.0.0}:9090
     extra_hosts: ["host.docker.internal:host-gateway"]
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      - ${PROMETHEUS_CONFIG:-./prometheus.yml}:/etc/prometheus/prometheus.yml:ro
-      - ./rules:/etc/prometheus/rules:ro
+      - ${GENERATED:-.}:/etc/prometheus:ro
+      - ${PROMETHEUS_CONFIG:-${GENERATED:-.}/prometheus.yml}:/etc/prometheus/prometheus.yml:ro
       - prometheus:/prometheus
     restart: unless-stopped
 
   alertmanager:
     image: prom/alertmanager:v0.28.1
-    command: [--config.file=/etc/alertmanager/alertmanager.yml, --storage.path=/alertmanager]
+    command:
+      - --config.file=/etc/alertmanager/alertmanager.yml
+      - --storage.path=/alertmanager
+      - --web.listen-address=${LISTEN:-0.0.0.0}:9093
+      - --cluster.listen-address=
     extra_hosts: ["host.docker.internal:host-gateway"]
     ports: ["127.0.0.1:9093:9093"]
     volumes:
-      - ./alertmanager.yml:/etc/alertmanager/alertmanager.yml:ro
+      - ${GENERATED:-.}/alertmanager.yml:/etc/alertmanager/alertmanager.yml:ro
       - alertmanager:/alertmanager
     restart: unless-stopped
 
   tempo:
     image: grafana/tempo:3.0.2
-    command: [-config.file=/etc/tempo.yaml]
-    # The default user of the image cannot write to a new volume.
+    command: [-config.file=/etc/tempo.yaml, -config.expand-env=true]
+    environment: *addresses
+    # Existing volumes belong to root.
     user: "0"
     ports: ["127.0.0.1:3200:3200", "127.0.0.1:4317:4317", "127.0.0.1:4318:4318"]
     volumes:
@@ -51,15 +63,11 @@ services:
     image: grafana/grafana:13.1.3
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-hedgehog}
-      GF_AUTH_ANONYMOUS_ENABLED: "true"
-      GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
-      # Without this right, viewers cannot open Explore, to which the links to traces and logs lead.
-      GF_USERS_VIEWERS_CAN_EDIT: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/overview.json
-      GF_DASHBOARDS_MIN_REFRESH_INTERVAL: 5s
-      GF_ANALYTICS_REPORTING_ENABLED: "false"
-      GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
-      GF_NEWS_NEWS_FEED_ENABLED: "false"
+      GF_SERVER_HTTP_ADDR: ${LISTEN:-0.0.0.0}
+      DASHBOARDS: /etc/grafana/dashboards
+      <<: *addresses
+    env_file: grafana/grafana.env
     ports: ["127.0.0.1:3000:3000"]
     volumes:
       - ./grafana/provisioning:/etc/grafana/provisioning:ro
@@ -74,7 +82,8 @@ services:
   loki:
     profiles: [logs]
     image: grafana/loki:3.5.3
-    command: [-config.file=/etc/loki.yaml]
+    command: [-config.file=/etc/loki.yaml, -config.expand-env=true]
+    environment: *addresses
     ports: ["127.0.0.1:3100:3100"]
     volumes:
       - ./loki.yaml:/etc/loki.yaml:ro
@@ -85,6 +94,7 @@ services:
     profiles: [logs]
     image: grafana/alloy:v1.10.1
     command: [run, --storage.path=/var/lib/alloy/data, --disable-reporting, /etc/alloy/config.alloy]
+    environment: *addresses
     volumes:
       - ./config.alloy:/etc/alloy/config.alloy:ro
       - ${LOGS:-../.cluster}:/cluster:ro

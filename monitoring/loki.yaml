@@ -4,9 +4,14 @@
 auth_enabled: false
 
 server:
+  http_listen_address: ${LISTEN:-127.0.0.1}
   http_listen_port: 3100
+  grpc_listen_address: 127.0.0.1
+  # The default port, 9095, is that of the alert receiver.
+  grpc_listen_port: 9096
 
 common:
+  instance_addr: 127.0.0.1
   path_prefix: /loki
   replication_factor: 1
   ring:

@@ -1,5 +1,5 @@
-# Configuration of Prometheus in Docker. Valid for Prometheus 2.42 and 3. Without Docker,
-# monitoring/tools/prometheus-config generates the same configuration for other addresses; see monitoring/README.md.
+# Configuration of Prometheus 2.42 and 3, with the addresses of Docker Desktop. `make monitoring-up` adapts a copy to
+# the cluster and to the way in which Prometheus runs.
 #
 # docker-compose.yml starts Prometheus with two flags that this setup needs: without --enable-feature=exemplar-storage
 # exemplars are dropped silently, and Tempo writes metrics about spans through --web.enable-remote-write-receiver.
@@ -25,14 +25,12 @@ alerting:
         - targets: ["alertmanager:9093"]
 
 scrape_configs:
-  # Every node lists all members of its cluster, with the label node_id that dashboards and alerts use. One address that
-  # responds is enough to find the others, whatever their number and ports. `make monitoring-up` replaces these
-  # addresses by those of the cluster that it finds.
+  # The file lists the nodes, each with the label node_id that dashboards and alerts use. scripts/cluster rewrites it
+  # when the members change. Nodes also list all members at /sd/prometheus, but ask for that at one name only, which
+  # leads to running nodes: Prometheus keeps the last list of a source that fails, with the members that have left.
   - job_name: hedgehogdb
-    http_sd_configs:
-      - {url: "http://host.docker.internal:8081/sd/prometheus", refresh_interval: 15s}
-      - {url: "http://host.docker.internal:8082/sd/prometheus", refresh_interval: 15s}
-      - {url: "http://host.docker.internal:8083/sd/prometheus", refresh_interval: 15s}
+    file_sd_configs:
+      - {files: [targets.json], refresh_interval: 15s}
     relabel_configs:
       # Nodes on this machine may advertise 127.0.0.1, which is the container itself when Prometheus runs in one.
       - source_labels: [__address__]

@@ -5,7 +5,7 @@ import re
 
 MONITORING = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 ROOT = os.path.dirname(MONITORING)
-SEED = re.compile(r"^ +- \{url: .*/sd/prometheus.*\n", re.M)
+DISCOVERY = re.compile(r"^    file_sd_configs:\n(?:      .*\n)+", re.M)
 RELABELING = re.compile(r"^    relabel_configs:\n(?:      .*\n)+", re.M)
 ALERTMANAGERS = re.compile(r"^  alertmanagers:\n(?:    .*\n)+", re.M)
 CONTAINERS = re.compile(r"^  - job_name: (?:tempo|alertmanager)\n(?:    .*\n)+\n?", re.M)
@@ -19,9 +19,8 @@ def committed(name):
 def native_config(nodes, rules_folder=os.path.join(MONITORING, "rules"), own_port=9090, alertmanager=None):
     """Returns the committed configuration, which discovers the cluster from `nodes`, without the other containers."""
     text = committed("prometheus.yml")
-    seed = SEED.search(text).group()
-    seeds = "".join(re.sub("http://[^/]+/", f"http://{node}/", seed) for node in nodes)
-    text = SEED.sub("", text).replace("    http_sd_configs:\n", "    http_sd_configs:\n" + seeds)
+    seeds = "".join(f'      - {{url: "http://{node}/sd/prometheus", refresh_interval: 15s}}\n' for node in nodes)
+    text = DISCOVERY.sub("    http_sd_configs:\n" + seeds, text)
     text = CONTAINERS.sub("", RELABELING.sub("", text))
     if alertmanager:
         text = text.replace("alertmanager:9093", alertmanager)

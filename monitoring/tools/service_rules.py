@@ -17,7 +17,7 @@ Faults = Iterator[tuple[str, str, str]]
 COMPOSE = "docker-compose.yml"
 PROVISIONING = ("grafana/provisioning/datasources/datasources.yaml", "grafana/provisioning/dashboards/dashboards.yaml")
 LISTEN = "${LISTEN:-127.0.0.1}"
-OTHER_PORTS = {3000: "Grafana", 9090: "Prometheus", 9093: "Alertmanager", 12345: "Alloy"}
+OTHER_PORTS = {3000: "Grafana", 9090: "Prometheus", 9093: "Alertmanager", 9095: "the alert receiver", 12345: "Alloy"}
 DEFAULT_PORTS = {"tempo.yaml": {"http": 3200, "grpc": 9095}, "loki.yaml": {"http": 3100, "grpc": 9095}}
 # Tempo has no common path prefix. Most of these default to /var/tempo, which an ordinary user cannot create.
 TEMPO_PATHS = (

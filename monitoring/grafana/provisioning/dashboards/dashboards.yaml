@@ -11,4 +11,4 @@ providers:
     allowUiUpdates: false
     updateIntervalSeconds: 10
     options:
-      path: /etc/grafana/dashboards
+      path: ${DASHBOARDS}

@@ -7,7 +7,7 @@ datasources:
     uid: prometheus
     type: prometheus
     access: proxy
-    url: http://prometheus:9090
+    url: http://${PROMETHEUS_HOST}:9090
     isDefault: true
     editable: false
     jsonData:
@@ -24,7 +24,7 @@ datasources:
     uid: tempo
     type: tempo
     access: proxy
-    url: http://tempo:3200
+    url: http://${TEMPO_HOST}:3200
     editable: false
     jsonData:
       nodeGraph: {enabled: true}
@@ -62,7 +62,7 @@ datasources:
     uid: loki
     type: loki
     access: proxy
-    url: http://loki:3100
+    url: http://${LOKI_HOST}:3100
     editable: false
     jsonData:
       derivedFields:
