@@ -13,7 +13,7 @@ arguments = $(call given,$(1),command% environment%) $(call given,$(call others,
 system_test = @Tests/System/run $@ $(call arguments,$(1))
 benchmark = @Tests/Benchmarks/run $@ $(call arguments,$(1))
 SEEDS ?= 1000
-FUZZ_SECONDS = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),60)
+RUN_SECONDS = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),60)
 
 # `make kill start` runs the targets in this order.
 .NOTPARALLEL:
@@ -43,10 +43,10 @@ lint: ## check lengths, imports, words, names and documents, and test the rules 
 	@python3 Tests/Lint/test_linting.py
 	@python3 Tests/System/test_arguments.py
 
-run-cluster: ## build and start the cluster, wait until it is ready (NODES=3 BIND=127.0.0.1 DATA=.cluster)
+run-cluster: ## build and start the cluster (NODES=3 BIND=127.0.0.1 DATA=.cluster TLS=1 TOKENS=1)
 	@scripts/cluster check
 	@scripts/setup --with cluster
-	@scripts/build
+	@[ -n "$$HEDGEHOGDB" ] || scripts/build
 	@scripts/cluster run
 
 add-node: ## start one more node and add it to the running cluster
@@ -85,6 +85,10 @@ logs: ## follow the logs of all nodes
 seed: ## put sample tables (users, products, orders) into the running cluster
 	@scripts/seed
 
+wrk: ## load the running cluster (LOAD=mix|reads|writes CONSISTENCY=eventual|strong SECONDS=60 CONNECTIONS=48)
+	@scripts/setup --with load
+	@DURATION=$${DURATION:-$(RUN_SECONDS)} scripts/wrk
+
 load: ## wrk against one node, GET and durable PUT, as ratios to a bare libuv server (ROUNDS=3 SECONDS_EACH=5)
 	$(call benchmark,ROUNDS SECONDS_EACH CONNECTIONS)
 
@@ -101,7 +105,7 @@ mutants: ## plant one fault after another and check that the simulation detects 
 	@scripts/simulate --mutants
 
 fuzz: ## fuzz the parser, percent coding, records and import readers under AddressSanitizer (SECONDS=60)
-	@scripts/fuzz $(FUZZ_SECONDS)
+	@scripts/fuzz $(RUN_SECONDS)
 
 crash-test: ## kill -9 one node under load; no acknowledged write is lost (ROUNDS=50 SEED=...)
 	$(call system_test,ROUNDS SEED)
@@ -272,6 +276,21 @@ access-document: ## generate the table of routes in docs/operations/access.md
 settings-document: ## generate the tables of docs/reference/configuration.md from the texts of --help
 	@scripts/document-settings write
 
+install: ## build and install the programs, the manual, dashboards and alert rules (PREFIX=/usr/local DESTDIR=)
+	@scripts/install
+
+test-rocksdb: ## the storage tests against conda-forge's newest RocksDB (VERSION=...)
+	@scripts/test-rocksdb $(VERSION)
+
+first-steps: ## the README in its order: run, monitor, load, kill, replace all nodes; no alert fires (ACCESS=1)
+	$(call system_test,ACCESS)
+
+cluster-script: ## scripts/cluster with other addresses, a proxy, missing tokens and interruptions
+	$(call system_test,)
+
+installed: ## installed nodes start from init-cluster as another user, and as the pods of the Kubernetes file do
+	$(call system_test,)
+
 package: build ## build a Debian package and a tarball with checksums, into .build/packages
 	@scripts/setup --with package
 	@packaging/build
@@ -283,7 +302,7 @@ package-test: build ## install, start, upgrade and remove the Debian package und
 	@scripts/setup --with package --with system
 	@packaging/test
 
-monitoring-up: ## start Prometheus, Grafana and Tempo in Docker beside the cluster (PROFILE=logs adds Loki)
+monitoring-up: ## start Prometheus, Grafana and Tempo beside the cluster, in Docker or not (PROFILE=logs adds Loki)
 	@scripts/monitoring up
 
 monitoring-down: ## stop them; their data stays

@@ -1,7 +1,7 @@
-# Build from the top of the repository: docker build -f packaging/docker/Dockerfile -t hedgehogdb .
+# Build from the top of the repository: docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.1.0 .
 #
 # The image runs as user 65534, with a read-only root file system, and keeps its data in the volume /data.
-FROM swift:6.2-bookworm AS build
+FROM swift:6.3-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
     libcurl4-openssl-dev librocksdb-dev libssl-dev libuv1-dev libxxhash-dev pkg-config rapidjson-dev zlib1g-dev
 COPY . /source
@@ -10,7 +10,7 @@ RUN scripts/build && mkdir /data && chmod 0700 /data
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
+    ca-certificates libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/.build/release/hedgehogdb /source/.build/release/hedgehogctl /usr/bin/
 COPY --from=build --chown=65534:65534 /data /data
 USER 65534:65534

@@ -8,8 +8,10 @@ include:
   - path: [../../monitoring/docker-compose.yml, monitoring.yml]
     project_directory: ../../monitoring
 
+# Without a name for the image, each service gets one of its own, and all share the cached layers.
 x-node: &node
-  image: hedgehogdb
+  networks:
+    default: { aliases: [hedgehogdb] }
   build:
     context: ../..
     dockerfile: packaging/docker/Dockerfile

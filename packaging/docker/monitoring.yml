@@ -1,13 +1,14 @@
-# Changes monitoring/docker-compose.yml for the nodes of compose.yml: Prometheus finds them by the names of their
-# services, because their ports are published on this machine only.
+# Changes monitoring/docker-compose.yml for the nodes of compose.yml: Prometheus asks for the members at the name that
+# all nodes share, which leads only to those that run.
 services:
   prometheus:
     entrypoint:
       - /bin/sh
       - -c
       - |
-        sed -E 's#host.docker.internal:808([1-3])/sd#node-\1:8081/sd#' /etc/prometheus/prometheus.yml >/tmp/nodes.yml
-        ln -s /etc/prometheus/rules /tmp/rules
+        sed -e s/file_sd_configs/http_sd_configs/ -e 's#files: .targets.json.#url: "http://hedgehogdb:8081/sd/prometheus"#' \
+          /etc/prometheus/prometheus.yml >/tmp/nodes.yml
+        ln -sfn /etc/prometheus/rules /tmp/rules
         exec /bin/prometheus --config.file=/tmp/nodes.yml "$$@"
       - prometheus
     command:

@@ -1,8 +1,15 @@
 # A cluster of three nodes: kubectl apply -f hedgehogdb.yaml
 #
-# First create the secret that the nodes share:
+# No registry has the image. Build it at the top of the repository, and load it into the cluster, or push it to your
+# registry and change `image` below:
+#   docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.1.0 .
+#   kind load docker-image hedgehogdb:0.1.0
+# Then create the secret that the nodes share:
 #   kubectl create secret generic hedgehogdb --from-literal=cluster-secret="$(openssl rand -hex 32)"
 # Clients use http://hedgehogdb:8081. A pod that is restarted gets another address, and the others find it by its name.
+# A further pod waits until it is added:
+#   kubectl scale statefulset hedgehogdb --replicas=4
+#   kubectl exec hedgehogdb-0 -- hedgehogctl add-node hedgehogdb-3 --wait
 apiVersion: v1
 kind: Service
 metadata:
@@ -60,11 +67,23 @@ spec:
                   matchLabels: { app: hedgehogdb }
       containers:
         - name: hedgehogdb
-          image: hedgehogdb
+          image: hedgehogdb:0.1.0
+          imagePullPolicy: IfNotPresent
+          # The first pods form the cluster. Those with higher numbers join it.
+          command:
+            - /bin/sh
+            - -c
+            - |
+              [ "${HEDGEHOG_NODE_ID##*-}" -lt "$HEDGEHOG_BOOTSTRAP_EXPECT" ] || HEDGEHOG_BOOTSTRAP_EXPECT=0
+              exec hedgehogdb "$@"
+            - hedgehogdb
           ports: [{ name: http, containerPort: 8081 }]
           env:
             - name: HEDGEHOG_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - { name: HEDGEHOG_ALLOWED_HOSTS, value: "hedgehogdb.$(NAMESPACE),hedgehogdb.$(NAMESPACE).svc" }
             - { name: HEDGEHOG_ADVERTISE, value: "$(HEDGEHOG_NODE_ID).hedgehogdb-nodes:8081" }
             - { name: HEDGEHOG_SEED_NODES, value: "hedgehogdb-nodes:8081" }
             - { name: HEDGEHOG_BOOTSTRAP_EXPECT, value: "3" }

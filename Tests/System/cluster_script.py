@@ -1,0 +1,65 @@
+"""Uses the targets for a local cluster behind a proxy, with other addresses, without rights, and interrupted."""
+
+import os
+import signal
+from pathlib import Path
+
+from harness.checks import wait_until
+from harness.shell import Shell
+from manual import free_ports
+
+
+def addresses(shell, port):
+    shell.require(f"make run-cluster NODES=2 FIRST_PORT={port}")
+    shell.require("make run-cluster BIND=0.0.0.0", "is restarted", f"listens on 0.0.0.0:{port}")
+    shell.require("make add-node")
+    for number in range(3):
+        shell.require(f"hedgehogctl status --url 127.0.0.2:{port + number}")
+    shell.require("make run-cluster BIND=127.0.0.1")
+    for number in range(3):
+        shell.require(f"hedgehogctl status --url 127.0.0.2:{port + number}", "no node answers", fails=True)
+
+
+def load(test, shell):
+    command = shell.require("make wrk SECONDS=1 KEYS=100 LOAD=writes CONSISTENCY=strong").splitlines()[0]
+    shell.require("make wrk LOAD=all", "reads, writes or mix", fails=True)
+    folder = Path(shell.data, "node-1")
+    beginnings = set()
+
+    def has_rotated_twice():
+        shell.require(command.replace("writes", "reads").replace("strong", "eventual"), "Requests/sec")
+        beginnings.update(path.read_bytes()[:100] for path in folder.glob("log.1"))
+        return len(beginnings) > 1
+
+    wait_until(has_rotated_twice, "the log is rotated", 300)
+    size = sum(path.stat().st_size for path in folder.glob("log*"))
+    errors = os.readlink(f"/proc/{int((folder / 'pid').read_text())}/fd/2")
+    test.checks.expect(size <= 1 << 20 and errors == str(folder / "log"), f"logs of {size} bytes; errors in {errors}")
+
+
+def interruption(shell, port):
+    adding = shell.start("make add-node")
+    wait_until(lambda: "node-4" in shell.run(f"hedgehogctl cluster-status --url 127.0.0.1:{port}")[1], "a node joins")
+    os.killpg(adding.pid, signal.SIGKILL)
+    adding.wait()
+    shell.require("make stop-cluster run-cluster")
+    shell.require(f"hedgehogctl ready --all --url 127.0.0.1:{port}", "node-4")
+    shell.require("make remove-node NODE=4", "node-4 has left")
+
+
+def tokens(shell, port):
+    shell.require("umask 077; hedgehogctl token me admin $DATA/me.token >$DATA/mine")
+    shell.require('make run-cluster TLS=1 FLAGS="$FLAGS --auth-token-file $DATA/mine"', "is restarted")
+    shell.require("make add-node", "HEDGEHOG_TOKEN_FILE", fails=True)
+    shell.require("HEDGEHOG_TOKEN_FILE=$DATA/me.token make add-node seed", "node-4 is a member")
+    shell.require(f"hedgehogctl list-tables --url https://127.0.0.1:{port + 3} --ca-file $DATA/tls/authority.pem",
+                  "requires a token", fails=True)
+
+
+def run(test):
+    shell = Shell(test, HEDGEHOG_LOG_MAX_SIZE="1MiB", FLAGS="--partitions 16", OTEL_TRACES_EXPORTER="none")
+    port = free_ports() * 10
+    addresses(shell, port)
+    load(test, shell)
+    interruption(shell, port)
+    tokens(shell, port)
