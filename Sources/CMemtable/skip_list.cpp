@@ -68,3 +68,8 @@ const char *hedgehog_bytewise_memtable_name(void) {
     static const char *const name = hedgehog::registered<hedgehog::BytewiseSkipListFactory>("hedgehog_bytewise");
     return name;
 }
+
+// The base class of `BytewiseOrder` refers to this function, which not every build of RocksDB exports.
+__attribute__((weak, visibility("hidden"))) rocksdb::Slice rocksdb::GetLengthPrefixedSlice(const char *row) {
+    return BytewiseOrder().decode_key(row);
+}

@@ -37,6 +37,7 @@ extension Client {
     /// closure `sink` is given, it receives the body of a 2xx response piece by piece as it arrives, all before the
     /// completion, and the response is passed on without a body. If too many requests are running already, the request
     /// fails.
+    /// The sink may cancel its own request, and must not use the client otherwise.
     @discardableResult
     package func send(
         _ request: ClientRequest, sink: (([UInt8]) -> Void)? = nil,
@@ -67,6 +68,7 @@ extension Client {
     /// Cancels a request of this HTTP client: its completion runs later with the error `cancelled`. No effect if the
     /// request has ended. The connection is closed, because the rest of the response would arrive on it.
     package func cancel(_ transfer: Transfer) {
+        guard !transfer.isInCallback else { return transfer.isCancelled = true }
         guard case .running(let handle) = transfer.phase else { return }
         precondition(running[handle.raw] === transfer, "a client was asked to cancel the transfer of another client")
         release(handle)

@@ -24,6 +24,9 @@ package final class Transfer {
     private var head = ResponseHead()
     private var headBytes = 0
     private var body: [UInt8] = []
+    /// Whether the sink runs within a callback of curl, and whether it has cancelled the request there.
+    private(set) var isInCallback: Bool = false
+    var isCancelled: Bool = false
     private var bodyBytes = 0
     /// The error for a response whose head or body exceeded its size limit, so that curl was told to stop; nil while
     /// both are within their limits.
@@ -65,7 +68,13 @@ extension Transfer {
             return 0
         }
         body.append(contentsOf: bytes)
-        return bytes.count
+        // Curl reads for as long as the server sends fast enough, so the bytes cannot wait until it returns.
+        if body.count >= Self.streamBytes {
+            isInCallback = true
+            flushToSink()
+            isInCallback = false
+        }
+        return isCancelled ? 0 : bytes.count
     }
 }
 
@@ -76,11 +85,15 @@ extension Transfer {
         if case .running = phase { true } else { false }
     }
 
+    /// The most bytes of a streamed body that are collected before the sink gets them.
+    private static let streamBytes: Int = 1 << 20
+
     var isStreaming: Bool { sink != nil }
 
     /// Returns the response to a request that curl has ended with the result `code`, or the error if the request
     /// failed.
     func response(_ code: CURLcode, _ handle: EasyHandle) -> Result<ClientResponse, ClientError> {
+        if isCancelled { return .failure(.cancelled) }
         if let exceededLimit { return .failure(exceededLimit) }
         if code == CURLE_OK {
             return .success(ClientResponse(status: head.status, headers: ClientHeaders(head.fields), body: body))
@@ -95,7 +108,7 @@ extension Transfer {
     /// streamed body. Only the body of a 2xx response is streamed; the body of any other is kept, since it explains the
     /// error.
     func flushToSink() {
-        guard let sink, isRunning, !body.isEmpty, (200..<300).contains(head.status) else { return }
+        guard let sink, isRunning, !isCancelled, !body.isEmpty, (200..<300).contains(head.status) else { return }
         var chunk: [UInt8] = []
         swap(&chunk, &body)
         sink(chunk)

@@ -21,6 +21,9 @@ package enum ProcessStart {
     /// Keeps the memory of a process that holds secrets out of core dumps and away from other processes of its user.
     package static func protectMemory() { hedgehog_forbid_dumps() }
 
+    /// Keeps the memory of a process that handles large items one after another near that for one item.
+    package static func keepNoLargeBlocks() { hedgehog_keep_no_large_blocks() }
+
     package static var isRoot: Bool { geteuid() == 0 }
 
     /// Makes the system's resolver ask each name server once and wait one second, unless the environment says

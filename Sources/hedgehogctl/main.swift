@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Reactor
 
+ProcessStart.keepNoLargeBlocks()
 do {
     let arguments = CommandNames.expandingHelp(CommandNames.commandFirst(try CommandArguments.read()))
     if let problem = CommandNames.problem(with: arguments) {

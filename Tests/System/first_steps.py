@@ -5,10 +5,12 @@ Nothing may listen beyond loopback. The test has a network of its own where that
 ports must be free.
 """
 
+import os
 import re
 import urllib.request
 from pathlib import Path
 
+from faults import network
 from harness.checks import wait_until
 from harness.node import ROOT
 from harness.shell import Shell
@@ -34,6 +36,8 @@ def follow_readme(shell, curl, scheme):
 
 
 def run(test):
+    if os.environ.get(network.INSIDE) == "namespaces":
+        network.run("ip", "link", "set", "lo", "up")
     urllib.request.install_opener(urllib.request.build_opener(urllib.request.ProxyHandler({})))
     access, expect = str(int(test.values.access)), test.checks.expect
     shell = Shell(test, TLS=access, TOKENS=access)

@@ -125,7 +125,8 @@ class Files:
         content = "".join(f'{{"id":{n},"x":"{"x" * 1_000_000}"}}\n' for n in range(count))
         self.is_lean(self.bring(content, "--key id --parallel 64"), f"imported {count} items")
         with self.path.open("wb") as file:
-            self.is_lean(control(self.node, "export", self.table, output=file), "")
+            done = control(self.node, "export", self.table, output=file)
+        self.expect(done.code == 0 and done.peak_bytes < 40 << 20, f"an export takes {done.peak_bytes >> 20} MiB")
         self.expect(self.path.read_bytes().count(b"\n") == count, "the export has all items")
         keys = ",".join(map(str, range(count)))
         answer = self.node.ask("GET", f"/api/v1/tables/{self.table}/batch?consistency=strong&keys={keys}")

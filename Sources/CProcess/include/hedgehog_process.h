@@ -12,3 +12,6 @@ void hedgehog_forbid_dumps(void);
 /* Sends the state of this process, such as READY=1, to the service manager that listens at the path of a datagram
    socket. Never waits. Returns 0, or -1 if the state could not be sent. */
 int hedgehog_notify(const char *path, const char *state);
+
+/* Makes the allocator return large blocks to the system as soon as they are freed. */
+void hedgehog_keep_no_large_blocks(void);
