@@ -91,6 +91,7 @@ let package = Package(
         .target(name: "CRapidJSON", dependencies: ["CRapidJSONHeaders"]),
         .target(name: "CTableFile", dependencies: ["CRocksDB"]),
         .target(name: "CMemtable", dependencies: ["CRocksDB"]),
+        .target(name: "CRecovery", dependencies: ["CRocksDB"]),
         .target(name: "CBuild", cSettings: revision),
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
@@ -111,7 +112,8 @@ let package = Package(
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
-            name: "Storage", dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable", collections],
+            name: "Storage",
+            dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable", "CRecovery", collections],
             swiftSettings: edgeSettings),
         .target(name: "Authentication", dependencies: ["Base", "Cluster", "CCrypto"], swiftSettings: edgeSettings),
 

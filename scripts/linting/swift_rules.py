@@ -19,7 +19,7 @@ LAYERS = [
 LAYER_OF = {module: number for number, layer in enumerate(LAYERS) for module in layer}
 PURE = {"Base", "HTTP", "Cluster", "Observability", "Document", "Compression", "Importing"}
 C_MODULES = {"CLibuv", "CCurl", "CRocksDB", "CXXHash", "CCrypto", "CSSL", "CRapidJSON", "CZlib", "CBuild", "CConsole",
-             "CProcess", "CTableFile", "CMemtable", "CRapidJSONHeaders"}
+             "CProcess", "CTableFile", "CMemtable", "CRecovery", "CRapidJSONHeaders"}
 SYSTEM = {"Foundation", "FoundationEssentials", "Glibc", "Darwin", "Musl", "Dispatch"}
 # The files that may import the C library, because they need locks or threads, although their modules must not use the
 # operating system otherwise.

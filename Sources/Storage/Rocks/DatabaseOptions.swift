@@ -1,4 +1,5 @@
 internal import CMemtable
+internal import CRecovery
 internal import CRocksDB
 
 // RocksDB copies its options when it is opened, so each options object lives for one call of `Database.open`.
@@ -30,6 +31,7 @@ final class DatabaseOptions {
         rocksdb_options_set_create_if_missing(pointer, createsDatabase ? 1 : 0)
         rocksdb_options_set_create_missing_column_families(pointer, createsDatabase ? 1 : 0)
         rocksdb_options_set_paranoid_checks(pointer, 1)
+        hedgehog_fail_stalled_writes(pointer)
         rocksdb_options_set_wal_recovery_mode(pointer, Int32(log.mode))
         // The limit on the size of RocksDB's log makes RocksDB flush column families that are rarely written. Otherwise
         // such a family would keep every log file since its last flush, and all of them would be replayed at the next
