@@ -1,7 +1,7 @@
 # Decides who is notified of which alerts. Valid for Alertmanager 0.25 and later.
 #
-# The receiver is an example: `monitoring/tools/alert-receiver 127.0.0.1:9095` prints the notifications. Replace it by the
-# system that calls your operators: https://prometheus.io/docs/alerting/latest/configuration/#receiver
+# The receiver is an example: `monitoring/tools/alert-receiver 127.0.0.1:9095` prints the notifications. Replace it by
+# the system that calls your operators: https://prometheus.io/docs/alerting/latest/configuration/#receiver
 route:
   receiver: webhook
   group_by: [job, alertname]

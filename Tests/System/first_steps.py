@@ -17,8 +17,8 @@ from harness.shell import Shell
 from manual import blocks_of, examples_of
 from prometheus_api import ask
 
-# These alerts show a wrong list of targets. They wait before they fire, so the test allows them not even to be pending.
-OF_MEMBERS = "Hedgehog(NodeDown|NoNodes|Majority.*|NotReady|Liveness.*|UnderReplicated|Partitions.*|Joining.*)"
+# These alerts show a wrong set-up. They wait before they fire, so the test allows them not even to be pending.
+OF_MEMBERS = "Hedgehog(NodeDown|NoNodes|Majority.*|NotReady|Liveness.*|UnderReplicated|Partitions.*|Joining.*|Traces.*)"
 
 
 def labels(query, name):

@@ -70,4 +70,8 @@ def generate(mode: str, services: list[str]) -> None:
     targets = [{"targets": [address], "labels": {"node_id": node}} for node, address in cluster_nodes().items()]
     write("targets.json", json.dumps(targets))
     for rules in Path(MONITORING, "rules").glob("*.yml"):
-        write(f"rules/{rules.name}", rules.read_text(encoding="utf-8"))
+        text = rules.read_text(encoding="utf-8")
+        if "tempo" not in services:
+            # Nothing receives the spans, which `make monitoring-up` has said already.
+            text = re.sub(r" {6}- alert: HedgehogTracesDropped\n(?: {8}.*\n)+", "", text)
+        write(f"rules/{rules.name}", text)
