@@ -196,12 +196,13 @@ let package = Package(
     cxxLanguageStandard: .cxx20
 )
 
-// `make test-rocksdb` sets ONLY_TESTS to the name of one target, so that only it and what it needs are compiled.
-if let name = Context.environment["ONLY_TESTS"] {
-    var needed: Set<String> = [name]
+// `swift build` takes only one product. ONLY_TARGETS names several targets, so that they and what they need are
+// compiled side by side, and nothing else is. A target must stand below its dependencies in the list above.
+if let names = Context.environment["ONLY_TARGETS"] {
+    var needed = Set(names.split(separator: ",").map(String.init))
     for target in package.targets.reversed() where needed.contains(target.name) {
         for case .byNameItem(let dependency, _) in target.dependencies { needed.insert(dependency) }
     }
     package.targets.removeAll { !needed.contains($0.name) }
-    package.products = []
+    package.products.removeAll { !needed.contains($0.name) }
 }

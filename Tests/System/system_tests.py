@@ -41,7 +41,7 @@ TESTS = [
          (Parameter("SIZES", list_of(byte_size), "1KiB,64KiB,1MiB", "sizes of the items"),
           Parameter("WRITERS", list_of(whole_number(1)), "4,12,48,96", "numbers of concurrent writers, growing"),
           count("SECONDS_EACH", 5, "how long each number of writers is measured"),
-          count("FLOOR", 80, "allowed goodput in percent of the highest with fewer writers"))),
+          count("FLOOR", 80, "allowed goodput in percent of the highest with fewer writers", minimum=0))),
     Test("deletes", "deletes", "items deleted while a node is down longer than gc-grace do not come back",
          (count("COUNT", 100000, "items to put and delete"),
           Parameter("EQUAL_SECONDS", whole_number(1), None, "time for replicas to converge; 60 + COUNT / 1000"),

@@ -35,6 +35,9 @@ struct SimulateCommand: ParsableCommand {
     @Option(help: "Produce this situation in every run instead of random faults.")
     var situation: Situation?
 
+    @Flag(help: "Run the seeds once for each situation.")
+    var situations = false
+
     @Option(help: "Directory for the transcripts of failed seeds.")
     var transcripts = ".build/simulation"
 
@@ -49,6 +52,9 @@ struct SimulateCommand: ParsableCommand {
 
     func validate() throws {
         guard seeds > 0, jobs > 0 else { throw ValidationError("--seeds and --jobs must be at least 1") }
+        if situations, seed != nil || situation != nil {
+            throw ValidationError("--situations excludes --seed and --situation")
+        }
         if transcript, seed == nil { throw ValidationError("--transcript requires --seed") }
     }
 
@@ -60,10 +66,18 @@ struct SimulateCommand: ParsableCommand {
             guard try Mutants(jobs: jobs).run() else { throw ExitCode(1) }
             return
         }
+        guard situations else { return try runSeeds(of: situation) }
+        for situation in Situation.allCases {
+            print(situation.rawValue, terminator: ": ")
+            try runSeeds(of: situation)
+        }
+    }
+
+    private func runSeeds(of situation: Situation?) throws {
         let pool = WorkerPool(
             first: first, seeds: seeds, jobs: jobs, fault: fault, situation: situation, stopsAtFailure: !keepGoing)
         let totals = try pool.run()
-        for failure in totals.failures { try report(failure) }
+        for failure in totals.failures { try report(failure, of: situation) }
         print(totals.line)
         if !totals.failures.isEmpty { throw ExitCode(1) }
     }
@@ -104,7 +118,7 @@ struct SimulateCommand: ParsableCommand {
         }
     }
 
-    private func report(_ failure: Totals.Failure) throws {
+    private func report(_ failure: Totals.Failure, of situation: Situation?) throws {
         let command = WorkerPool.replay(failure.seed, fault: fault, situation: situation)
         try FileManager.default.createDirectory(atPath: transcripts, withIntermediateDirectories: true)
         let file = "\(transcripts)/seed-\(failure.seed).txt"

@@ -69,6 +69,9 @@ def main(program, tests):
         print(f"{program}: there is no test '{name}'; the tests are {', '.join(by_name)}", file=sys.stderr)
         return 2
     test = by_name[name]
+    if sys.argv[2:] == ["--parameters"]:
+        print(*(parameter.name for parameter in test.parameters))
+        return 0
     if set(sys.argv[2:]) & {"help", "-h", "--help"}:
         print_usage(program, test, sys.stdout)
         return 0
