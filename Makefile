@@ -7,7 +7,7 @@ SHELL := /bin/bash
 # defaults are in Tests/System/system_tests.py and Tests/Benchmarks/benchmarks.py. If the test is the only target, it
 # also gets all other variables of the command line, so that it refuses a misspelled name.
 given = $(foreach name,$(1),$(if $(filter $(2),$(origin $(name))),'$(name)=$($(name))'))
-read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER
+read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER JUDGE_TIMES
 others = $(if $(word 2,$(MAKECMDGOALS)),,$(filter-out $(1) $(read_from_environment),$(.VARIABLES)))
 arguments = $(call given,$(1),command% environment%) $(call given,$(call others,$(1)),command%)
 forward = @$(1) $@ $(call arguments,$(shell $(1) $@ --parameters))

@@ -15,7 +15,7 @@ import targets
 from charts import Bar, Panel, chart
 from comparison import Case, Comparison, Spread
 from generators import open_loop
-from harness.checks import require
+from harness.checks import require, wait_until
 from harness.node_queries import count_of, metric, sum_of_samples
 from machine import ForeignLoad, describe_machine, fdatasync_milliseconds
 from report import RUN_HEADINGS, introduction, publish, run_cells, table
@@ -122,6 +122,7 @@ class Growth:
             cpu_seconds = cluster.cpu_seconds()
             time.sleep(self.values.watch_seconds)
             cpu_seconds = cluster.cpu_seconds() - cpu_seconds
+            wait_until(lambda first=first: session_counts(cluster)[0] > first[0], "a sync session completes")
             sessions, moved_bytes = (new - old for new, old in zip(session_counts(cluster), first))
             require(sessions > 0, f"three nodes with {size:,} items completed {sessions:.0f} sync sessions")
             self.figures[SESSION_CPU][size] = 1000 * cpu_seconds / sessions

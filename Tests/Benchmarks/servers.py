@@ -71,7 +71,7 @@ class Server:
                                                    stdin=subprocess.DEVNULL, stdout=log, stderr=log))
 
     def wait_for_ports(self):
-        wait_until(lambda: all(map(accepts_connections, self.ports)), f"the server in {self.folder} starts", 20)
+        wait_until(lambda: all(map(accepts_connections, self.ports)), f"the server in {self.folder} starts", 60)
 
     def end(self):
         for process in self.processes:

@@ -42,11 +42,11 @@ final class ClientRun {
         send(ClientRequest(.get, url: url))
     }
 
-    /// Runs the client's event loop until another thread signals `gate`, for at most five seconds.
+    /// Runs the client's event loop until another thread signals `gate`, for at most thirty seconds.
     func runLoop(until gate: Gate) {
         let poller = try? SocketPoller(loop: loop, descriptor: gate.descriptor)
         try? poller?.start(.readable) { _ in self.loop.stop() }
-        runLoop(milliseconds: 5_000)
+        runLoop(milliseconds: 30_000)
         poller?.close()
     }
 

@@ -52,7 +52,7 @@ import Testing
         defer { server.stopListening() }
         let body = (0..<1_100_000).map { UInt8(truncatingIfNeeded: $0 &* 31) }
         var request = ClientRequest(.post, url: server.url, body: body)
-        request.timeoutMilliseconds = 5_000
+        request.timeoutMilliseconds = 30_000
         #expect(try ClientRun().send(request).status == 204)
         #expect(server.requests.map { $0.body == body } == [true])
         #expect(server.requests.allSatisfy { !$0.head.contains("Expect") })

@@ -52,10 +52,10 @@ final class TestServer: Sendable {
     }
 
     /// Waits until `condition`, which is evaluated on the test server's event loop, holds. Returns false if it does not
-    /// within twenty seconds.
+    /// within thirty seconds.
     func eventually(_ condition: @escaping @Sendable (Server, TestHandler) -> Bool) -> Bool {
         let start = EventLoop.monotonicNanoseconds()
-        while EventLoop.monotonicNanoseconds() - start < 20_000_000_000 {
+        while EventLoop.monotonicNanoseconds() - start < 30_000_000_000 {
             if inside(condition) { return true }
             usleep(1_000)
         }

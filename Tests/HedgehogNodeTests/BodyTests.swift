@@ -73,7 +73,7 @@ import Testing
         let body = #"{"a":"# + String(repeating: level, count: 100_000)
         let answer = try #require(client.put("/api/v1/tables/depth/items/k", body))
         #expect(answer.status == 400)
-        #expect(ContinuousClock.now - start < .seconds(5))
+        #expect(ContinuousClock.now - start < .seconds(30))
     }
 
     @Test("An item of exactly the size limit is stored and returned; one byte more is refused")

@@ -17,7 +17,7 @@ import Testing
     private func expectReason(
         _ node: TestNode, _ parts: String..., location: SourceLocation = #_sourceLocation
     ) {
-        let deadline = ContinuousClock.now + .seconds(15)
+        let deadline = ContinuousClock.now + .seconds(60)
         var reason = ""
         while ContinuousClock.now < deadline {
             let ready = node.client().get("/readyz")
@@ -78,7 +78,7 @@ import Testing
         let second = try start("node-2", [.seedNodes: seed(first)])
         expectReason(second, "not signed with the cluster secret", "--cluster-secret-file")
         let third = try start("node-3", [.seedNodes: seed(first), .clusterSecretFile: file.path])
-        let deadline = ContinuousClock.now + .seconds(15)
+        let deadline = ContinuousClock.now + .seconds(60)
         while third.client().get("/readyz")?.status != 200, ContinuousClock.now < deadline {}
         #expect(third.client().get("/readyz")?.status == 200)
         #expect(second.client().get("/readyz")?.status == 503)

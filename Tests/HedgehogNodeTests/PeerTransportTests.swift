@@ -148,7 +148,7 @@ private final class PeerExchange {
     var requests: [Request] { handler.requests }
 
     func send(
-        _ message: [UInt8], over lane: PeerLane, to address: String? = nil, timeoutMilliseconds: UInt64 = 5_000
+        _ message: [UInt8], over lane: PeerLane, to address: String? = nil, timeoutMilliseconds: UInt64 = 30_000
     ) -> Answer? {
         var answer: Answer?
         transport.send(message, over: lane, to: address ?? self.address, timeoutMilliseconds: timeoutMilliseconds) {
@@ -163,7 +163,7 @@ private final class PeerExchange {
     func send(copies: Int, of message: [UInt8]) -> [Answer] {
         var answers: [Answer] = []
         for _ in 0..<copies {
-            transport.send(message, over: .reads, to: address, timeoutMilliseconds: 5_000) {
+            transport.send(message, over: .reads, to: address, timeoutMilliseconds: 30_000) {
                 answers.append($0)
                 if answers.count == copies { self.loop.stop() }
             }

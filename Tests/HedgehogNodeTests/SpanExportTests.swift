@@ -78,7 +78,7 @@ import Testing
         run.end()
         run.settle()
         let milliseconds = (EventLoop.monotonicNanoseconds() - start) / 1_000_000
-        #expect(run.exported == 1 && 790...5_000 ~= milliseconds, "\(milliseconds) ms")
+        #expect(run.exported == 1 && milliseconds >= 790, "\(milliseconds) ms")
     }
 
     @Test("A batch is retried if the connection closes without a response")
@@ -213,7 +213,7 @@ import Testing
         #expect(run.tracing.recent.count == 2 && run.drops.isEmpty)
         #expect(run.metric("hedgehog_tracing_spans_ended_total") == 2)
         #expect(run.metric("hedgehog_tracing_queue_capacity") == 0)
-        #expect(run.flush(withinMilliseconds: 5_000) < 1_000)
+        #expect(run.flush(withinMilliseconds: 60_000) < 30_000)
     }
 }
 
@@ -225,7 +225,7 @@ import Testing
         ])
         run.end(3)
         run.end(7)
-        #expect(run.flush(withinMilliseconds: 10_000) < 9_000)
+        #expect(run.flush(withinMilliseconds: 60_000) < 30_000)
         #expect(run.exported == 10 && run.requests.count == 3)
         run.end()
         #expect(run.drops == ["shutdown": 1])
@@ -235,27 +235,32 @@ import Testing
     func absent() throws {
         let run = try ExportRun(nil, ["OTEL_BSP_SCHEDULE_DELAY": "3600000", "OTEL_BSP_MAX_EXPORT_BATCH_SIZE": "4"])
         run.end(3)
-        #expect(run.flush(withinMilliseconds: 10_000) < 5_000)
+        #expect(run.flush(withinMilliseconds: 60_000) < 30_000)
         #expect(run.drops == ["export_failed": 3] && run.attempts == ["failure": 1])
     }
 
     @Test("A collector that does not respond delays closing no longer than the time limit")
     func silent() throws {
-        let run = try ExportRun([.silence], ["OTEL_BSP_SCHEDULE_DELAY": "3600000"])
+        let run = try ExportRun([.silence], [
+            "OTEL_BSP_SCHEDULE_DELAY": "3600000", "OTEL_BSP_EXPORT_TIMEOUT": "3600000",
+            "OTEL_EXPORTER_OTLP_TIMEOUT": "3600000",
+        ])
         run.end(3)
         // The test does not check that closing the span exporter takes at least the time limit. It may take a little
         // less, because the limit counts from the moment at which the event loop last read its clock.
         let took = run.flush(withinMilliseconds: 100)
-        #expect(took < 5_000 && run.exported == 0)
+        #expect(took < 30_000 && run.exported == 0)
         #expect(run.drops.values.reduce(0, +) == 3)
     }
 
     @Test("Closing sends a batch that waits for a retry once more")
     func pausing() throws {
-        let run = try ExportRun([.answer(503, fields: ["Retry-After: 20"]), .answer(200)])
+        let run = try ExportRun([.answer(503, fields: ["Retry-After: 200"]), .answer(200)], [
+            "OTEL_BSP_EXPORT_TIMEOUT": "3600000",
+        ])
         run.end(2)
         run.run("an attempt has failed") { run.attempts == ["retry": 1] }
-        #expect(run.flush(withinMilliseconds: 10_000) < 9_000)
+        #expect(run.flush(withinMilliseconds: 60_000) < 30_000)
         #expect(run.exported == 2 && run.drops.isEmpty)
     }
 

@@ -55,9 +55,9 @@ final class TestCluster {
     }
 
     /// Repeats requests to a node until `holds`, which sends them and examines the answers, returns true. The test
-    /// fails if that takes more than 20 seconds.
+    /// fails if that takes more than 60 seconds.
     func poll(
-        _ index: Int, _ what: String, seconds: Int = 20, location: SourceLocation = #_sourceLocation,
+        _ index: Int, _ what: String, seconds: Int = 60, location: SourceLocation = #_sourceLocation,
         _ holds: (TestClient) -> Bool
     ) {
         let deadline = ContinuousClock.now + .seconds(seconds)

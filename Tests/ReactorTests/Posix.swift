@@ -38,7 +38,7 @@ func onThread(_ body: @escaping @Sendable () -> Void) {
 final class TestClient: Sendable {
     private let descriptor: Int32
 
-    /// Connects a blocking socket. Receiving on it times out after twenty seconds, so that a failing test does not
+    /// Connects a blocking socket. Receiving on it times out after thirty seconds, so that a failing test does not
     /// hang.
     init(port: UInt16, receiveBufferBytes: Int32? = nil) {
         #if os(Linux)
@@ -49,7 +49,7 @@ final class TestClient: Sendable {
         if var size = receiveBufferBytes {
             setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, socklen_t(MemoryLayout<Int32>.size))
         }
-        var timeout = timeval(tv_sec: 20, tv_usec: 0)
+        var timeout = timeval(tv_sec: 30, tv_usec: 0)
         setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)

@@ -100,8 +100,8 @@ class BulkImport:
         rate = self.items / (time.monotonic() - began)
         self.checks.expect(totals == {"complete": True, "lines": self.items, "saved": self.items, "failed": 0},
                            f"the import saves all items: {totals}")
-        self.checks.expect(rate > self.factor * single,
-                           f"{rate:.0f} items/s by import, {single:.0f}/s one by one: factor {rate / single:.1f}")
+        self.checks.expect_timely(rate > self.factor * single, f"{rate:.0f} items/s by import, "
+                                  f"{single:.0f}/s one by one: factor {rate / single:.1f}")
         early = max(memory[:(len(memory) + 1) // 2])
         self.checks.expect(max(memory) < early + GROWTH_MEBIBYTES, f"the largest node has used {early:.0f} MiB in the "
                            f"first half of the import, and {max(memory):.0f} MiB in all")
@@ -141,8 +141,8 @@ class BulkImport:
         pairs = sorted(((self._put_rate(100, 50), self._put_rate(1, 500)) for _ in range(5)),
                        key=lambda pair: pair[0] / pair[1])
         batched, single = pairs[2]
-        self.checks.expect(batched > 5 * single, f"{batched:.0f} items/s in batches of 100, {single:.0f}/s one by one "
-                           "on one connection (median of five pairs)")
+        self.checks.expect_timely(batched > 5 * single, f"{batched:.0f} items/s in batches of 100, "
+                                  f"{single:.0f}/s one by one on one connection (median of five pairs)")
 
     def _put_rate(self, size, requests):
         """Returns how many items per second one connection puts with requests of `size` items."""

@@ -23,7 +23,7 @@ def run(test):
     command = [os.path.join(os.path.dirname(sys.executable), "st"), "run", f"{url}/openapi.json", "--checks", CHECKS,
                "--phases", "examples,coverage,fuzzing", "--seed", str(test.values.seed), "--no-shrink",
                "--max-examples", str(test.values.examples), "--max-time", str(test.values.seconds),
-               "--continue-on-failure", "--warnings", "off", "--request-timeout", "10"]
+               "--continue-on-failure", "--warnings", "off", "--request-timeout", "30"]
     environment = {**os.environ, "SCHEMATHESIS_HOOKS": "harness.schemathesis_hooks",
                    "PYTHONPATH": os.path.dirname(os.path.abspath(__file__))}
     done = subprocess.run(command, cwd=test.folder, env=environment, text=True, stdout=subprocess.PIPE,

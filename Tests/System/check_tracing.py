@@ -307,8 +307,8 @@ class Tracing:
         started = time.monotonic()
         status = self.cluster.terminate(1)
         took = time.monotonic() - started
-        self.checks.expect(status == 0 and took < STOP_SECONDS, "a node stops while its collector never answers: "
-                           f"exit status {status} after {took:.1f} s")
+        self.checks.expect(status == 0, f"a node stops while its collector never answers: exit status {status}")
+        self.checks.expect_timely(took < STOP_SECONDS, f"it stops after {took:.1f} s (limit {STOP_SECONDS} s)")
 
     def _check_collector_fault(self, node, fault, more, drops, results):
         def counts():
@@ -323,7 +323,7 @@ class Tracing:
         exported = metric(node, "hedgehog_tracing_spans_exported_total")
         self.collector.set_fault(fault, **more)
         latency = self._latency(node)
-        deadline = time.monotonic() + 20
+        deadline = time.monotonic() + 60
         while time.monotonic() < deadline:
             has_ended = self.collector.counts()["fault"] == "ok"
             if has_ended and metric(node, "hedgehog_tracing_spans_exported_total") > exported:

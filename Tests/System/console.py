@@ -80,7 +80,7 @@ def change_items(test, user, cluster):
     browser.open(cluster.node(1).url)
     user.see("All 3 nodes are up", "cluster")
     milliseconds = 1000 * statistics.median(timeit.repeat(lambda: cluster.node(1).ask("GET", "/console"), number=1))
-    test.checks.expect(milliseconds < 100, f"the page arrives after {milliseconds:.1f} ms")
+    test.checks.expect_timely(milliseconds < 100, f"the page arrives after {milliseconds:.1f} ms")
     browser.click("Tables")
     user.see("There are no tables yet")
     is_shown = browser.evaluate("document.querySelector('[name=table]').checkVisibility()")

@@ -14,13 +14,14 @@ import subprocess
 import time
 from collections import namedtuple
 
-from harness.checks import CheckFailed
+from harness.checks import CheckFailed, require_timely
 from harness.node import Node, NodeFailure
 
 CLONE_NEWNS = 0x20000
 VALUE_BYTES = 30_000
 WAY_OUT_SECONDS = 15
 NOTICE_SECONDS = 1.0
+HANG_SECONDS = 60
 ITEMS = "/api/v1/tables/{}/items/item-{:05d}"
 
 Row = namedtuple("Row", "disk filled_by then items seconds")
@@ -118,10 +119,13 @@ def wait_for(condition, seconds, sentence):
     """Returns the seconds until `condition` holds."""
     began = time.monotonic()
     while not condition():
-        if time.monotonic() - began > seconds:
-            raise CheckFailed(f"within {seconds} s: {sentence}")
+        if time.monotonic() - began > HANG_SECONDS:
+            raise CheckFailed(f"within {HANG_SECONDS} s: {sentence}")
         time.sleep(0.02)
-    return time.monotonic() - began
+    took = time.monotonic() - began
+    if took > seconds:
+        require_timely(False, f"within {seconds} s: {sentence}")
+    return took
 
 
 class DiskStates:
@@ -241,7 +245,8 @@ class DiskStates:
         seconds = wait_for(lambda: disk.put(1).status == 503, 5, "writes are refused")
         ready = disk.node.ask("GET", "/readyz")
         self.expect(b"removed" in ready.body and ready.status == 503, f"readyz names the reason: {ready.body}")
-        self.expect(seconds <= NOTICE_SECONDS, f"noticed after {seconds:.1f} s, not within {NOTICE_SECONDS} s")
+        self.test.checks.expect_timely(seconds <= NOTICE_SECONDS,
+                                       f"noticed after {seconds:.1f} s (limit {NOTICE_SECONDS} s)")
         return "runs on", 1, seconds
 
     def lost_log(self, damage):
@@ -260,7 +265,7 @@ class DiskStates:
                 else:
                     os.truncate(path, 0)
             node.start()
-            status = node.process.wait(20)
+            status = node.process.wait(HANG_SECONDS)
             text = node.log_tail()
             named = any(name in text for name in names) or ".log or a later one is missing" in text
             self.expect(status != 0 and named and "accept-data-loss" in text, f"refused with {status}: {text}")

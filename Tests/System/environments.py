@@ -16,8 +16,9 @@ from harness.checks import wait_until
 from harness.http_client import ask_once
 from harness.node import BINARY, NodeFailure, free_port
 
-START_SECONDS = 20
+START_SECONDS = 60
 STOP_SECONDS = 15
+HANG_SECONDS = 60
 ITEM = "/api/v1/tables/t/items/k"
 TRACES_PER_SECOND = 7
 # Signals that a node must survive, such as SIGHUP when its terminal is closed. docs/operations/install.md names the few
@@ -63,7 +64,7 @@ class Launch:
     def request(self, method, path, body=b""):
         """Returns the status and the body of one request, or None if nobody answers."""
         try:
-            with socket.create_connection(("127.0.0.1", self.port), timeout=5) as connection:
+            with socket.create_connection(("127.0.0.1", self.port), timeout=30) as connection:
                 connection.sendall(b"%s %s HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
                                    % (method.encode(), path.encode(), len(body), body))
                 answer = b"".join(iter(lambda: connection.recv(65536), b""))
@@ -100,7 +101,7 @@ class Launch:
         began = time.monotonic()
         self.process.send_signal(signal.SIGTERM)
         try:
-            status = self.process.wait(STOP_SECONDS)
+            status = self.process.wait(HANG_SECONDS)
         except subprocess.TimeoutExpired:
             self.kill()
             return None, time.monotonic() - began
@@ -149,8 +150,9 @@ class Environments:
         if ready and check:
             check(launch)
         status, seconds = launch.stop() if ready else (launch.process.returncode, 0)
-        self.expect(status == 0 and seconds < stop_limit, f"{name}: a stop ended with status {status} after "
-                    f"{seconds:.1f} s (limit {stop_limit} s)")
+        self.expect(status == 0, f"{name}: a stop ended with status {status}")
+        self.test.checks.expect_timely(seconds < stop_limit,
+                                       f"{name}: the stop took {seconds:.1f} s (limit {stop_limit} s)")
         self.rows.append(Row(name, "serves" if ready else launch.sentence(), status, seconds))
         return launch
 

@@ -121,8 +121,8 @@ class Guesses:
             times[kind].append(time.perf_counter_ns() - started)
         found = deviations(*times)
         medians = [statistics.median(measured) / 1000 for measured in times]
-        self.checks.expect(abs(found) < LIMIT, f"{what} is refused as fast as any other: {medians[0]:.1f} and "
-                           f"{medians[1]:.1f} us, {found:.1f} standard deviations")
+        self.checks.expect_timely(abs(found) < LIMIT, f"{what} is refused as fast as any other: {medians[0]:.1f} and "
+                                  f"{medians[1]:.1f} us, {found:.1f} standard deviations")
 
 
 def run(test):

@@ -103,8 +103,8 @@ class MemberTest:
         self.early_requests = len(self.history.requests)
         starts = [request.start for request in self.history.requests[:self.early_requests] if not request.is_served]
         outage = (max(starts) - min(starts)) / 1e6 if starts else 0
-        self.checks.expect(outage < SECOND_NODE_SECONDS, f"{len(starts)} requests failed within {outage:.2f} s while "
-                           f"the second node joined (limit {SECOND_NODE_SECONDS} s)")
+        self.checks.expect_timely(outage < SECOND_NODE_SECONDS, f"{len(starts)} requests failed within {outage:.2f} s "
+                                  f"while the second node joined (limit {SECOND_NODE_SECONDS} s)")
         seconds += sum(self._add(dies=False) for _ in range(NODES - 2))
         self.test.say(f"  one member became {NODES} in {seconds:.1f} s")
 

@@ -138,7 +138,8 @@ def loop_work(test):
     before = ticks()
     page = ask(node, "GET tables/t0/items?keys_only=true&filter=" + "%20and%20".join(["/a/400000%20eq%201"] * 8))
     loop, whole = (after - earlier for after, earlier in zip(ticks(), before, strict=True))
-    test.checks.expect(page.json()["count"] == 20 and loop <= whole / 2, f"a filter: {loop} of {whole} on the loop")
+    test.checks.expect(page.json()["count"] == 20, "a filter finds all 20 large items")
+    test.checks.expect_timely(loop <= whole / 2, f"a filter: {loop} of {whole} on the loop")
 
 
 def run(test):

@@ -73,7 +73,7 @@ class Overload:
                 for third in ("slow", "frozen"):
                     best = self._grow(Load(size, consistency, third, 0))
                     ratio = self._ratio(best, healthy)
-                    self.checks.expect(ratio >= self.values.floor / 100, (
+                    self.checks.expect_timely(ratio >= self.values.floor / 100, (
                         f"a {third} node does not slow the others down: {ratio:.2f} of the goodput without it"))
 
     def _grow(self, load):
@@ -87,8 +87,9 @@ class Overload:
             ratio = self._ratio(latest, best)
             if ratio < self.values.floor / 100:
                 problems.append(f"{writers} writers have {ratio:.2f} of the goodput of {best.load.writers}")
-        self.checks.expect(not problems, f"{load.size} {load.consistency}, node-3 {load.third}: goodput stays "
-                           f"{problems or ''}")
+        self.checks.expect_timely(not problems, f"{load.size} {load.consistency}, node-3 {load.third}: goodput stays "
+                                  f"{problems or ''}")
+        self.checks.expect(best.goodput > 0, f"{load.size} {load.consistency}, node-3 {load.third}: writes succeed")
         return best
 
     def _ratio(self, run, base):

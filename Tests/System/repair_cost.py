@@ -12,7 +12,7 @@ from collections import Counter
 
 from harness import counting_proxy
 from harness.bulk_requests import perform
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, require, wait_until
 from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.node_queries import item_target, metric
@@ -101,6 +101,7 @@ class RepairCost:
         self._calls()
         reads, equal, others = self._sum(READS), self._sum(SESSIONS, result="equal"), self._sum(SESSIONS)
         time.sleep(INTERVAL_SECONDS * WATCHED_INTERVALS)
+        wait_until(lambda: self._sum(SESSIONS, result="equal") - equal >= WATCHED_INTERVALS, "sync sessions complete")
         calls = self._calls()
         done = self._sum(SESSIONS, result="equal") - equal
         total, most = sum(call.bytes for call in calls), max((call.bytes for call in calls), default=0)

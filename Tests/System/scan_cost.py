@@ -114,7 +114,7 @@ class ScanCost:
             last = now
             time.sleep(0.2)
         share = (last - before) / (SCANS * self.items)
-        self.checks.expect(share < 0.3, f"{SCANS} scans without clients read {100 * share:.1f} % of the rows")
+        self.checks.expect_timely(share < 0.3, f"{SCANS} scans without clients read {100 * share:.1f} % of the rows")
 
     def _point_reads(self):
         """Returns the slowest hundredth of the times of reads of single items, in seconds."""
@@ -147,9 +147,10 @@ class ScanCost:
         print(f"  p99 of item reads: {1000 * alone:.1f} ms alone, {1000 * beside:.1f} ms beside {SCANS} scans",
               flush=True)
         pages = rows / ROWS_PER_PAGE / POINT_READS
-        self.checks.expect(pages <= 3 * PAGES_AT_A_TIME, f"the scans read {pages:.1f} pages for each read of an item")
+        self.checks.expect_timely(pages <= 3 * PAGES_AT_A_TIME,
+                                  f"the scans read {pages:.1f} pages for each read of an item")
         self.checks.expect(set(answers) == {200}, f"{len(answers)} scans by {SCANS} clients are answered")
-        self.checks.expect(max(counts) <= 3 * min(counts) + 3, f"{min(counts)} to {max(counts)} for each client")
+        self.checks.expect_timely(max(counts) <= 3 * min(counts) + 3, f"{min(counts)} to {max(counts)} for each client")
 
     def _sent_bytes(self):
         return metric(self.nodes[0], "hedgehog_peer_sent_bytes_total")

@@ -35,7 +35,7 @@ from harness.node_queries import ask_json, item_target, long_iterations, metric,
 
 TABLE = "secrets"
 MODES = ["accept", "prefer", "require"]
-WAIT_SECONDS = 20
+WAIT_SECONDS = 30
 HANDSHAKE_THREADS = 16
 RANDOM_CUTS = 200
 # The test fails if TLS handshakes make a loop iteration last longer than this many seconds. The number must be a bucket
@@ -66,7 +66,7 @@ class Writer(threading.Thread):
         for attempt in range(3 * len(self.nodes)):
             node = self.nodes[(self.written + attempt) % len(self.nodes)]
             try:
-                response = ask_once(node.address, method, target, body, timeout_seconds=10, tls=self.tls)
+                response = ask_once(node.address, method, target, body, timeout_seconds=30, tls=self.tls)
             except (OSError, Unanswered) as error:
                 answers.append(str(error))
                 continue

@@ -9,7 +9,7 @@ import time
 from harness.node import ROOT, free_port
 from prometheus_config import committed
 
-READY_SECONDS = 20
+READY_SECONDS = 60
 
 
 class Alertmanager:

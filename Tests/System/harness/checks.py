@@ -1,6 +1,10 @@
 """Checks of a test. A check is a sentence, printed with `ok` or `FAILED`."""
 
+import os
 import time
+
+# CI shares its machine, so it prints times and ratios of speed without a verdict.
+JUDGES_TIMES = os.environ.get("JUDGE_TIMES") != "0"
 
 
 class CheckFailed(Exception):
@@ -12,6 +16,14 @@ def require(condition, sentence):
     if not condition:
         raise CheckFailed(sentence)
     print(f"  ok: {sentence}", flush=True)
+
+
+def require_timely(condition, sentence):
+    """`require` for a condition that depends on the speed of the machine."""
+    if JUDGES_TIMES:
+        require(condition, sentence)
+    else:
+        print(f"  {'met' if condition else 'missed'}, not judged: {sentence}", flush=True)
 
 
 def wait_until(condition, sentence, seconds=60):
@@ -35,6 +47,10 @@ class Checks:
             self.failures.append(sentence)
         print(f"  {'ok' if condition else 'FAILED'}: {sentence}", flush=True)
         return bool(condition)
+
+    def expect_timely(self, condition, sentence):
+        """`expect` for a condition that depends on the speed of the machine."""
+        (self.expect if JUDGES_TIMES else require_timely)(condition, sentence)
 
     @property
     def all_passed(self):

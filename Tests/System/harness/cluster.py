@@ -11,7 +11,7 @@ from harness.checks import wait_until
 from harness.http_client import Unanswered, ask_once
 from harness.node import Node, NodeFailure
 
-TABLE_SECONDS = 10
+TABLE_SECONDS = 60
 
 
 class Cluster:

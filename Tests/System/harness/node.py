@@ -119,7 +119,7 @@ class Node:
     def resume(self):
         self.process.send_signal(signal.SIGCONT)
 
-    def terminate(self, timeout_seconds=15):
+    def terminate(self, timeout_seconds=60):
         """Sends SIGTERM and returns the exit status. Kills the process and raises NodeFailure if it does not end."""
         self.process.send_signal(signal.SIGTERM)
         try:
