@@ -28,10 +28,10 @@ from harness.http_client import Connection, ask_once
 from harness.node import BINARY, ROOT, free_port
 
 PAGES = ("README.md", "docs/guide/*.md", "docs/operations/*.md", "docs/alerts.md")
-PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "secure-cluster.md"}
-CLUSTER_TARGETS = "run-cluster|stop-cluster|reset-cluster|kill|start|pause|resume|status|seed|add-node|remove-node"
+PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "local-cluster.md", "secure-cluster.md"}
+CLUSTER_TARGETS = "run-cluster|stop-cluster|reset-cluster|kill|start|pause|resume|status|seed|(add|remove|replace)-node"
 ONLY_PARSED = re.compile(
-    rf"^(apt|editor|systemctl|docker|kubectl) |\bmake (?!({CLUSTER_TARGETS})\b)|example\.com|0\.0\.0\.0| \.\.\.$"
+    rf"^(apt|install|systemctl|docker|kubectl) |\bmake (?!({CLUSTER_TARGETS})\b)|example\.com|0\.0\.0\.0| \.\.\.$"
     r"|://(?!(127\.0\.0\.1|localhost):808)| /(var|etc|backups)/")
 # These commands of the alert runbooks need a change of the members, or a value from the incident.
 NEEDS_INCIDENT = re.compile(r"-change|set-copy-rate| (ID|TABLE|MEMBER)\b")
@@ -78,6 +78,8 @@ def flags_of(program):
 def unknown_words(command):
     """Yields the make targets, subcommands and flags of a command line that do not exist."""
     bare = re.sub(r"""'[^']*'|"[^"]*"|\\\n| #.*""", " ", command)
+    # A user and the objects of Kubernetes have the name of the program.
+    bare = re.sub(r" (-o|generic|statefulset) hedgehogdb ", " ", bare)
     for target in re.findall(r"\bmake ([a-z-]+)", bare):
         if subprocess.run(["make", "-n", "-C", ROOT, target], capture_output=True, check=False).returncode:
             yield target
