@@ -56,6 +56,14 @@ def tokens(shell, port):
                   "requires a token", fails=True)
 
 
+def forgotten_member(shell, port):
+    """The script has not seen the end of a join, and the only node that it can ask has lost its store."""
+    shell.require(f"make reset-cluster run-cluster add-node stop-cluster NODES=1 FIRST_PORT={port}")
+    shell.require("echo 2 0 >$DATA/change; echo 1 >$DATA/nodes; rm -r $DATA/node-1/store")
+    shell.require("make run-cluster", "its data is kept")
+    shell.require("ls $DATA/former/*/node-2/store", "CURRENT")
+
+
 def run(test):
     shell = Shell(test, HEDGEHOG_LOG_MAX_SIZE="1MiB", FLAGS="--partitions 16", OTEL_TRACES_EXPORTER="none")
     port = free_ports() * 10
@@ -63,3 +71,4 @@ def run(test):
     load(test, shell)
     interruption(shell, port)
     tokens(shell, port)
+    forgotten_member(shell, port)

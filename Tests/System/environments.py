@@ -355,7 +355,8 @@ def run(test):
     for limit in (128, 256, 1024):
         environments.serves(f"{limit} descriptors", with_file_limit(limit), is_warned(environments, limit))
     environments.refuses("100 descriptors", with_file_limit(100), "100", "ulimit -n")
-    environments.refuses("misspelled variable", with_variable("HEDGEHOG_NODE_IDD", "x"), "HEDGEHOG_NODE_ID?")
-    environments.refuses("variable in lower case", with_variable("hedgehog_bind", "x"), "HEDGEHOG_BIND?")
+    environments.serves("misspelled variable", with_variable("HEDGEHOG_NODE_IDD", "x"))
+    environments.serves("variable in lower case", with_variable("hedgehog_bind", "x"))
+    environments.refuses("misspelled TLS variable", with_variable("HEDGEHOG_TLS_KEYFILE", "x"), "HEDGEHOG_TLS_KEY")
     environments.serves("service variables of Kubernetes", with_variable("HEDGEHOG_SERVICE_HOST", "10.0.0.1"))
     environments.print_table()

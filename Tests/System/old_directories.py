@@ -133,7 +133,7 @@ def run(test):
     if test.values.old:
         require(test.values.format, "FORMAT is the storage format of OLD")
         write_archive(test, os.path.abspath(test.values.old), f"storage-format-{test.values.format}")
-    archives = sorted(glob.glob(os.path.join(FIXTURES, "*.tar.gz")))
+    archives = sorted(glob.glob(os.path.join(FIXTURES, "storage-*.tar.gz")))
     require(archives, "the fixtures have data directories")
     for path in archives:
         check_archive(test, path)

@@ -68,7 +68,8 @@ def generate(mode: str, services: list[str]) -> None:
     write("prometheus.yml", prometheus)
     write("alertmanager.yml", alertmanager)
     targets = [{"targets": [address], "labels": {"node_id": node}} for node, address in cluster_nodes().items()]
-    write("targets.json", json.dumps(targets))
+    # Prometheus may keep its old targets if the file has no group at all.
+    write("targets.json", json.dumps(targets or [{"targets": []}]))
     for rules in Path(MONITORING, "rules").glob("*.yml"):
         text = rules.read_text(encoding="utf-8")
         if "tempo" not in services:

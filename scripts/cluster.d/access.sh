@@ -62,11 +62,16 @@ prepare_access() {
         od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$data/credentials/cluster-secret-file"
         control token operator admin "$data/credentials/admin.token" >"$data/credentials/auth-token-file"
     ); fi
+    local before
+    before=$(ls "$data/access" 2>/dev/null || :)
     [ -n "$(running_nodes)" ] || rm -rf "$data/access"
     mkdir -p "$data/access"
     for setting in "${access_settings[@]}"; do
         value=$(access_value "$setting")
         if [ -n "$value" ]; then printf '%s' "$value" >"$data/access/$setting"; fi
+    done
+    for setting in $before; do
+        [ -e "$data/access/$setting" ] || echo "cluster: warning: the last start had --$setting; this one has not" >&2
     done
     use_access
 }

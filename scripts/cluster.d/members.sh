@@ -55,12 +55,13 @@ progress_of() {
     local count='\([0-9]*\)' copied
     copied='.*"node":"\([^"]*\)","partitions":'$count',"copied_partitions":'$count',"copied_items":'$count'.*'
     tr '{' '\n' <<<"$1" | sed -n -e "s/$copied/  \1 has copied \3 of \2 partitions, \4 items/p"
-    sed -n 's/.*"waiting_for":"\([^"][^"]*\)".*/  waiting for: \1/p' <<<"$1"
+    sed -n 's/.*"waiting_for":"\([^"][^"]*\)".*/  \1/p' <<<"$1"
 }
 
 # Waits for the end of the change, and deletes the node that is no member then. Sets `outcome` to made or undone.
 finish_change() {
     local urls status progress number shown='' shown_at=$SECONDS began=$SECONDS
+    [[ $stall_seconds =~ ^[0-9]+$ ]] || fail "WAIT must be a number of seconds, not '$stall_seconds'"
     urls=$(staying_urls)
     while true; do
         status=$(cluster_status "$urls")
@@ -77,7 +78,8 @@ finish_change() {
         sleep 0.2
     done
     for number in "$joining" "$leaving"; do
-        if [ "$number" -ne 0 ] && ! lists "$status" "$number"; then discard "$number"; fi
+        if [ "$number" -eq 0 ] || lists "$status" "$number"; then continue; fi
+        if [ "${asked:-no} $outcome" = "yes made" ]; then discard "$number"; else set_aside "$number"; fi
     done
     known_nodes | wc -l >"$data/nodes"
     rm -f "$data/change"
@@ -85,6 +87,18 @@ finish_change() {
     lists "$status" "$joining" || return 0
     wait_until_ready "$joining"
     echo "node-$joining is a member, at $(url_of "$joining")"
+}
+
+# Keeps the data of a node that is not listed, unless this run has removed it: the node that answered may have lost its
+# store, or run from an old copy.
+set_aside() {
+    local place
+    bring_down "$1"
+    [ -d "$(folder_of "$1")" ] || return 0
+    mkdir -p "$data/former"
+    place=$(mktemp -d "$data/former/XXXXXX")
+    mv "$(folder_of "$1")" "$place"
+    echo "node-$1 is not a member; its data is kept in $place"
 }
 
 discard() {
@@ -123,7 +137,7 @@ request_change() {
 
 # Adds a node if $1 is 1, and removes node $2 unless that is 0.
 change_members() {
-    local urls status refusal='' command=(remove-node "node-$2")
+    local urls status asked=no refusal='' command=(remove-node "node-$2")
     check_address
     need_build
     [ -n "$(known_nodes)" ] || refuse "there is no cluster under $data; make run-cluster creates one."
@@ -144,7 +158,10 @@ change_members() {
     else
         echo "0 $leaving" >"$data/change"
     fi
-    if ! is_changed "$status"; then request_change "${command[@]}" --url "$urls"; fi
+    if ! is_changed "$status"; then
+        request_change "${command[@]}" --url "$urls"
+        if lists "$status" "$leaving"; then asked=yes; fi
+    fi
     finish_change
     refusal=${refusal##*hedgehogctl: }
     [ "$outcome" = made ] || fail "the members are not changed: ${refusal:-the change was undone}"
