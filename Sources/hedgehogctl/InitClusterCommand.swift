@@ -28,6 +28,11 @@ struct InitClusterCommand: ParsableCommand {
         guard [configDir, dataDir].allSatisfy({ $0?.hasPrefix("/") ?? true }) else {
             throw ValidationError("--config-dir and --data-dir are absolute paths")
         }
+        let shared: Set<String> = ["", "etc", "home", "mnt", "opt", "srv", "tmp", "usr", "usr/local", "var", "var/lib"]
+        for case let path? in [configDir, dataDir]
+        where shared.contains(path.split(separator: "/").joined(separator: "/")) {
+            throw ValidationError("\(path) would become private to the nodes' user; name a folder below it")
+        }
     }
 
     func run() throws {

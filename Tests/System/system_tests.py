@@ -12,6 +12,7 @@ def count(name, default, help_text, minimum=1):
 
 
 TESTS = [
+    Test("three-nodes", "three_nodes", "three processes form a cluster and keep a write when one is killed"),
     Test("crash-test", "crash_test", "one node is killed under load; no acknowledged write is lost",
          (count("ROUNDS", 50, "how often the node is ended and started again"), SEED)),
     Test("fault-test", "fault_test", "three nodes under load while faults happen; replicas converge, histories hold",
