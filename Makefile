@@ -1,4 +1,4 @@
-# Short names for the scripts; `make` without a target lists them.
+# Short names for the scripts; `make help-all` lists them.
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help

@@ -58,7 +58,7 @@ progress_of() {
     sed -n 's/.*"waiting_for":"\([^"][^"]*\)".*/  \1/p' <<<"$1"
 }
 
-# Waits for the end of the change, and deletes the node that is no member then. Sets `outcome` to made or undone.
+# Waits for the end of the change, and takes away the node that is no member then. Sets `outcome` to made or undone.
 finish_change() {
     local urls status progress number shown='' shown_at=$SECONDS began=$SECONDS
     [[ $stall_seconds =~ ^[0-9]+$ ]] || fail "WAIT must be a number of seconds, not '$stall_seconds'"
