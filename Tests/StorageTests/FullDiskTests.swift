@@ -183,13 +183,35 @@ struct FullDiskTests {
         }
     }
 
-    @Test("A store opens on a full disk although a compaction has no room, and keeps the space to open once more")
-    func compactionWithoutRoom() throws {
+    @Test("A full level 0 is merged in half of the space that the store releases, which leaves room for level 1")
+    func fullLevelZero() throws {
+        let disk = try SmallDisk(mebibytes: 64)
+        try withDatabase(disk.path) { database in
+            for number in 0...UInt8.max
+            where database.countFiles(of: .items, atLevel: 0) < StorageLimits.fewLevelZeroFiles {
+                let batch = WriteBatch()
+                for key in [[0], [255]] as [[UInt8]] { batch.put(database.handle(.items), key: key, value: []) }
+                batch.put(database.handle(.items), key: [1, number], value: Self.noise)
+                try database.write(batch, synced: true)
+            }
+            try database.flush([.items])
+            try disk.fill(leaving: 1536 << 10)
+            try database.resumeCompactions()
+            try waitUntil { database.countFiles(of: .items, atLevel: 0) < 4 || database.backgroundErrors > 0 }
+            #expect(database.backgroundErrors == 0)
+        }
+    }
+
+    @Test("A store opens on a full disk although a compaction has no room, opens once more, and drops a table",
+        arguments: [false, true])
+    func compactionWithoutRoom(drops: Bool) throws {
         let disk = try SmallDisk(mebibytes: 64)
         var options = StoreFixture.smallOptions
         options.diskReserveBytes = nil
         let fixture = try StoreFixture(in: disk.path + "/node", options: options)
+        let other = try table("other")
         fixture.submit(users)
+        fixture.submit(other)
         #expect(fixture.submit(put(users.id, "before", 1)) == .committed)
         try fixture.reopen(afterChanging: { directory in
             // RocksDB stops writes until it has merged these files, which needs twice the space that the store holds.
@@ -203,8 +225,13 @@ struct FullDiskTests {
         try waitUntil { fixture.store.gauges.reopens > 0 }
         try fixture.reopen(afterChanging: { _ in disk.fillCompletely() })
         #expect(try fixture.read(users.id, "before") != nil)
-        disk.freeSpace()
-        #expect(isCommittedAtLast(put(users.id, "after", 1), fixture))
+        if drops {
+            try waitUntil { fixture.store.gauges.reopens > 0 }
+            try #require(fixture.submit(try table("users", isDeleted: true)) == .committed)
+        } else {
+            disk.freeSpace()
+        }
+        #expect(isCommittedAtLast(put(other.id, "after", 1), fixture))
     }
 
     @Test("The check whether a failed database can be opened again gives none of the reserved space to other programs")

@@ -18,36 +18,38 @@ final class Committer {
         let options: StoreOptions
     }
 
-    private let engine: Engine
+    let engine: Engine
     private let commands: Mailbox<CommitCommand>
-    private let outcomes: CommitOutcomeMailbox
-    private let gauges: SharedGauges
-    private let options: StoreOptions
+    let outcomes: CommitOutcomeMailbox
+    let gauges: SharedGauges
+    let options: StoreOptions
 
-    private let state: CommitState
-    private var batch: CommitBatch
+    let state: CommitState
+    var batch: CommitBatch
     /// The in-memory state of the journal that logs changes of Merkle tree leaves on the disk. This state is updated
     /// before a batch is written, so it must be reloaded from the disk if the write fails.
-    private var journal: LeafJournal
-    private var health: WriteHealth
+    var journal: LeafJournal
+    var health: WriteHealth
     /// The time of the oldest write since the last periodic sync of RocksDB's log; nil when no write needs that sync.
-    private var unsyncedSinceNanoseconds: UInt64?
-    private var tickedAtNanoseconds: UInt64 = 0
-    private var reopens: UInt64 = 0
-    private var logs = LogWatch()
+    var unsyncedSinceNanoseconds: UInt64?
+    var tickedAtNanoseconds: UInt64 = 0
+    var reopens: UInt64 = 0
+    var logs = LogWatch()
     /// How many errors of RocksDB's flushes and compactions are known not to prevent writes. When RocksDB counts more
     /// errors, the commit thread tests again whether it can write.
-    private var harmlessErrors: UInt64 = 0
-    private var compactions = CompactionSchedule()
-    private var damagedFamilies = DamagedFamilies()
+    var harmlessErrors: UInt64 = 0
+    var compactions = CompactionSchedule()
+    var damagedFamilies = DamagedFamilies()
     /// The column families that RocksDB does not compact, because they were damaged when it was last reopened.
-    private var uncompactedFamilies: Set<Family> = []
+    var uncompactedFamilies: Set<Family> = []
     /// The copy that is being made of a damaged column family and will replace it; nil while none is being made.
-    private var copy: FamilyCopy?
+    var copy: FamilyCopy?
     /// How many of the damaged blocks that reads have found were looked at by the commit thread.
-    private var examinedDamage: UInt64 = 0
+    var examinedDamage: UInt64 = 0
     /// Whether the last attempt to reopen the database has failed because its files are damaged.
-    private var cannotReopen = false
+    var cannotReopen = false
+    /// Whether compactions wait for the drop of a table.
+    var holdsCompactions: Bool = false
 
     init(_ dependencies: Dependencies, loaded: LoadedState) {
         engine = dependencies.engine
@@ -110,6 +112,8 @@ extension Committer {
             switch commands[next] {
             case .shared:
                 next += commitTogether(commands[next...])
+            case .exclusive(.table(let table)) where table.isDeleted && health.isShortOfSpace:
+                next += dropOnFullDisk(commands[next...])
             case .exclusive(.table):
                 next += commitTables(commands[next...])
             case .exclusive(let command):
@@ -155,6 +159,22 @@ extension Committer {
         return finishBatch(database, synced: true, raisesDurableSequence: true)
     }
 
+    /// Opens a stuck database again, and drops tables before it compacts. [Otherwise: RocksDB stops all writes until a
+    /// compaction ends, for which only the drop could make room.]
+    private func dropOnFullDisk(_ commands: ArraySlice<CommitCommand>) -> Int {
+        guard health.fault != nil || engine.commitThreadDatabase?.isStuck == true else { return commitTables(commands) }
+        holdsCompactions = true
+        health.reopenSoon()
+        var outcome = CommitOutcome()
+        outcome.reopened = reopenIfPossible(nowNanoseconds: monotonicNanoseconds())
+        outcomes.post(outcome)
+        defer {
+            holdsCompactions = false
+            if health.fault == nil { health.resumeCompactions(of: Self.require(engine.commitThreadDatabase)) }
+        }
+        return commitTables(commands)
+    }
+
     /// Whether a queued write that the store has refused must fail now instead of being retried. False if disk space is
     /// lacking and the current RocksDB write batch already holds other writes: the refused write may fit alone, so it
     /// is retried in the next batch.
@@ -180,7 +200,7 @@ extension Committer {
 
     /// Returns the open database, or ends the process if it is nil. It is nil only after a failed attempt to reopen it,
     /// and callers must then refuse all storage writes without calling this method.
-    private static func require(_ database: Database?) -> Database {
+    static func require(_ database: Database?) -> Database {
         guard let database else { preconditionFailure("a command was judged without a database") }
         return database
     }
@@ -209,7 +229,7 @@ extension Committer {
         if health.fault != nil || harmlessErrors > 0 { tick(nowNanoseconds: nowNanoseconds) }
         health.releaseReserve()
         let end = nowNanoseconds + StorageLimits.roomWaitMilliseconds * 1_000_000
-        while !health.disk.hasRoom(leavingQuarters: 1), monotonicNanoseconds() < end {
+        while !health.disk.hasRoom(leavingQuarters: 1), !holdsCompactions, monotonicNanoseconds() < end {
             compactions.hurry()
             compact(nowNanoseconds: monotonicNanoseconds())
             guard mayGainRoom else { return }
@@ -220,7 +240,7 @@ extension Committer {
 
     /// Whether a compaction is running, which will perhaps free space on the full disk, so that waiting for it makes
     /// sense. A database that could not be reopened for writing reports compactions as pending, but begins none.
-    private var mayGainRoom: Bool {
+    var mayGainRoom: Bool {
         guard health.fault == nil, let database = engine.commitThreadDatabase, database.backgroundErrors == 0 else {
             return false
         }
@@ -288,7 +308,7 @@ extension Committer {
 
     /// Writes the rows of the commit batch to RocksDB and removes them from the batch. Returns the failure, if there
     /// was one.
-    private func write(to database: Database, synced: Bool) -> RocksFailure? {
+    func write(to database: Database, synced: Bool) -> RocksFailure? {
         defer { batch.rows.clear() }
         let started = monotonicNanoseconds()
         do throws(RocksFailure) {
@@ -338,259 +358,5 @@ extension Committer {
         batch.rows.put(
             database.handle(.meta), key: MetaRow.uptime, value: MetaRow.number(batch.uptime.milliseconds))
         if write(to: database, synced: true) == nil { unsyncedSinceNanoseconds = nil }
-    }
-}
-
-// The tick, the commit thread's periodic work: twice a second it checks the data directory, its free space, the log
-// files and RocksDB's background errors, reopens a failed database, and compacts it on a full disk. It also runs while
-// nobody writes, because even then the disk can fill up or become free again, and a flush can fail.
-extension Committer {
-    private func tickIfDue() {
-        let now = monotonicNanoseconds()
-        guard now - tickedAtNanoseconds >= UInt64(StorageLimits.tickMilliseconds) * 1_000_000 else { return }
-        tick(nowNanoseconds: now)
-    }
-
-    private func tick(nowNanoseconds now: UInt64) {
-        tickedAtNanoseconds = now
-        health.checkDisk(nowNanoseconds: now) { engine.isInPlace }
-        var outcome = CommitOutcome()
-        if health.fault == nil, let database = engine.commitThreadDatabase {
-            examineDamage(in: database)
-            checkBackgroundErrors(of: database)
-            outcome.restoredLogs = restoreLogs(of: database)
-        }
-        // Deleted bytes are counted to trigger a compaction on a full disk. The count is reset only when the disk has
-        // plenty of room. [Otherwise: the count is reset when the disk barely has room. The disk fills up again, and
-        // with a count of 0 no compaction frees the space of the deleted rows.]
-        if !health.isShortOfSpace, health.disk.hasRoom(leavingQuarters: 2 * CommitCommand.allQuarters) {
-            compactions.reset()
-            engine.commitThreadDatabase?.paceCompactions(nowNanoseconds: now)
-        }
-        // After a compaction has found no space, RocksDB compacts nothing more until the database is reopened.
-        if harmlessErrors > 0 { compactions.countUnknown() }
-        verifyDamage(nowNanoseconds: now)
-        if health.fault != nil || harmlessErrors > 0 || !uncompactedFamilies.allSatisfy(damagedFamilies.all.contains) {
-            outcome.reopened = reopenIfPossible(nowNanoseconds: now)
-        }
-        if harmlessErrors == 0 { compact(nowNanoseconds: now) }
-        // The store reserves disk space with placeholder files, which it deletes when the disk is full. It does not
-        // create them again while a compaction runs on a full disk, because the compaction needs that space. That holds
-        // also for one that RocksDB began by itself. [Otherwise: a compaction fails for lack of space, and the database
-        // is reopened. RocksDB begins it again, the store takes the space back, and it fails again, for ever.]
-        if engine.isInPlace, !(health.isShortOfSpace && mayGainRoom) {
-            health.holdReserve(unflushedBytes: engine.commitThreadDatabase?.unflushedBytes ?? 0)
-        }
-        publishGauges()
-        outcome.state = health.takeStateChange()
-        if outcome.state != nil || outcome.reopened != nil || !outcome.restoredLogs.isEmpty { outcomes.post(outcome) }
-    }
-
-    /// Finds out whether a failed flush or compaction prevents writes, by writing a row. RocksDB runs both on threads
-    /// of its own, so no call returns their errors; but if an error prevents writes, the next write fails. A compaction
-    /// that found no space does not prevent writes.
-    private func checkBackgroundErrors(of database: Database) {
-        let errors = database.backgroundErrors
-        guard errors > harmlessErrors else { return }
-        batch.rows.put(
-            database.handle(.meta), key: MetaRow.uptime, value: MetaRow.number(batch.uptime.milliseconds))
-        if write(to: database, synced: true) == nil { harmlessErrors = errors }
-    }
-
-    /// Writes all rows in memory to RocksDB's table files if somebody has removed or cut a log file that holds some of
-    /// them. Nothing is lost then. Returns the names of the removed or cut log files.
-    private func restoreLogs(of database: Database) -> [String] {
-        let damaged = logs.check(database, in: engine.directory, engine.durability)
-        guard !damaged.isEmpty else { return [] }
-        do throws(RocksFailure) {
-            try database.flush()
-            return damaged
-        } catch {
-            health.fail(error)
-            return []
-        }
-    }
-
-    /// Begins to compact the database when the disk is nearly full, to free the space of deleted rows. RocksDB compacts
-    /// in the background, so the commit thread goes on.
-    private func compact(nowNanoseconds: UInt64) {
-        // After a compaction has failed for lack of disk space, RocksDB neither compacts nor flushes until the database
-        // is reopened, so it is useless to begin another compaction.
-        guard health.fault == nil, let database = engine.commitThreadDatabase, database.backgroundErrors == 0 else {
-            return compactions.end(nowNanoseconds: nowNanoseconds, isComplete: false)
-        }
-        guard !database.isCompacting else { return }
-        compactions.end(nowNanoseconds: nowNanoseconds, isComplete: false)
-        // The bytes that a compaction must free so that a full disk takes writes again: a quarter of the space that is
-        // reserved for deletes and compactions.
-        let usefulBytes = health.disk.reserveBytes / CommitCommand.allQuarters
-        guard compactions.isDue(nowNanoseconds: nowNanoseconds, usefulBytes: usefulBytes) else { return }
-        health.releaseReserve()
-        compactions.begin(nowNanoseconds: nowNanoseconds)
-        do throws(RocksFailure) {
-            if try database.beginCompaction() { return }
-            compactions.end(nowNanoseconds: monotonicNanoseconds(), isComplete: true)
-        } catch {
-            health.fail(error)
-            compactions.end(nowNanoseconds: monotonicNanoseconds(), isComplete: false)
-        }
-    }
-
-    /// Reopens RocksDB after a failure, if that can succeed. Returns the list of tables and the metadata as reloaded
-    /// from disk, or nil if RocksDB was not reopened. Reopening clears RocksDB's error state and replays its
-    /// write-ahead log into new table files. This makes data durable that a failed sync left only in the page cache.
-    private func reopenIfPossible(nowNanoseconds: UInt64) -> CommitOutcome.Reopened? {
-        let unflushedBytes = engine.commitThreadDatabase?.unflushedBytes ?? 0
-        guard health.shouldReopen(
-            unflushedBytes: unflushedBytes, nowNanoseconds: nowNanoseconds, isInPlace: engine.isInPlace)
-        else { return nil }
-        return reopen()
-    }
-
-    /// Closes the database and opens it again. Returns nil if that failed; the store then refuses writes.
-    private func reopen() -> CommitOutcome.Reopened? {
-        endCopy()
-        do throws(StoreOpenError) {
-            uncompactedFamilies = damagedFamilies.all
-            try engine.reopen(damagedFamilies: uncompactedFamilies) { health.makeRoomToReopen() }
-            let loaded = try LoadedState(
-                reading: Self.require(engine.commitThreadDatabase), directory: engine.directory,
-                partitions: options.partitions)
-            resume(with: loaded)
-            return CommitOutcome.Reopened(tables: loaded.tables, meta: loaded.meta)
-        } catch {
-            cannotReopen = if case .damaged = error { true } else { false }
-            health.fail(error)
-            return nil
-        }
-    }
-
-    /// Accepts writes again after RocksDB was reopened. First replaces the metadata cached in memory, such as the list
-    /// of tables, with `loaded`, which was read from the reopened database.
-    private func resume(with loaded: LoadedState) {
-        state.reload(loaded)
-        journal = loaded.journal
-        batch.versions.removeAll()
-        // The removal of a damaged file may have uncovered rows that were deleted in it.
-        batch.ceilings = KeyCeilings()
-        unsyncedSinceNanoseconds = nil
-        reopens += 1
-        cannotReopen = false
-        harmlessErrors = 0
-        logs.reset()
-        health.clearFault()
-        health.resumeCompactions(of: Self.require(engine.commitThreadDatabase))
-    }
-
-    private func publishGauges() {
-        var now = StoreGauges()
-        now.freeDiskBytes = health.disk.availableBytes
-        now.freeDiskFiles = health.disk.availableFiles
-        now.lastFailure = health.lastFailure
-        now.totalDiskBytes = health.disk.space?.totalBytes ?? 0
-        now.diskReserveBytes = health.disk.reserveBytes
-        now.blockCacheBytes = engine.blockCacheUsedBytes
-        now.reopens = reopens
-        now.isBeyondRepair = cannotReopen || damagedFamilies.isBeyondRepair
-        now.isReadable = !cannotReopen || engine.commitThreadDatabase != nil
-        engine.commitThreadDatabase?.fill(&now)
-        gauges.publish(now)
-    }
-}
-
-// Replacing damaged table files. RocksDB refuses all writes after a compaction has met a damaged block. The database is
-// then reopened without compactions of the column family, which would meet the block again, and the family is replaced
-// by a copy of its readable rows.
-extension Committer {
-    /// Finds out whether a write failed because a compaction has met a damaged table file.
-    private func noteDamage(_ failure: RocksFailure, in database: Database) {
-        guard failure.isCorruption else { return }
-        let place = DamagedPlace(reason: failure.message)
-        engine.damage.note(place)
-        guard let family = place.file.flatMap(database.family),
-            damagedFamilies.insert(place, of: family, nowNanoseconds: monotonicNanoseconds())
-        else { return }
-        // A compaction has met a damaged file, so RocksDB refuses writes until it is reopened. Reopening needs no
-        // backoff: it turns off compactions of the damaged column family, so the failure cannot recur.
-        health.reopenSoon()
-    }
-
-    /// Notes the column families in which reads or the scrub have found damage, so that they are replaced before a
-    /// compaction meets it. That of the items is left out, because other replicas restore its rows one by one.
-    private func examineDamage(in database: Database) {
-        let found = engine.damage.found
-        guard found > examinedDamage else { return }
-        examinedDamage = found
-        let places = engine.damage.places
-        for file in database.tableFiles {
-            guard let family = file.family, family != .items else { continue }
-            for place in places where place.file == file.name {
-                damagedFamilies.insert(place, of: family, nowNanoseconds: tickedAtNanoseconds)
-            }
-        }
-    }
-
-    /// Reads the damaged table files again, and takes those that are intact after all off the lists of damage.
-    private func verifyDamage(nowNanoseconds: UInt64) {
-        guard copy == nil else { return }
-        let intact = damagedFamilies.removeIntact(nowNanoseconds: nowNanoseconds) { [engine] in
-            TableFile.findDamage(at: engine.directory + "/" + $0) != nil
-        }
-        engine.damage.removePlaces(in: intact)
-    }
-
-    /// Copies the next few rows from a column family with a damaged table file into a new column family. When all rows
-    /// are copied, the new family replaces the damaged one.
-    private func copyDamagedFamily() {
-        guard !damagedFamilies.isEmpty, health.fault == nil, let database = engine.commitThreadDatabase else { return }
-        if health.isShortOfSpace {
-            database.abandonCopy()
-            return endCopy()
-        }
-        do throws(RocksFailure) {
-            if copy == nil { try beginCopy(database) }
-            guard let family = copy?.family,
-                let progress = try copy?.copyRows(database, maximumBytes: StorageLimits.copiedBytesPerStep)
-            else { return }
-            switch progress {
-            case .unfinished: break
-            case .impossible:
-                damagedFamilies.markUncopied(family)
-                database.abandonCopy()
-                endCopy()
-            case .complete:
-                try database.replaceByCopy(family)
-                damagedFamilies.remove(family)
-                finishCopy()
-            }
-        } catch {
-            health.fail(error)
-            noteDamage(error, in: database)
-        }
-    }
-
-    private func beginCopy(_ database: Database) throws(RocksFailure) {
-        guard let family = damagedFamilies.nextToCopy,
-            health.disk.hasRoom(forCopyOf: database.tableFileBytes(of: family))
-        else { return }
-        let begun = try FamilyCopy(of: family, in: database, partitions: options.partitions, damage: engine.damage)
-        batch.rows.copied = (database.handle(family), begun.handle)
-        copy = begun
-    }
-
-    private func endCopy() {
-        copy = nil
-        batch.rows.copied = nil
-    }
-
-    /// Ends the repair of a damaged column family whose readable rows were copied to a new one: reopens the database,
-    /// which switches to the copy. Compactions of these rows then work again.
-    private func finishCopy() {
-        var outcome = CommitOutcome()
-        outcome.reopened = reopen()
-        engine.damage.removeRepaired(in: engine.directory)
-        outcome.state = health.takeStateChange()
-        publishGauges()
-        outcomes.post(outcome)
     }
 }

@@ -7,6 +7,9 @@ extension Database {
     /// thread checks whether the disk still takes writes.
     var backgroundErrors: UInt64 { property("rocksdb.background-errors") }
 
+    /// Whether a write would wait for a flush or a compaction, or one of these has failed.
+    var isStuck: Bool { backgroundErrors > 0 || property("rocksdb.is-write-stopped") > 0 }
+
     func fill(_ gauges: inout StoreGauges) {
         gauges.memtableBytes = unflushedBytes
         gauges.tableReaderBytes = sum("rocksdb.estimate-table-readers-mem")

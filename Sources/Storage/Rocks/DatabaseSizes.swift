@@ -13,8 +13,11 @@ struct DatabaseSizes {
         return bytes / 2 * (diskBytes >> 10) / (StorageLimits.fullSizeDiskBytes >> 10)
     }
 
+    /// On a small file system, a buffer is at most a quarter of a table file. One compaction may merge all of level 0,
+    /// with up to two buffers in each file, and a level 1 that has grown as large while compactions were behind.
     func writeBufferBytes(_ family: Family) -> Int {
-        max(StorageLimits.smallestWriteBufferBytes, Int(scaled(UInt64(family.writeBufferBytes))))
+        let bytes = min(scaled(UInt64(family.writeBufferBytes)), isSmall ? tableFileBytes / 4 : .max)
+        return max(StorageLimits.smallestWriteBufferBytes, Int(bytes))
     }
 
     var totalLogBytes: UInt64 { scaled(StorageLimits.totalLogBytes) }
