@@ -35,22 +35,8 @@ extension CommitBatch {
             return .refused(.damaged("too few replicas answer for a damaged row"))
         }
         let hash = encodeItemKey(of: address)
-        let indexKey = RowKey.index(leaf, place.key.bytes)
-        if let item = restoration.item, let header {
-            _ = ceilings.raise(to: itemKey, of: place.table, in: database)
-            record.removeAll(keepingCapacity: true)
-            ItemRecord.append(item, header: header, to: &record)
-            rows.put(database.handle(.items), key: itemKey, value: record)
-            rows.put(database.handle(.index), key: indexKey, value: [])
-            // Caching the item's version may evict another key's version, which `store` returns. That result is
-            // ignored: only later writes in the same write batch would need it, and the repair of a damaged row is
-            // alone in its batch.
-            _ = versions.store(header, of: address, hash: hash)
-        } else {
-            rows.delete(database.handle(.items), key: itemKey)
-            rows.delete(database.handle(.index), key: indexKey)
-            versions.remove(address, hash: hash)
-        }
+        if header != nil { _ = ceilings.raise(to: itemKey, of: place.table, in: database) }
+        setRow(to: restoration.item.map { ($0, EntryHeader(of: $0)) }, at: address, leaf, hash: hash, in: database)
         if fence != nil { removeFence(at: place, in: database) }
         staged.restore(header, sums: sums, of: leaf)
         report.applied += 1

@@ -35,19 +35,32 @@ extension CommitBatch {
         }
         let leaf = LeafAddress(table: write.table, place: place)
         staged.replace(held, by: header, at: address, leaf: leaf, stored: state.leaves.sums)
-        if let lost = versions.store(header, of: address, hash: hash) { staged.keep(lost.header, of: lost.address) }
-        record.removeAll(keepingCapacity: true)
-        ItemRecord.append(write.item, header: header, to: &record)
-        rows.put(database.handle(.items), key: itemKey, value: record)
-        if held == nil {
-            indexKey.removeAll(keepingCapacity: true)
-            RowKey.appendIndex(leaf, write.key.bytes, to: &indexKey)
-            rows.put(database.handle(.index), key: indexKey, value: [])
-        }
+        setRow(to: (write.item, header), at: address, leaf, hash: hash, isIndexed: held != nil, in: database)
         report.applied += 1
         if write.item.isTombstone { deletedBytes += held?.valueBytes ?? 0 }
         report.bytes += write.key.bytes.count + write.item.value.count
         return .committed
+    }
+
+    /// The only place that changes the row of one item, with the entries that depend on it; nil removes the row.
+    /// Requires: `encodeItemKey` has just returned `hash` for `address`.
+    mutating func setRow(
+        to row: (item: StoredItem, header: EntryHeader)?, at address: ItemAddress, _ leaf: LeafAddress, hash: UInt64,
+        isIndexed: Bool = false, in database: Database
+    ) {
+        guard let (item, header) = row else {
+            rows.delete(database.handle(.items), key: itemKey)
+            rows.delete(database.handle(.index), key: RowKey.index(leaf, address.key.bytes))
+            return versions.remove(address, hash: hash)
+        }
+        if let lost = versions.store(header, of: address, hash: hash) { staged.keep(lost.header, of: lost.address) }
+        record.removeAll(keepingCapacity: true)
+        ItemRecord.append(item, header: header, to: &record)
+        rows.put(database.handle(.items), key: itemKey, value: record)
+        if isIndexed { return }
+        indexKey.removeAll(keepingCapacity: true)
+        RowKey.appendIndex(leaf, address.key.bytes, to: &indexKey)
+        rows.put(database.handle(.index), key: indexKey, value: [])
     }
 
     /// Checks whether the item with the table and key in `place` may be written. Returns nil if so, and a refusal if

@@ -56,10 +56,8 @@ extension CommitBatch {
             guard let held = try heldHeader(of: address, hash: hash, in: database), held.version == row.version
             else { continue }
             let leaf = LeafAddress(table: row.table, place: place)
-            rows.delete(database.handle(.items), key: itemKey)
-            rows.delete(database.handle(.index), key: RowKey.index(leaf, row.key.bytes))
+            setRow(to: nil, at: address, leaf, hash: hash, in: database)
             staged.remove(held, at: address, leaf: leaf, stored: state.leaves.sums)
-            versions.remove(address, hash: hash)
             removed.insert(address)
         }
     }
