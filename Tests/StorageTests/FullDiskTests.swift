@@ -228,9 +228,9 @@ struct FullDiskTests {
         if drops {
             try waitUntil { fixture.store.gauges.reopens > 0 }
             try #require(fixture.submit(try table("users", isDeleted: true)) == .committed)
-        } else {
-            disk.freeSpace()
+            try waitUntil { fixture.store.gauges.freeDiskBytes > 8 << 20 }
         }
+        disk.freeSpace()
         #expect(isCommittedAtLast(put(other.id, "after", 1), fixture))
     }
 
