@@ -1,16 +1,17 @@
 // swift-tools-version: 6.3
 import PackageDescription
 
-// Floors, lowest first; a target depends only on lower ones. docs/internals/architecture.md says what each is for.
+// A target depends only on those above it in the list. docs/internals/architecture.md says what each is for.
 
 /// `make fuzz` sets FUZZ=1: the modules that judge foreign bytes are then instrumented for libFuzzer.
 let isFuzzing = Context.environment["FUZZ"] == "1"
 let instrumentation: [SwiftSetting] = isFuzzing ? [.unsafeFlags(["-sanitize=fuzzer"])] : []
 
 /// Release builds do not check at run time that nobody changes a value while somebody else uses it. The checks took a
-/// tenth of each request. Debug builds, in which the tests run, have them.
+/// tenth of each request. Debug builds, in which the tests run, have them. Debug information is limited to lines,
+/// which backtraces and profiles need.
 let releaseSettings: [SwiftSetting] = [
-    .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+    .unsafeFlags(["-enforce-exclusivity=unchecked", "-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
 /// Bytes and values: no C beyond xxHash in Base, no Foundation, no clock, every pointer marked.
@@ -62,9 +63,9 @@ let fuzzers: [Target] = isFuzzing ? [
         swiftSettings: compositionSettings),
     fuzzer("Parser", checks: ["Base", "HTTP"]),
     fuzzer("Percent", checks: ["Base", "HTTP"]),
-    fuzzer("Records", checks: ["Base", "Cluster", "Storage"]),
+    fuzzer("Records", checks: ["Base", "Model", "Storage"]),
     fuzzer("Import", checks: ["Base", "Document", "Importing"]),
-    fuzzer("Wire", checks: ["Base", "Cluster"]),
+    fuzzer("Wire", checks: ["Base", "Model"]),
 ] : []
 
 let package = Package(
@@ -96,50 +97,48 @@ let package = Package(
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
 
-        // Floor 0
+        // Values, protocols and libraries
         .target(name: "Base", dependencies: ["CXXHash"], swiftSettings: pureSettings),
-
-        // Floor 1: pure
         .target(name: "HTTP", dependencies: ["Base"], swiftSettings: pureSettings),
-        .target(name: "Cluster", dependencies: ["Base", collections], swiftSettings: pureSettings),
+        .target(name: "Model", dependencies: ["Base"], swiftSettings: pureSettings),
+        .target(name: "Replication", dependencies: ["Base", "Model", collections], swiftSettings: pureSettings),
+        .target(name: "Maintenance", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
+        .target(name: "Cluster", dependencies: ["Base", "Maintenance"], swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
-
-        // Floor 1: libraries for bytes, without I/O
         .target(name: "Document", dependencies: ["Base", "CRapidJSON"], swiftSettings: edgeSettings),
         .target(name: "Compression", dependencies: ["CZlib"], swiftSettings: edgeSettings),
-
-        // Floor 2
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
             name: "Storage",
-            dependencies: ["Base", "Cluster", "CRocksDB", "CTableFile", "CMemtable", "CRecovery", collections],
+            dependencies: ["Base", "Model", "CRocksDB", "CTableFile", "CMemtable", "CRecovery", collections],
             swiftSettings: edgeSettings),
-        .target(name: "Authentication", dependencies: ["Base", "Cluster", "CCrypto"], swiftSettings: edgeSettings),
-
-        // Floor 3
+        .target(name: "Authentication", dependencies: ["Base", "Model", "CCrypto"], swiftSettings: edgeSettings),
         .target(
             name: "HTTPServer", dependencies: ["Base", "HTTP", "Reactor"], swiftSettings: edgeSettings),
         .target(name: "HTTPClient", dependencies: ["Base", "Reactor", "CCurl"], swiftSettings: edgeSettings),
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
-        // Floor 4
+        // What a node serves
+        .target(name: "Items", dependencies: ["Document", "Replication"], swiftSettings: pureSettings),
         .target(
-            name: "HedgehogNode",
-            dependencies: [
-                "Authentication", "Base", "HTTP", "Cluster", "Observability", "Reactor", "Storage", "HTTPServer",
-                "HTTPClient", "TLS", "Compression", "Document", "Importing", "CBuild", "CConsole",
-            ],
+            name: "Telemetry",
+            dependencies: ["Compression", "Document", "HTTP", "HTTPClient", "Observability", "Replication", "CBuild"],
             swiftSettings: compositionSettings),
-
-        // Floor 5
+        .target(
+            name: "Gateway", dependencies: ["Authentication", "HTTPServer", "Items", "Telemetry"],
+            swiftSettings: compositionSettings),
+        .target(name: "RESTAPI", dependencies: ["Gateway", "Importing"], swiftSettings: compositionSettings),
+        .target(
+            name: "HedgehogNode", dependencies: ["Cluster", "RESTAPI", "Storage", "TLS", "CConsole"],
+            swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogctl",
             dependencies: [
-                "Authentication", "Base", "Cluster", "Compression", "Document", "HTTP", "HTTPClient", "Importing",
+                "Authentication", "Base", "Model", "Compression", "Document", "HTTP", "HTTPClient", "Importing",
                 "Reactor", argumentParser,
             ],
             swiftSettings: compositionSettings),
@@ -154,7 +153,7 @@ let package = Package(
         .target(name: "HistoryChecker", path: "Tests/Simulation/HistoryChecker", swiftSettings: pureSettings),
 
         .target(
-            name: "Simulation", dependencies: ["Base", "Cluster", "HistoryChecker"],
+            name: "Simulation", dependencies: ["Base", "Cluster", "HistoryChecker", "Items"],
             path: "Tests/Simulation/World", swiftSettings: pureSettings),
         .executableTarget(
             name: "simulate", dependencies: ["Cluster", "Simulation", argumentParser],
@@ -169,7 +168,7 @@ let package = Package(
         .testTarget(
             name: "ImportingTests", dependencies: ["Importing", "Simulation"], swiftSettings: compositionSettings),
         .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
-        .testTarget(name: "ClusterTests", dependencies: ["Cluster"], swiftSettings: compositionSettings),
+        .testTarget(name: "ClusterTests", dependencies: ["Simulation"], swiftSettings: compositionSettings),
         .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),
         .testTarget(name: "ReactorTests", dependencies: ["Reactor"], swiftSettings: compositionSettings),
         .testTarget(name: "StorageTests", dependencies: ["Storage"], swiftSettings: compositionSettings),
@@ -181,7 +180,7 @@ let package = Package(
         .testTarget(
             name: "HTTPClientTests", dependencies: ["HTTPClient", "Reactor"], swiftSettings: compositionSettings),
         .testTarget(
-            name: "HedgehogctlTests", dependencies: ["Cluster", "hedgehogctl", argumentParser],
+            name: "HedgehogctlTests", dependencies: ["Model", "hedgehogctl", argumentParser],
             swiftSettings: compositionSettings),
         .testTarget(
             name: "HedgehogNodeTests", dependencies: ["Authentication", "HedgehogNode", "Storage", "CZlib"],

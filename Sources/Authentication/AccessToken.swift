@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The rights of a client, in ascending order: each role includes the rights of the roles before it.
 package enum Role: String, CaseIterable, Comparable, Sendable {

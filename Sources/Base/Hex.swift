@@ -96,3 +96,24 @@ extension UInt64 {
         return String(decoding: bytes, as: UTF8.self)
     }
 }
+
+extension Array where Element == UInt8 {
+    /// Decodes bytes from text that has two lowercase hexadecimal digits for each byte. Nil if the text has another
+    /// form.
+    package init?(lowercaseHex digits: ArraySlice<UInt8>) {
+        self = []
+        var rest = digits
+        while let high = rest.popFirst() {
+            guard let low = rest.popFirst().flatMap(nibble), let high = nibble(high) else { return nil }
+            append(high << 4 | low)
+        }
+    }
+}
+
+private func nibble(_ digit: UInt8) -> UInt8? {
+    switch digit {
+    case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
+    case UInt8(ascii: "a")...UInt8(ascii: "f"): digit - UInt8(ascii: "a") + 10
+    default: nil
+    }
+}

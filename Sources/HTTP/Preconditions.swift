@@ -17,35 +17,6 @@ package enum EntityTagCondition: Equatable, Sendable {
     case tags([EntityTag])
 }
 
-/// The conditions under which a request is carried out (RFC 9110, 13). Conditions on times are ignored, as the RFC
-/// requires of a server whose resources have no Last-Modified.
-package struct Preconditions: Equatable, Sendable {
-    package let ifMatch: EntityTagCondition?
-    package let ifNoneMatch: EntityTagCondition?
-
-    package init(ifMatch: EntityTagCondition? = nil, ifNoneMatch: EntityTagCondition? = nil) {
-        self.ifMatch = ifMatch
-        self.ifNoneMatch = ifNoneMatch
-    }
-
-    package var isEmpty: Bool { ifMatch == nil && ifNoneMatch == nil }
-
-    /// Whether a write may change a resource. `current` is the strong entity tag of the resource, or nil if the
-    /// resource does not exist. If-Match uses the strong comparison, in which a weak tag equals no tag, and
-    /// If-None-Match the weak one. Both conditions must hold.
-    /// `aliases` are earlier entity tags of the resource that count like the current one.
-    package func allowWrite(to current: EntityTag?, aliases: [EntityTag] = []) -> Bool {
-        let all = current.map { [$0] + aliases } ?? []
-        let matches =
-            switch ifMatch {
-            case nil: true
-            case .any: current != nil
-            case .tags(let tags): all.contains(where: tags.contains)
-            }
-        return matches && !all.contains { ifNoneMatch?.lists($0) ?? false }
-    }
-}
-
 extension EntityTagCondition {
     /// Parses `*` or a list of entity tags. Empty entries are skipped, but a list without any tag is malformed.
     /// [Otherwise: a client whose variable for the tag is empty sends `If-Match:` and believes that its write is
@@ -58,16 +29,6 @@ extension EntityTagCondition {
         var reader = EntityTagReader(rest: text[...])
         guard let tags = reader.takeAll(), !tags.isEmpty else { return nil }
         self = .tags(tags)
-    }
-
-    /// Whether an If-None-Match field with this value matches `current`, the entity tag of a resource. Weak and strong
-    /// tags with the same text are equal here. If the resource does not exist, `current` is nil and nothing matches.
-    package func lists(_ current: EntityTag?) -> Bool {
-        guard let current else { return false }
-        switch self {
-        case .any: return true
-        case .tags(let tags): return tags.contains { $0.opaque == current.opaque }
-        }
     }
 }
 
@@ -88,10 +49,6 @@ extension RequestHead {
         }
         guard let condition = EntityTagCondition(list) else { throw MalformedCondition(field: field) }
         return condition
-    }
-
-    package func preconditions() throws(MalformedCondition) -> Preconditions {
-        Preconditions(ifMatch: try entityTags(of: .ifMatch), ifNoneMatch: try entityTags(of: .ifNoneMatch))
     }
 }
 

@@ -1,8 +1,3 @@
-internal import Cluster
-internal import HTTP
-package import HTTPServer
-internal import Observability
-package import Reactor
 internal import Storage
 
 /// One node of a cluster: opens its store, builds its services, serves until it is told to stop, and shuts down. All
@@ -189,7 +184,8 @@ extension Node {
         let address = services.address
         let spans = RequestSpans(services.tracing, nodeID: configuration.nodeID) { address }
         let observer = RequestObserver(
-            metrics: metrics.http, log: log, spans: spans, configuration: configuration)
+            metrics: metrics.http, log: log, spans: spans, policy: configuration.accessLog,
+            logsProbes: configuration.logsProbes, slowMilliseconds: configuration.slowMilliseconds)
         let service = try Service(
             services, handler: API(node: services, observer: observer, spans: spans),
             limits: limits.with(configuration))

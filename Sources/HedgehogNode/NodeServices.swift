@@ -1,7 +1,3 @@
-internal import Authentication
-internal import Cluster
-internal import Observability
-internal import Reactor
 internal import Storage
 internal import TLS
 
@@ -36,12 +32,13 @@ final class NodeServices {
     let tables: LiveTables
     let transport: HTTPPeerTransport
     let member: ClusterNode
+    let items: ItemService
     let replacement: StoreReplacement
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
     /// Whether the node is shutting down, and so refuses messages of peers and is not ready.
-    var isDraining = false
+    var isDraining = false { didSet { items.isDraining = isDraining } }
 
     /// The address on which this node listens for clients. If several are configured, this is the first of them.
     var address: SocketAddress { listeners[0].address }
@@ -64,7 +61,10 @@ final class NodeServices {
         advertise = configuration.advertise ?? .address(listeners[0].address)
         recorder = ClusterEventRecorder(registry: registry, log: log, nodeID: configuration.nodeID)
         verifier = configuration.cluster.secret.map(MessageVerifier.init)
-        access = AccessControl(configuration, registry: registry, recorder: recorder)
+        access = AccessControl(
+            configuration.access.tokens,
+            (configuration.access.isEnforced, configuration.access.opensMetrics, hasSecret: verifier != nil),
+            configuration.browsers, registry: registry, recorder: recorder)
         tls = configuration.tls.map { TLSServer($0, loop: loop, log: log) }
         tracing = Tracing(
             configuration.tracing, nodeID: configuration.nodeID, loop: loop, workers: workers, log: log,
@@ -94,6 +94,10 @@ final class NodeServices {
             for listener in listeners { listener.close() }
             throw StartError(error, directory: configuration.dataDirectory)
         }
+        items = ItemService(
+            NodeItemHost(member, store, tables, workers, recorder.coordinator),
+            maximumItemBytes: configuration.maximumItemBytes,
+            timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         if let refusal = startRefusal {

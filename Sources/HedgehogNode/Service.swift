@@ -1,5 +1,3 @@
-internal import HTTPServer
-internal import Reactor
 internal import Storage
 
 /// Runs an initialized node: accepts requests from clients and peers, and triggers periodic work such as heartbeats.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The open database, shared by the event loop, the worker threads and the commit thread. When it has failed, the
 /// commit thread closes it and opens it again, and holds a lock for writing meanwhile. All other threads hold that lock

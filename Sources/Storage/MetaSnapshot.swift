@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// A copy of the store's metadata from the column family `meta`. It holds either all metadata, as read when the store
 /// opens, or only the changes of one commit. The event loop and the commit thread use it to keep the metadata in

@@ -1,4 +1,4 @@
-package import Cluster
+package import Model
 
 // The parts of the store that repair uses: Merkle trees for anti-entropy, tombstone purges, and hints.
 

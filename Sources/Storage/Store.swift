@@ -1,5 +1,5 @@
 internal import Base
-package import Cluster
+package import Model
 internal import DequeModule
 
 /// A node's data on its disk. Bound to the event loop: every call comes from the loop, and every closure is called on

@@ -1,4 +1,4 @@
-package import Cluster
+package import Model
 
 /// Whether the store accepts writes.
 package enum StoreState: Equatable, Sendable {

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 #if canImport(Glibc)
 internal import Glibc
 #else

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 internal import Compression
 #if canImport(Glibc)
 internal import Glibc

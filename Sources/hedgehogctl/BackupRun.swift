@@ -1,6 +1,6 @@
 internal import Authentication
 internal import Base
-internal import Cluster
+internal import Model
 #if canImport(Glibc)
 internal import Glibc
 #else

@@ -1,5 +1,5 @@
 internal import Authentication
-internal import Cluster
+internal import Model
 internal import HTTPClient
 
 /// The nodes from which a backup reads. A node that fails once is left out from then on.

@@ -1,6 +1,6 @@
 internal import Authentication
 internal import Base
-internal import Cluster
+internal import Model
 internal import HTTP
 internal import HTTPClient
 

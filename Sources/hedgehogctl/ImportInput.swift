@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 internal import Importing
 
 /// Yields the rows of a file that can be stored, and reports and counts all others.

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Cluster
+internal import Model
 
 /// The options of `restore` that say which items go where.
 struct RestoreOptions: ParsableArguments {

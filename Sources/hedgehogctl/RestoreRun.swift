@@ -1,5 +1,5 @@
 internal import Authentication
-internal import Cluster
+internal import Model
 internal import HTTPClient
 
 /// Stores the items of a backup in a cluster, which may have any number of nodes. To restore them twice does no harm.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Counts what the cluster has done with the items of a restore.
 struct RestoreSummary {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests the Paxos promises by which members agree on the next cluster record, which lists the members. Without the
 /// promises, they could decide on two different records.

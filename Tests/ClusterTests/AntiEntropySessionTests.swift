@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct AntiEntropySessionTests {
     private let group: ReplicaGroup

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Cuts one node off: the test network loses all messages from and to it.
 private func isolating(_ node: String) -> (String, String) -> Bool {

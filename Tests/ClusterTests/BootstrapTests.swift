@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 @Suite struct BootstrapTests {

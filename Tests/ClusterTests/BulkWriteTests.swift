@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 /// Tests of bulk writes, in which a coordinator sends several items to each replica together, with eventual

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of table catalogs that are too long for one heartbeat.
 @Suite struct CatalogPagesTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 extension MemberGroup {
     /// Starts one more node, which waits to join the cluster.

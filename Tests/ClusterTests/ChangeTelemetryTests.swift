@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests what the members report about a membership change, for metrics, spans and log lines.
 @Suite struct ChangeTelemetryTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how the cluster record, which lists the members and the replication settings, changes with the members.
 @Suite struct ChangedRecordTests {

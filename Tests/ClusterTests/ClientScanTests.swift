@@ -1,4 +1,8 @@
 @testable import Cluster
+@testable import Items
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 /// The rows that one replica holds in a test of scans, in key order. `isLive` has one value for each row: true for an

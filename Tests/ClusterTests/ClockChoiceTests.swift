@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of how a node chooses, among the wall clocks of all members, the one by which it timestamps writes. The tests
 /// give each clock as its offset from true time, in milliseconds.

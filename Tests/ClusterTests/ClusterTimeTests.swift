@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of cluster time, the median of the members' wall clocks, between running members whose clocks are wrong.
 @Suite struct ClusterTimeTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of conditional writes. The part of a test name in square brackets describes a failure that would happen
 /// without the rule under test.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how operators pause and resume a membership change, and set its copy rate.
 @Suite struct CopyPaceTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests conditional writes while the members of a running cluster change.
 @Suite struct EditsDuringChangeTests {

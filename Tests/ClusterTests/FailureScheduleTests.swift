@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests writes under specific sequences of faults, such as a timeout followed by a retry. Square brackets in a test
 /// name describe the bug that the test guards against.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how a replica delays the start of a conditional write while it expects another one of the same key.
 @Suite final class FenceHoldOffTests {

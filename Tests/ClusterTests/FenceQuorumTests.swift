@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests that strongly consistent operations ask more than R replicas if R is small. They must ask R, N - W + 1 or a
 /// majority of the replicas, whichever is most, in two cases: before a write chooses its version, and before a read

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests that the table catalog eventually removes the tombstones of dropped tables.
 @Suite struct ForgottenTableTests {

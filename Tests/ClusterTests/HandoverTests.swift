@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite("The handover of a node's rows before it gives up a damaged store")
 struct HandoverTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct HeartbeatRetryTests {
     @Test("A member whose heartbeat arrives while the own one to it fails is asked again at once")

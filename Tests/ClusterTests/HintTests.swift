@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 private func hint(_ clock: UInt64, bytes: Int = 1, storedAt wall: UInt64 = 0) -> Hint {
     let version = Version(clock: HybridTimestamp(milliseconds: clock), writeID: 1)

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 extension ReplicaGroup {
     /// Returns one string for each hint stored on `node`: "<target member> <key> <value>". For a delete, the value is

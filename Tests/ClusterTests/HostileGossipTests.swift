@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests that heartbeats with invalid contents neither stop a node nor grow its memory without bound.
 @Suite struct HostileGossipTests {

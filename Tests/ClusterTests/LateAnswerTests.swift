@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of a coordinator that was frozen for longer than the operation timeout, and that receives the answers of
 /// replicas before its timers run.

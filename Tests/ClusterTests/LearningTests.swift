@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests the phase in which a joining node copies its partitions and counts in no quorum. The node replaces one of
 /// three members, so it gets every partition.

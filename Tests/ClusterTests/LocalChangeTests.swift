@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of changes that depend on the item's current state. The part of a test name in square brackets describes a
 /// failure that would happen without the rule under test.

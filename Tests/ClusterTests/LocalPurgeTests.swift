@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite("The removal of old tombstones from one partition of a replica")
 struct LocalPurgeTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests what a membership change copies and records, and which changes the members refuse.
 @Suite struct MemberChangeSafetyTests {

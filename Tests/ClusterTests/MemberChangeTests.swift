@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests membership changes in a running cluster. The consistency guarantees during such changes are tested separately,
 /// with injected faults, in `Tests/Simulation`.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 extension MemberGroup {
     /// Starts a test cluster, and returns it when it has bootstrapped and has the table `t`.

@@ -1,4 +1,8 @@
+import Simulation
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// A test cluster of running members, which exchange encoded messages. The test network delivers a message at once or
 /// loses it.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of hinted handoff between running members, and of the hint counts that a node reports.
 @Suite struct MemberHintTests {

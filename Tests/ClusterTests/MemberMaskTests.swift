@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct MemberMaskTests {
     @Test("A mask equals a set while every index that a record can have is inserted and removed")

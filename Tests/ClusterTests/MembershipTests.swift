@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of how a node tracks the other members: whether they are alive, whether they have restarted, and whether their
 /// disks were replaced or rolled back.

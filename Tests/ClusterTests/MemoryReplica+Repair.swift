@@ -1,6 +1,9 @@
 import Base
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 // The Merkle trees, tombstone purges and hints of a test replica that stores its rows in memory. The trees are computed
 // from all items at each call.

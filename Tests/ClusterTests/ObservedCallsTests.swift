@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 /// Tests that a node reports every call to another member, with its target, result and duration.

@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 /// Tests that a client which sends all its requests to one node reads its own eventual writes. Three of the four nodes

@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 import Testing
 
 /// A table with random contents, for testing how a scan merges the rows of several members. Each key has one or more

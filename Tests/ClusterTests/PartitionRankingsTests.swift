@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct PartitionRankingsTests {
     @Test("Rankings are computed in bounded steps, and give the same placement for both member sets")

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests when a node removes the rows of a partition that it does not hold.
 @Suite struct PartitionReleaseTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct PartitionReplicasTests {
     /// Every valid combination of N, R and W for up to five replicas. The tests check the rules about quorums for each.

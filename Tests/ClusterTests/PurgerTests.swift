@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how a running cluster purges tombstones. Tombstones are kept for at least one minute (gc-grace).
 @Suite struct PurgerTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests changes of N, R and W in which the members stay the same.
 @Suite struct QuorumChangeTests {

@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// A tracer that records spans, their events and their span links for tests. It crashes when a span ends twice or
 /// before it has begun.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Cuts two nodes off from each other: the test network loses all messages between them.
 private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {

@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 func itemKey(_ text: String) -> ItemKey { ItemKey(stored: Array(text.utf8)) }
 

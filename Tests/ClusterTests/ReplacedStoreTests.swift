@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how a coordinator counts the replicas that have stored an item: each replica counts once, and not at all if
 /// its disk has been replaced since it answered.

@@ -1,4 +1,7 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// A test cluster of N replicas and the coordinators of their nodes. A test controls when calls between them are
 /// delivered, and which calls fail.

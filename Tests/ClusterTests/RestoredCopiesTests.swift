@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of clusters that were restored from copies of their data directories. Each directory was copied while its node
 /// was stopped and the other nodes ran.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of the repair of a damaged row: the disk of node-1 returns wrong bytes for it.
 @Suite struct RowRepairTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 private enum ScanBoundSamples {
     static let envelope = Envelope(

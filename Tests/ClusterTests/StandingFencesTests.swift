@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how a replica treats the fences of conditional writes that have not arrived yet. A fence is a promise to
 /// refuse older writes of a key. To settle it, the replica writes the key's newest item again under a new version.

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests that the spans of a sampled request form one tree over all nodes, and that each span ends.
 @Suite struct TracingTests {

@@ -3,6 +3,9 @@ import Foundation
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Checks the examples in docs/internals/wire-format.md byte for byte. A change of these bytes requires a new format
 /// version.

@@ -2,6 +2,9 @@ import Base
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests how a node and one of a later release find out which wire formats they have in common.
 @Suite struct WireFormatRangeTests {

@@ -2,6 +2,9 @@ import Base
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 // Hostile messages: their checksum is valid, but no node of this software writes such contents.
 

@@ -2,6 +2,9 @@ import Base
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Small valid messages between nodes, one of each kind. The tests cut or change their bytes, and check that the
 /// decoders refuse the result.

@@ -2,6 +2,9 @@ import Base
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 @Suite struct WireRoundTripTests {
     @Test("Every call decodes to the value that was encoded", arguments: WireSamples.calls.indices)

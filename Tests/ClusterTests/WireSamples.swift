@@ -1,6 +1,9 @@
 import Base
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Sample values for tests of the wire format between nodes. They cover every kind of message, and every kind of
 /// request and answer that a message can contain.

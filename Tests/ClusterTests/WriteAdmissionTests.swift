@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests of a coordinator that may have only one unanswered write at a time at each of three replicas.
 @Suite struct WriteAdmissionTests {

@@ -1,6 +1,9 @@
 import Testing
 
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
 
 /// Tests the placement of replicas in zones. A layout has one letter for the zone of each member, or "-" for none.
 @Suite struct ZoneTests {

@@ -4,6 +4,7 @@ import HTTP
 import Testing
 
 @testable import HedgehogNode
+@testable import RESTAPI
 
 @Suite struct AccessTests {
     /// The credentials that a request can show, in the order of the columns of the table in docs/operations/access.md.

@@ -1,5 +1,6 @@
 import Foundation
 import HTTP
+@testable import Gateway
 @testable import HedgehogNode
 import Testing
 

@@ -2,6 +2,7 @@ import Compression
 import Testing
 
 @testable import HedgehogNode
+@testable import RESTAPI
 
 private let path = "/api/v1/tables/bulk"
 

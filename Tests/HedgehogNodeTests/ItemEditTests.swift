@@ -5,14 +5,15 @@ import HTTP
 import Testing
 
 @testable import HedgehogNode
+@testable import Items
 
 private func item(_ text: String, _ writeID: UInt64 = 1) -> StoredItem {
     let version = Version(clock: HybridTimestamp(rawValue: 7), writeID: writeID)
     return StoredItem(version: version, isTombstone: false, value: Array(text.utf8))
 }
 
-private func edit(_ action: ItemEdit.Action, _ preconditions: Preconditions = .init(), limit: Int = 100) -> ItemEdit {
-    ItemEdit(action: action, preconditions: preconditions, maximumItemBytes: limit)
+private func edit(_ action: ItemEdit.Action, _ conditions: VersionConditions = .init(), limit: Int = 100) -> ItemEdit {
+    ItemEdit(action: action, conditions: conditions, maximumItemBytes: limit)
 }
 
 private func increment(initial: Int64?) throws -> ItemEdit.Action {
@@ -27,17 +28,17 @@ private func increment(initial: Int64?) throws -> ItemEdit.Action {
         #expect(try edit(.patch(patch, createsItem: true)).result(on: nil).value == Array(#"{"a":1}"#.utf8))
         #expect(try edit(increment(initial: 5)).result(on: nil) == EditedItem(value: Array(#"{"n":7}"#.utf8), sum: 7))
         for action in [.delete, .patch(patch, createsItem: false), try increment(initial: nil)] as [ItemEdit.Action] {
-            #expect(throws: ItemEdit.Refusal.noItem) { try edit(action, .init(ifMatch: .any)).result(on: nil) }
+            #expect(throws: ItemEdit.Refusal.noItem) { try edit(action, .init(required: .any)).result(on: nil) }
         }
     }
 
     @Test("A false condition prevents the change, whatever the item is")
     func conditions() throws {
-        let stale = Preconditions(ifMatch: .tags([EntityTag(item("{}", 1).version)]))
+        let stale = VersionConditions(required: .listed([item("{}", 1).version]))
         #expect(try edit(.delete, stale).result(on: item("{}", 1)).value == nil)
         #expect(throws: ItemEdit.Refusal.preconditionFailed) { try edit(.delete, stale).result(on: item("{}", 2)) }
         #expect(throws: ItemEdit.Refusal.preconditionFailed) { try edit(.put([1]), stale).result(on: nil) }
-        let absent = Preconditions(ifNoneMatch: .any)
+        let absent = VersionConditions(excluded: .any)
         #expect(throws: ItemEdit.Refusal.preconditionFailed) {
             try edit(increment(initial: 0), absent).result(on: item(#"{"n":"text"}"#))
         }

@@ -2,6 +2,7 @@ import Compression
 import Testing
 
 @testable import HedgehogNode
+@testable import Items
 
 @Suite struct ItemFilterTests {
     private static let item = Array(
@@ -31,7 +32,7 @@ import Testing
         Array(repeating: "/age eq 1", count: 9).joined(separator: " and "),
     ])
     func invalid(text: String) {
-        #expect(throws: Failure.self) { try ItemFilter(parsing: Array(text.utf8)) }
+        #expect(throws: FilterError.self) { try ItemFilter(parsing: Array(text.utf8)) }
     }
 }
 

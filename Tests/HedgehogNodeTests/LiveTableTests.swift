@@ -2,6 +2,7 @@ import Cluster
 import Observability
 import Testing
 
+@testable import Gateway
 @testable import HedgehogNode
 
 @Suite struct LiveTableTests {

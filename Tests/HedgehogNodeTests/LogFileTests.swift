@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Telemetry
 
 @Suite struct LogFileTests {
     @Test("After the log's file was renamed, opening it again continues the log in a new file")

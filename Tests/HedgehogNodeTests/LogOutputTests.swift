@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Telemetry
 
 @Suite struct LogOutputTests {
     @Test("A line that a full pipe cut is ended before the next batch, and every line that is not whole is counted")

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Telemetry
 
 @Suite struct LogWriterTests {
     @Test("Every line is written once and in order, whatever its length and however it was flushed")

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import RESTAPI
 
 @Suite(.sharedNode) struct OpenAPITests {
     private func document() throws -> [String: Any] {

@@ -1,4 +1,8 @@
 @testable import Cluster
+@testable import Maintenance
+@testable import Model
+@testable import Replication
+@testable import Telemetry
 import Observability
 import Testing
 

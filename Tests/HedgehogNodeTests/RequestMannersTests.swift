@@ -2,6 +2,7 @@ import HTTP
 import Testing
 
 @testable import HedgehogNode
+@testable import RESTAPI
 
 /// Tests of the rules that hold for all routes of the HTTP API, and of requests that count the items in a part of a
 /// table.

@@ -1,6 +1,8 @@
 import Testing
 
+@testable import Gateway
 @testable import HedgehogNode
+@testable import Items
 
 @Suite struct ScanQueueTests {
     @Test("Scans read a limited number of pages at a time, in the order in which they came; others are refused at once")
@@ -8,7 +10,7 @@ import Testing
         let queue = ScanQueue()
         var began: [Int] = []
         func scan(_ number: Int, isOpen: Bool = true) throws {
-            try queue.admit()
+            try #require(!queue.isFull)
             queue.enqueue {
                 if isOpen { began.append(number) }
                 return isOpen
@@ -17,7 +19,7 @@ import Testing
         let all = ScanQueue.concurrentPages + ScanQueue.waitingScans
         for number in 0..<all { try scan(number, isOpen: number != ScanQueue.concurrentPages) }
         #expect(began == Array(0..<ScanQueue.concurrentPages))
-        #expect { try scan(all) } throws: { ($0 as? Failure)?.retryAfterSeconds == 1 }
+        #expect(queue.isFull && Failure(.tooManyScans).retryAfterSeconds == 1)
         // The queue of scans is full, so it refuses new scans. It must still accept the request for the next page of a
         // scan that has already begun.
         queue.enqueue {

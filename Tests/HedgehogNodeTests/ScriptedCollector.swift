@@ -2,6 +2,7 @@ import HTTP
 import Reactor
 
 @testable import HedgehogNode
+@testable import Items
 
 /// A trace collector for tests, on the test's event loop. It answers each request as the next step of a script says,
 /// and repeats the last step.

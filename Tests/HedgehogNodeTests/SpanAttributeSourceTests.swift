@@ -1,4 +1,9 @@
 @testable import Cluster
+@testable import Gateway
+@testable import Maintenance
+@testable import Model
+@testable import Replication
+@testable import Telemetry
 import Observability
 import Reactor
 import Testing

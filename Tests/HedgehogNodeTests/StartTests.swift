@@ -4,6 +4,7 @@ import Testing
 
 @testable import HedgehogNode
 @testable import Storage
+@testable import Telemetry
 
 @Suite struct StartTests {
     @Test("A second start may omit the settings of the first one, partitions included")

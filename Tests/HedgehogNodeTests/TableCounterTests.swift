@@ -1,7 +1,9 @@
 import Cluster
 import Testing
 
+@testable import Gateway
 @testable import HedgehogNode
+@testable import Items
 
 /// Runs the code that counts the items of all tables, but without a cluster: the tables are made up, and the test
 /// itself answers in place of the members.
@@ -65,7 +67,7 @@ private final class ScriptedCounts {
         let script = ScriptedCounts()
         try script.read(0)
         for client in 1...TableCounter.waitingRequests { try script.read(client) }
-        #expect { try script.read(100) } throws: { ($0 as? Failure)?.retryAfterSeconds == 1 }
+        #expect { try script.read(100) } throws: { ($0 as? ItemError).map(Failure.init)?.retryAfterSeconds == 1 }
         script.closed = Set(0...TableCounter.waitingRequests)
         script.answerAll()
         #expect(script.total == TableCounter.concurrentTables)

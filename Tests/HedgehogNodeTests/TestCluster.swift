@@ -1,4 +1,5 @@
 import Base
+import Foundation
 import Testing
 
 @testable import HedgehogNode
@@ -68,6 +69,7 @@ final class TestCluster {
                     sourceLocation: location)
                 return
             }
+            usleep(5_000)
         }
     }
 

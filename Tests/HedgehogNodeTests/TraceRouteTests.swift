@@ -2,6 +2,7 @@ import Observability
 import Testing
 
 @testable import HedgehogNode
+@testable import Telemetry
 
 @Suite(.sharedNode) struct TraceRouteTests {
     private static let trace = "0af7651916cd43dd8448eb211c80319c"

@@ -1,4 +1,4 @@
-import Cluster
+import Model
 import Testing
 
 @testable import Storage

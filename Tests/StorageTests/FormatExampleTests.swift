@@ -1,5 +1,5 @@
 import Base
-import Cluster
+import Model
 import Testing
 
 @testable import Storage

@@ -1,4 +1,4 @@
-import Cluster
+import Model
 import Foundation
 import Testing
 

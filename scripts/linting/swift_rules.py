@@ -4,20 +4,12 @@ import os
 import re
 
 from linting.lengths import MAXIMUM_NESTING, check_function
+from linting.modules import BELOW, check_modules
 from linting.report import ROOT, line_of
 from linting.swift_source import functions
 
-# The layers of the source modules, lowest first. A module imports only modules of lower layers.
-LAYERS = [
-    {"Base"},
-    {"HTTP", "Cluster", "Observability", "Document", "Compression"},
-    {"Reactor", "Storage", "Authentication", "Importing"},
-    {"HTTPServer", "HTTPClient", "TLS"},
-    {"HedgehogNode"},
-    {"hedgehogdb", "hedgehogctl"},
-]
-LAYER_OF = {module: number for number, layer in enumerate(LAYERS) for module in layer}
-PURE = {"Base", "HTTP", "Cluster", "Observability", "Document", "Compression", "Importing"}
+PURE = {"Base", "HTTP", "Cluster", "Observability", "Document", "Compression", "Importing", "Model", "Replication",
+        "Maintenance", "Items"}
 C_MODULES = {"CLibuv", "CCurl", "CRocksDB", "CXXHash", "CCrypto", "CSSL", "CRapidJSON", "CZlib", "CBuild", "CConsole",
              "CProcess", "CTableFile", "CMemtable", "CRecovery", "CRapidJSONHeaders"}
 SYSTEM = {"Foundation", "FoundationEssentials", "Glibc", "Darwin", "Musl", "Dispatch"}
@@ -64,9 +56,8 @@ def check_imports(path, code, report, importers):
             report.add(path, number, f"{module} is a pure module and must not import {imported}")
         if path in MAY_IMPORT_LIBC and imported in SYSTEM - {"Glibc", "Darwin", "Musl"}:
             report.add(path, number, f"this file may import the C library only, not {imported}")
-        if imported in LAYER_OF and LAYER_OF[imported] >= LAYER_OF.get(module, -1):
-            report.add(path, number, f"{module} is on layer {LAYER_OF.get(module)} and may import lower layers only; "
-                       f"{imported} is on layer {LAYER_OF[imported]}")
+        if imported in BELOW and imported not in BELOW.get(module, ()):
+            report.add(path, number, f"{module} does not build on {imported} in Package.swift")
 
 
 def check_importers(importers, report):
@@ -78,9 +69,10 @@ def check_importers(importers, report):
 
 
 def check_folders(report):
+    check_modules(report)
     modules = sorted(os.listdir(os.path.join(ROOT, "Sources")))
     for module in modules:
-        if module not in LAYER_OF and module not in C_MODULES:
+        if module not in BELOW and module not in C_MODULES:
             report.add(f"Sources/{module}", 1, "is on no layer; add it to scripts/linting/swift_rules.py")
     for lowered in {module.lower() for module in modules}:
         same = [module for module in modules if module.lower() == lowered]

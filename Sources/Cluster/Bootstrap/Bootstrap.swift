@@ -11,7 +11,7 @@ final class Bootstrap {
     private var random: AnyRandom
     /// Checks a cluster configuration proposed during bootstrap against this node's own settings. Returns a description
     /// of the conflict, or nil if they agree.
-    private let contradiction: (ClusterRecord) -> String?
+    let contradiction: (ClusterRecord) -> String?
     private(set) var stored: StoredRecord
     /// The members that are known to have accepted the same initial cluster configuration as this node. The
     /// configuration is final when all its members have accepted it.

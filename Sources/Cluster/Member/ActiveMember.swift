@@ -15,7 +15,10 @@ final class ActiveMember {
     private let rowRepair: RowRepair
     /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
     private(set) var handover: Handover?
-    private let agreement: ChangeAgreement
+    private let accepted: [UInt8]?
+    private lazy var agreement: ChangeAgreement = ChangeAgreement(
+        accepted: accepted, roster: roster, calls: router, membership: membership, dependencies: dependencies,
+        participant: self)
     /// The task that copies the partitions which this node gains in the running membership change from their current
     /// replicas; nil if no change is running.
     private var catchUp: CatchUp?
@@ -27,9 +30,8 @@ final class ActiveMember {
     /// The last reported reason why a change of the members is not finished. It is kept so that the same reason is not
     /// reported twice in a row.
     private var notedProblem: String?
-    /// Returns whether all other members are known to use the same cluster configuration as this node. A node that
-    /// gains partitions does not copy their rows until this is true.
-    private let allHaveRecord: () -> Bool
+    private let gossip: Gossip
+    private let bootstrap: Bootstrap
     /// The store id of the data directory with which this node has completed a recovery after the loss of its disk, so
     /// that it does not recover again; nil if it has completed none.
     var recoveredStore: StoreID?
@@ -46,10 +48,10 @@ final class ActiveMember {
     /// stored bytes of a proposed next cluster configuration that this node has accepted, if there is one.
     init(
         _ record: ClusterRecord, accepted: [UInt8]?, membership: Membership, dependencies: MemberDependencies,
-        allHaveRecord: @escaping () -> Bool
+        gossip: Gossip, bootstrap: Bootstrap
     ) {
         self.membership = membership
-        self.allHaveRecord = allHaveRecord
+        (self.accepted, self.gossip, self.bootstrap) = (accepted, gossip, bootstrap)
         self.dependencies = dependencies
         let (clock, time) = (dependencies.clock, dependencies.time)
         let roster = MemberRoster(record, membership: membership, clock: clock, time: time)
@@ -78,16 +80,8 @@ final class ActiveMember {
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
         paceGossip = PaceGossip(calls: router, dependencies: dependencies)
-        agreement = ChangeAgreement(
-            accepted: accepted, roster: roster, calls: router, membership: membership, dependencies: dependencies)
         self.roster = roster
         self.activity = activity
-        agreement.unreadiness = { [unowned self] in
-            self.catchUp?.problem ?? self.coordinator.services.fenceSupport.missingReport
-        }
-        agreement.isAcceptor = { [unowned self] in self.policy.recovery?.knowsCatalog ?? true }
-        agreement.progress = { [unowned self] in self.copyProgress }
-        agreement.onPace = { [paceGossip] in paceGossip.merge($0) }
         replica.agreement = agreement
         replica.onFenced = { dependencies.observer.noted(.fencing(.refused($0))) }
         useRecord()
@@ -152,7 +146,7 @@ extension ActiveMember {
 }
 
 // Adding and removing members of the cluster: the steps that this node carries out.
-extension ActiveMember {
+extension ActiveMember: ChangeParticipant {
     /// Switches this node to a new cluster configuration after a membership change. Running operations restart with the
     /// new members.
     func replaceRecord(by record: ClusterRecord, ranked: PartitionRankings?) {
@@ -186,21 +180,16 @@ extension ActiveMember {
         guard record.next != nil else { return }
         catchUp = CatchUp(
             replica: replica, calls: router, dependencies: dependencies, after: progress,
-            isBusy: { [activity] in activity.isBusy }, allHaveRecord: allHaveRecord)
+            isBusy: { [activity] in activity.isBusy }, allHaveRecord: { [gossip] in gossip.allHaveRecord })
         progressPoll = poll ?? CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 
-    /// Sets the callbacks that the consensus on membership changes needs. `candidate` looks up a node that asks to
-    /// join. `contradiction` compares a cluster configuration with this node's flags. `onAgreed` switches this node to
-    /// the configuration on which the members have agreed.
-    func connectAgreement(
-        candidate: @escaping (NodeID) -> NodeDescription?, contradiction: @escaping (ClusterRecord) -> String?,
-        onAgreed: @escaping (ClusterRecord) -> Void
-    ) {
-        agreement.contradiction = contradiction
-        agreement.candidate = candidate
-        agreement.onAgreed = onAgreed
-    }
+    var unreadiness: String? { catchUp?.problem ?? coordinator.services.fenceSupport.missingReport }
+    var isAcceptor: Bool { policy.recovery?.knowsCatalog ?? true }
+    func adopt(_ pace: CopyPace) { paceGossip.merge(pace) }
+    func candidate(_ nodeID: NodeID) -> NodeDescription? { gossip.candidate(nodeID) }
+    func contradiction(_ record: ClusterRecord) -> String? { bootstrap.contradiction(record) }
+    func agreed(on record: ClusterRecord) { bootstrap.replaceRecord(by: record) }
 
     /// How far this node has copied the partitions that it gets by the change of the members that is under way.
     var copyProgress: CopyProgress { catchUp?.progress ?? CopyProgress() }
@@ -458,5 +447,29 @@ extension CallBatch {
             writes.append(ReplicaWrite(table: table.id, key: key, item: item))
         }
         return writes.count > 1 ? (table, writes) : nil
+    }
+}
+
+extension ActiveMember {
+    /// Makes the plan of the change that `next` would begin, with this node's knowledge of sizes and of the members.
+    func plan(beginning next: ClusterRecord) -> ChangePlan? {
+        guard var plan = ChangePlan(beginning: next, sizes: partitionSizes) else { return nil }
+        if let running = record.change {
+            plan.warnings.append("the change that is under way (\(running.summary)) is given up")
+        }
+        for member in record.current.members where member != next.failedMember {
+            let liveness = roster.liveness(of: member)
+            guard liveness != .alive else { continue }
+            let state = liveness == .recovering ? "is recovering a lost disk" : "does not answer"
+            plan.warnings.append("\(roster.nodeID(of: member)) \(state): the change is refused while that lasts")
+        }
+        return plan
+    }
+
+    /// Returns the bytes of the keys and values in each partition of which this node is a complete replica.
+    private var partitionSizes: [PartitionID: UInt64] {
+        guard let own = roster.selfIndex, roster.liveness(of: own) == .alive else { return [:] }
+        let held = record.partitionIDs.filter { roster.preferenceList(partition: $0).contains(own) }
+        return Dictionary(uniqueKeysWithValues: held.map { ($0, replica.store.bytes(of: $0)) })
     }
 }

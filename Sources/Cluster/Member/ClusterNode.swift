@@ -14,8 +14,6 @@ package final class ClusterNode {
     private let membership: Membership
     private let bootstrap: Bootstrap
     private let gossip: Gossip
-    /// Returns how a cluster configuration contradicts this node's flags, as text for operators; nil if it does not.
-    private let contradiction: (ClusterRecord) -> String?
     private var isReplacingStore = false
     /// The components that run only while this node is a cluster member, such as its coordinator and its replica; nil
     /// until the cluster is bootstrapped.
@@ -39,7 +37,6 @@ package final class ClusterNode {
         let settings = dependencies.settings
         precondition(settings.nodeID == description.nodeID, "a node describes itself under another id")
         self.dependencies = dependencies
-        self.contradiction = contradiction
         guard let stored = StoredRecord(decoding: rows[.record]) else { throw .unreadableRecord }
         if case .bootstrapped(let record) = stored, let why = contradiction(record) { throw .contradiction(why) }
         membership = Membership(
@@ -92,11 +89,8 @@ package final class ClusterNode {
         let store = membership.own.storeID
         let active = ActiveMember(
             record, accepted: accepted, membership: membership, dependencies: dependencies,
-            allHaveRecord: { [gossip] in gossip.allHaveRecord })
+            gossip: gossip, bootstrap: bootstrap)
         self.active = active
-        active.connectAgreement(
-            candidate: { [gossip] in gossip.candidate($0) }, contradiction: contradiction,
-            onAgreed: { [bootstrap] in bootstrap.replaceRecord(by: $0) })
         if recovery == RecoveryRow.complete(store) { active.recoveredStore = store }
         active.recoverIfReplaced(afterRollback: recovery == RecoveryRow.rolledBack(store))
         dependencies.observer.bootstrapped(record)
@@ -186,75 +180,10 @@ package enum MemberStartError: Error, Equatable, Sendable {
 
 // The operations that clients request. They require a bootstrapped cluster.
 extension ClusterNode {
-    package func put(
-        _ value: [UInt8], table: TableState, key: ItemKey, consistency: Consistency, trace: RequestTrace,
-        completion: @escaping (Coordinator.WriteAnswer) -> Void
-    ) {
-        coordinator.put(value, key, in: table, consistency, trace: trace, completion: completion)
-    }
-
-    package func delete(
-        table: TableState, key: ItemKey, consistency: Consistency, trace: RequestTrace,
-        completion: @escaping (Coordinator.WriteAnswer) -> Void
-    ) {
-        coordinator.delete(key, in: table, consistency, trace: trace, completion: completion)
-    }
-
-    /// Writes several items, not atomically. Calls `completion` for each item with its index in `items` and its result.
-    /// This is far cheaper than separate puts if the consistency level is `eventual` and this node is a replica of the
-    /// items. Requires: all keys differ.
-    package func put(
-        _ items: [(key: ItemKey, value: [UInt8])], table: TableState, consistency: Consistency, trace: RequestTrace,
-        completion: @escaping (Int, Coordinator.WriteAnswer) -> Void
-    ) {
-        coordinator.put(items, in: table, consistency, trace: trace, completion: completion)
-    }
-
     /// Why the cluster cannot make conditional writes now, as text for operators; nil if it can.
     package var conditionalWriteProblem: String? { coordinator.services.fenceSupport.problem?.text }
 
-    /// Changes an item in a way that depends on its current state. No other write takes effect in between.
-    package func change(
-        _ change: ItemChange, table: TableState, key: ItemKey, trace: RequestTrace,
-        completion: @escaping (Coordinator.ChangeAnswer) -> Void
-    ) {
-        coordinator.change(key, in: table, change, trace: trace, completion: completion)
-    }
-
-    /// Reads an item. Returns the answer at once, and never calls `completion`, if this node may answer alone and needs
-    /// no disk read. Otherwise returns nil, and `completion` receives the answer.
-    package func get(
-        table: TableState, key: ItemKey, consistency: Consistency, trace: RequestTrace,
-        completion: @escaping (Coordinator.ReadAnswer) -> Void
-    ) -> Coordinator.ReadAnswer? {
-        coordinator.get(key, in: table, consistency, trace: trace, completion: completion)
-    }
-
-    /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.
-    package func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> Coordinator.ReadAnswer? {
-        coordinator.peek(key, in: table, consistency)
-    }
-
-    package func createTable(
-        _ name: TableName, trace: RequestTrace, completion: @escaping (Coordinator.TableAnswer) -> Void
-    ) {
-        coordinator.createTable(name, trace: trace, completion: completion)
-    }
-
-    package func deleteTable(
-        _ name: TableName, trace: RequestTrace, completion: @escaping (Coordinator.TableAnswer) -> Void
-    ) {
-        coordinator.deleteTable(name, trace: trace, completion: completion)
-    }
-
-    /// Deletes a table if all its replicas confirm that it has no items.
-    package func deleteTableIfEmpty(
-        _ table: TableState, trace: RequestTrace, completion: @escaping (Coordinator.EmptyTableAnswer) -> Void
-    ) {
-        coordinator.deleteTableIfEmpty(table, trace: trace, completion: completion)
-    }
-
-    var coordinator: Coordinator {
+    package var coordinator: Coordinator {
         guard let active else { preconditionFailure("a client was served before the cluster was bootstrapped") }
         return active.coordinator
     }
@@ -287,6 +216,7 @@ extension ClusterNode {
 
     private func receive(_ batch: CallBatch, completion: @escaping (Result<[UInt8], PeerRejection>) -> Void) {
         guard let active else {
+            let contradiction = bootstrap.contradiction
             if !hasLeft, let answer = CandidateCheck.answer(batch, as: membership.own, contradiction: contradiction) {
                 return completion(.success(answer.encoded))
             }
@@ -453,5 +383,18 @@ extension ClusterNode {
     /// for the failure. `completion` may be called before this method returns.
     package func abortBootstrap(completion: @escaping (AbortBootstrapRefusal?) -> Void) {
         bootstrap.abort(completion: completion)
+    }
+}
+
+extension ClusterNode {
+    /// Decodes what a node has stored about another member, and returns the latest known state of that member's disk,
+    /// for checks by the simulation: its store id, boot counter and durable sequence number. Nil if the bytes cannot be
+    /// read.
+    package static func latestState(
+        in row: [UInt8]
+    ) -> (storeID: StoreID, bootCounter: UInt64, durableSequence: UInt64)? {
+        PersistedMember(decoding: row).map {
+            ($0.description.storeID, $0.description.bootCounter, $0.description.durableSequence)
+        }
     }
 }

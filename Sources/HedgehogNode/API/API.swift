@@ -1,27 +1,20 @@
-internal import Base
-internal import Cluster
 internal import Compression
-internal import HTTP
-internal import HTTPServer
-internal import Observability
-internal import Reactor
 internal import Storage
 
-/// The HTTP API of one node: finds the route of each request, checks it, and calls the handler in the file that is
-/// named after the resource. Parsing requests and sending answers in order is the server's task. Loop thread only.
+/// The HTTP API of one node: finds the route of each request, checks it, and calls its handler, which gets only
+/// what it uses. Parsing requests and sending answers in order is the server's task. Loop thread only.
 final class API: RequestHandler {
-    let node: NodeServices
-    let scans = ScanQueue()
-    let tableCounter: TableCounter
+    private let node: NodeServices
+    private let items: ItemRoutes
+    private let bulk: BulkRoutes
+    private let tables: TableRoutes
+    private let backups: BackupRoutes
+    private let changes: MemberChangeRoutes
+    private let cluster: ClusterRoutes
+    private let internals: InternalRoutes
+    private let relay: MemberRelay
     private let scrapes: ScrapeQueue
-    /// The number of running API requests for which this node asks other members for their metrics, status, hints or
-    /// traces. When this number is at its limit, further requests of this kind are refused.
-    var runningViews = 0
-    var random: IdentifierGenerator
-    /// The buffer in which the body of the last answer about an item was written, kept to save an allocation.
-    var spareBody: [UInt8] = []
-    /// The key of the last read. Its memory is reused for the next one unless an operation or the cache still has it.
-    var spareKey: [UInt8] = []
+    private var random: IdentifierGenerator
     /// The query that was parsed last, with its text. Most clients repeat theirs, such as `consistency=strong`.
     private var lastQuery: (text: ArraySlice<UInt8>, parsed: Query) = ([], .none)
     private let observer: RequestObserver
@@ -31,14 +24,23 @@ final class API: RequestHandler {
         self.node = node
         self.observer = observer
         self.spans = spans
-        scrapes = ScrapeQueue(ScrapeMetrics(registry: node.registry))
-        tableCounter = TableCounter(
-            timeoutMilliseconds: node.configuration.operationTimeoutMilliseconds,
-            now: EventLoop.monotonicNanoseconds, tables: { [tables = node.tables] in tables.all.map(\.state) }
-        ) { [member = node.member, loop = node.loop] table, completion in
-            // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
-            member.liveCounts(table, trace: .none) { counts in loop.enqueue { completion(counts) } }
-        }
+        let (configuration, member) = (node.configuration, node.member)
+        let lookup = TableLookup(node.tables) { member.knowsCatalog }
+        items = ItemRoutes(node.items, lookup)
+        bulk = BulkRoutes(node.items, lookup, node.workers)
+        tables = TableRoutes(node.items, lookup, loop: node.loop, partitions: node.partitions)
+        backups = BackupRoutes(member: member, tables: lookup, metrics: node.recorder.coordinator)
+        changes = MemberChangeRoutes(member: member, loop: node.loop)
+        cluster = ClusterRoutes(
+            configuration: configuration, address: node.address, partitions: node.partitions, member: member,
+            store: node.store, items: node.items, tables: node.tables, loop: node.loop)
+        let senders = SenderCheck(
+            verifier: node.verifier, isOwnMachine: configuration.isOwnMachine, metrics: node.recorder.replication)
+        internals = InternalRoutes(
+            configuration: configuration, member: member, store: node.store, senders: senders, recorder: node.recorder,
+            clusterSpans: node.clusterSpans)
+        relay = MemberRelay(member, node.transport)
+        scrapes = ScrapeQueue(node.registry, node.workers)
         var system = SystemRandomNumberGenerator()
         random = IdentifierGenerator(seededBy: &system)
     }
@@ -69,27 +71,27 @@ final class API: RequestHandler {
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
         do {
-            try admit(exchange, context)
+            try admit(exchange, context, route)
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
             try requireMethod(exchange.head.method, of: route)
             if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
-            let isCompressed = try isCompressed(exchange.head)
-            try requireCluster(of: route)
-            if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, context) }
-            try dispatch(exchange, context)
+            let isCompressed = try exchange.isCompressed()
+            if route.needsCluster { try requireMembership() }
+            if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, route) }
+            try dispatch(exchange, route)
         } catch {
             node.access.countRefused(error)
             exchange.fail(error)
         }
     }
 
-    private func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
-        guard context.route.servesOperatorCommands, node.verifier != nil, exchange.head.has(.xClusterSignature) else {
+    private func admit(_ exchange: Exchange, _ context: RequestContext, _ route: Route) throws(Failure) {
+        guard route.servesOperatorCommands, node.verifier != nil, exchange.head.has(.xClusterSignature) else {
             return try node.access.admit(exchange, context)
         }
         // The signature also takes the place of a token for some tables. [Otherwise: the backup has only those.]
         if (try? node.access.admit(exchange, context)) != nil, context.client?.tablePrefix == nil { return }
-        try requireOperator(exchange)
+        try internals.senders.requireOperator(exchange)
         context.client = nil
     }
 
@@ -118,11 +120,11 @@ final class API: RequestHandler {
             identity: RequestIdentity(
                 of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
                 readsBaggage: node.configuration.tracing.readsBaggage, using: &random),
-            method: RequestMethod(of: exchange.head), route: route,
+            method: RequestMethod(of: exchange.head), route: route.description(method),
             operation: known ?? (method == .options ? .preflight : route.operation(method)))
         context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
         context.workers = node.workers
-        context.span = spans.begin(exchange, context.identity.trace, route: route, operation: context.operation)
+        context.span = spans.begin(exchange, context.identity.trace, route: context.route, operation: context.operation)
         exchange.attachment = context
         return context
     }
@@ -134,49 +136,70 @@ final class API: RequestHandler {
         }
     }
 
-    private func requireCluster(of route: Route) throws(Failure) {
-        if route.needsCluster { try requireMembership() }
-    }
-
-    func requireMembership() throws(Failure) {
+    private func requireMembership() throws(Failure) {
         guard !node.member.isBootstrapped else { return }
         if node.member.hasLeft, let problem = node.clusterProblem { throw .hasLeft(problem) }
         throw .notBootstrapped(node.clusterProblem)
     }
 
-    private func dispatch(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
-        switch context.route {
+    private func dispatch(_ exchange: Exchange, _ route: Route) throws(Failure) {
+        if case .operator = exchange.context.route.requirement { try internals.senders.requireOperator(exchange) }
+        let method = exchange.head.method
+        switch route {
         case .item(let table, let key), .increment(let table, let key):
-            if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
-            try handleItem(exchange, context, table: table, key: key)
-        case .batch(let table): try handleBatch(exchange, context, table: table)
-        case .importItems(let table): try handleImport(exchange, context, table: table)
-        case .exportItems(let table): try handleExport(exchange, context, table: table)
-        case .items(let table) where exchange.head.method == .post:
-            try createItem(exchange, context, table: table)
-        case .items(let table) where exchange.head.method == .delete:
-            try BodyMembers.atLeast([]).check(unread: exchange.body)
-            try deleteRange(exchange, context, table: table)
-        case .items(let table), .clusterItems(let table): try handleScan(exchange, context, table: table)
-        case .tables, .table, .tableCount: try handleTables(exchange, context)
-        case .root, .health, .live, .ready, .openAPI: handleHealth(exchange, context)
-        case .console: try handleConsole(exchange, file: nil)
-        case .consoleFile(let name): try handleConsole(exchange, file: name)
-        case .metrics: try handleMetrics(exchange, context, scrapes)
-        case .clusterNodes where exchange.head.method == .post: try addNode(exchange)
-        case .clusterNode(let node): try removeNode(exchange, node)
-        case .memberChanges: try beginChange(exchange)
-        case .changePlan: try planChange(exchange)
-        case .memberChange where exchange.head.method == .put: try paceChange(exchange)
-        case .memberChange: try cancelChange(exchange)
-        case .serviceDiscovery, .clusterStatus, .clusterNodes, .clusterTableCounts, .replicaNodes:
-            try handleCluster(exchange, context)
-        case .memberView(let node, let view): try relay(exchange, to: node, view)
-        case .replicationBacklog, .replayHints: try handleHints(exchange, context)
-        case .traces: try handleTraces(exchange)
-        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows:
-            try handleInternal(exchange, context)
+            try items.handle(exchange, table: table, key: key)
+        case .batch(let table): try bulk.batch(exchange, table: table)
+        case .importItems(let table): try bulk.importItems(exchange, table: table)
+        case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)
+        case .items(let table) where method == .post: try items.create(exchange, table: table)
+        case .items(let table) where method == .delete: try bulk.deleteRange(exchange, table: table)
+        case .items(let table), .clusterItems(let table): try bulk.scan(exchange, table: table, as: .page)
+        case .tableCount(let table) where !exchange.context.query.parameters.isEmpty:
+            try bulk.countRange(exchange, table: table)
+        case .tables, .table, .tableCount: try tables.handle(exchange, route)
+        case .root, .health, .live, .ready, .openAPI:
+            HealthRoutes(nodeID: node.configuration.nodeID) { [node] in node.readinessChecks }.handle(exchange, route)
+        case .console: try ConsoleRoutes.handle(exchange, file: nil)
+        case .consoleFile(let name): try ConsoleRoutes.handle(exchange, file: name)
+        case .metrics: try scrapes.admit(exchange)
+        case .clusterNodes where method == .post:
+            try requireMembership()
+            try changes.addNode(exchange)
+        case .clusterNode(let node): try changes.removeNode(exchange, node)
+        case .memberChanges: try changes.beginChange(exchange)
+        case .changePlan: try changes.planChange(exchange)
+        case .memberChange where method == .put: try changes.paceChange(exchange)
+        case .memberChange: try changes.cancelChange(exchange)
+        case .serviceDiscovery: cluster.answerServiceDiscovery(exchange)
+        case .clusterStatus: cluster.answerStatus(exchange)
+        case .clusterNodes: cluster.answerNodes(exchange)
+        case .clusterTableCounts: cluster.answerTableCounts(exchange)
+        case .replicaNodes: try cluster.answerReplicaNodes(exchange)
+        case .memberView(let node, let view): try relay.relay(exchange, to: node, view)
+        case .replicationBacklog, .replayHints:
+            try HintRoutes(ownID: node.configuration.nodeID, member: node.member).handle(exchange, route)
+        case .traces:
+            try TraceRoutes(nodeID: node.configuration.nodeID, tracing: node.tracing, workers: node.workers)
+                .handle(exchange)
+        case .replicate: try internals.receive(exchange, over: .writes, isDraining: node.isDraining)
+        case .gossip: try internals.receive(exchange, over: .gossip, isDraining: node.isDraining)
+        case .abortBootstrap: try internals.abortBootstrap(exchange)
+        case .acceptDataLoss: try internals.acceptDataLoss(exchange)
+        case .backUp: try backups.backUp(exchange)
+        case .restore: try backups.restore(exchange)
+        case .restoreRows: try backups.restoreRows(exchange)
         case .unknown: throw .noSuchPath
+        }
+    }
+
+    /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
+    /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
+    private func unpack(_ exchange: Exchange, _ route: Route) throws(Failure) {
+        try exchange.parseBody(loopBytes: 0) { [limit = maximumBodyBytes(of: route)] body throws(Failure) in
+            do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
+        } then: { [self] body throws(Failure) in
+            exchange.body = body
+            try dispatch(exchange, route)
         }
     }
 
@@ -197,53 +220,6 @@ final class API: RequestHandler {
         }
     }
 
-    /// Returns the table whose percent-encoded name is at `segment` in the request's path. Also stores the table in
-    /// `context`, for the request's metrics and log line. Throws if there is no such table.
-    func table(_ segment: Range<Int>, _ exchange: Exchange, _ context: RequestContext) throws(Failure) -> LiveTable {
-        if let table = node.tables.lastFound(at: segment, in: exchange.head.bytes) {
-            context.table = table
-            return table
-        }
-        let name = try decode(segment, exchange.head, "table name", .invalidTableName)
-        guard let table = node.tables[name] else {
-            if name.isDotSegment { throw .dotSegment(tableName: name) }
-            if let invalid = invalidTableName(name) { throw .badTableName(invalid) }
-            try requireCatalog()
-            throw .noSuchTable(name)
-        }
-        context.table = table
-        return table
-    }
-
-    /// Throws if this node has not yet received the table catalog from its peers. Until then, it cannot say for certain
-    /// that a table does not exist.
-    func requireCatalog() throws(Failure) {
-        if !node.member.knowsCatalog { throw .catalogUnknown }
-    }
-
-    func failure(_ unavailable: Unavailable, _ quorum: Failure.Quorum) -> Failure {
-        .unavailable(unavailable, quorum, missing: node.member.missingMembers)
-    }
-
-    /// Decodes a percent-encoded part of a request's path. If it is malformed, throws an error with the code `code`.
-    /// The error's sentence uses `what` as the name of the part, such as "table name".
-    func decode(
-        _ range: Range<Int>, _ head: RequestHead, _ what: String, _ code: ErrorCode
-    ) throws(Failure) -> [UInt8] {
-        do {
-            return try percentDecode(head.bytes.span.extracting(range))
-        } catch {
-            throw .badEncoding(what, code)
-        }
-    }
-
-    /// Returns the body of an HTTP request without copying it. The request is left with an empty body.
-    func takeBody(_ exchange: Exchange) -> [UInt8] {
-        var body: [UInt8] = []
-        swap(&body, &exchange.body)
-        return body
-    }
-
     /// Parses the query of a request. Throws if it has a parameter that the route does not know. Such a parameter is
     /// probably misspelled, and ignoring it would do harm: a scan without its cursor never ends, and a write without
     /// its consistency is weaker than intended.
@@ -261,48 +237,6 @@ final class API: RequestHandler {
             throw .unknownParameter(parameter.name, allowed: known.map { "\($0)" })
         }
         return query
-    }
-
-    /// Returns whether the body of a request is compressed with gzip. Throws an error that names the cause if it is
-    /// compressed in another way. [Otherwise: the client gets a misleading error about invalid JSON.]
-    func isCompressed(_ head: RequestHead) throws(Failure) -> Bool {
-        guard head.framing != .none, case .single(let range) = head.values(of: .contentEncoding) else { return false }
-        let given = String(repairing: head.bytes.span.extracting(range))
-        switch given.lowercased() {
-        case "identity": return false
-        case "gzip", "x-gzip": return true
-        default: throw .unsupportedEncoding(given)
-        }
-    }
-
-    /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
-    /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
-    private func unpack(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
-        let (body, maximumBytes) = (takeBody(exchange), maximumBodyBytes(of: context.route))
-        do {
-            try node.workers.offload({
-                Result { () throws(GzipError) in try Gzip.unpack(body, maximumBytes: maximumBytes) }
-            }) { [self] result in
-                guard exchange.isOpen else { return }
-                do throws(Failure) {
-                    exchange.body = try result.mapError { Failure($0) }.get()
-                    try dispatch(exchange, context)
-                } catch {
-                    exchange.fail(error)
-                }
-            }
-        } catch {
-            throw .tooBusy
-        }
-    }
-
-    private func invalidTableName(_ name: [UInt8]) -> NameError? {
-        do {
-            _ = try TableName(validating: name)
-            return nil
-        } catch {
-            return error
-        }
     }
 }
 

@@ -1,6 +1,3 @@
-internal import HTTP
-internal import Observability
-
 /// The format of a metrics page, negotiated from the client's `Accept` field.
 struct NegotiatedFormat: Equatable {
     let format: PageFormat
@@ -77,13 +74,6 @@ extension Preference {
 }
 
 extension RequestHead {
-    /// Whether the client accepts a body compressed with gzip.
-    var acceptsGzip: Bool {
-        guard let preferences = preferences(of: .acceptEncoding) else { return false }
-        let named = preferences.first { $0.name == "gzip" } ?? preferences.first { $0.name == "*" }
-        return (named?.weight ?? 0) > 0
-    }
-
     /// The scrape timeout that Prometheus sends; nil if there is none or if it is not between 0 and 86,400 seconds.
     var scrapeTimeoutNanoseconds: UInt64? {
         guard case .single(let range) = values(of: .xPrometheusScrapeTimeoutSeconds),

@@ -1,5 +1,3 @@
-internal import Cluster
-
 // The error answers to requests about changes of the members.
 extension Failure {
     static func changeRefused(_ change: MemberChange, _ refusal: ChangeRefusal) -> Failure {

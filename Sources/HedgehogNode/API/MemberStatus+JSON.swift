@@ -1,8 +1,3 @@
-internal import Base
-internal import Cluster
-internal import Observability
-internal import Reactor
-
 // Functions that write the state of the members and the progress of repair as JSON, for the routes about the cluster.
 extension JSONWriter {
     mutating func members(of node: ClusterNode) {
@@ -60,11 +55,6 @@ extension JSONWriter {
             }
         }
     }
-}
-
-extension MemberStatus {
-    /// The member's state as shown to clients. A member that lost its disk is shown as recovering unless it is dead.
-    var word: String { isRecovering && state != .dead ? "recovering" : state.rawValue }
 }
 
 extension MemberState {

@@ -1,7 +1,4 @@
-internal import Authentication
-internal import Cluster
 internal import HTTPClient
-internal import Reactor
 
 /// Sends messages to peers as HTTP POST requests over persistent connections. A message is the request's body, and the
 /// answer is the response's body. Only the event loop may use it.

@@ -1,6 +1,3 @@
-internal import Cluster
-internal import Observability
-internal import Reactor
 internal import Storage
 
 /// Gives the cluster code access to this node's store. Reads that are answered from memory run on the event loop, disk

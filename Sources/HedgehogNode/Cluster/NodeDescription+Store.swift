@@ -1,5 +1,3 @@
-internal import Cluster
-internal import Reactor
 internal import Storage
 
 extension NodeDescription {

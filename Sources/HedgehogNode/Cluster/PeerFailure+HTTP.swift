@@ -1,5 +1,3 @@
-internal import Base
-internal import Cluster
 internal import HTTPClient
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials

@@ -1,5 +1,3 @@
-internal import Reactor
-
 /// The addresses of peers whose hosts are given by name. Loop thread only.
 ///
 /// Messages go to the address at which a peer has answered. When one fails, the next address of the name is used, and

@@ -1,6 +1,3 @@
-internal import Cluster
-internal import Reactor
-
 /// The clocks by which the cluster code of this node measures time: the system's wall clock and its monotonic clock.
 /// Simulations use simulated clocks instead.
 final class SystemTimeSource: TimeSource {

@@ -1,6 +1,3 @@
-internal import Cluster
-internal import Reactor
-
 /// Lets the cluster code of this node do the work that is due. At the end of every loop iteration, it sends the
 /// messages gathered in that iteration. On a timer, it checks its time limits: every few milliseconds while operations
 /// or repairs run, and ten times per heartbeat interval otherwise. Loop thread only.

@@ -1,4 +1,3 @@
-internal import Reactor
 internal import Storage
 
 /// Reads all stored rows in the background, again and again, to find disk damage while other replicas of the row are

@@ -1,5 +1,3 @@
-internal import Base
-
 /// Detects a shutdown that hangs, so that the process can be ended. At the end of a shutdown, the event loop waits for
 /// the disk and handles no signals: a disk that never responds would keep the process alive. The watchdog therefore has
 /// its own thread.

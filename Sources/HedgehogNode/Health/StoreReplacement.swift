@@ -1,6 +1,3 @@
-internal import Cluster
-internal import Observability
-internal import Reactor
 internal import Storage
 
 extension NodeConfiguration {

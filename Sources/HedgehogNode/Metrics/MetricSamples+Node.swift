@@ -1,8 +1,4 @@
-internal import Cluster
 internal import HTTPClient
-internal import HTTPServer
-internal import Observability
-internal import Reactor
 internal import Storage
 internal import TLS
 

@@ -1,6 +1,3 @@
-internal import Cluster
-internal import Observability
-
 // This node's metrics of hinted handoff, anti-entropy and recovery from a lost disk. The values are read at each
 // scrape.
 extension MetricSamples {

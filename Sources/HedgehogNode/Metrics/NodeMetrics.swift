@@ -1,6 +1,3 @@
-internal import Observability
-internal import Reactor
-
 /// The metric registry of a node, and the metrics of HTTP, the event loop and the store, which exist before the node
 /// serves.
 struct NodeMetrics {

@@ -1,5 +1,3 @@
-package import Authentication
-
 /// The settings that say which clients may use the API.
 package struct AccessSettings: Sendable {
     /// The clients that may use the API, with their tokens and roles, as listed in the file of `--auth-token-file`; nil

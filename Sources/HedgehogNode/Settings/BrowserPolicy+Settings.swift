@@ -5,10 +5,11 @@ extension BrowserPolicy {
     init(from sources: SettingSources, ownName: String? = nil) throws(ConfigurationError) {
         let given = try Self.list(
             .allowedHosts, sources, allowed: "host names without ports, separated by commas, or *", Self.isHostName)
-        hosts = given + (ownName.map { [$0.last == "." ? String($0.dropLast()) : $0] } ?? [])
-        origins = try Self.list(
+        let hosts = given + (ownName.map { [$0.last == "." ? String($0.dropLast()) : $0] } ?? [])
+        let origins = try Self.list(
             .corsOrigin, sources, allowed: "origins such as https://app.example.com, separated by commas, or *",
             Self.isOrigin)
+        self.init(hosts: hosts, origins: origins)
     }
 
     private static func list(

@@ -1,7 +1,3 @@
-package import Authentication
-package import Cluster
-package import Reactor
-
 /// The validated cluster settings of one node. This type checks that they are consistent with each other. They are
 /// later also checked against the configuration that the cluster's members have agreed on.
 package struct ClusterConfiguration: Sendable {

@@ -1,5 +1,3 @@
-internal import Cluster
-
 extension ClusterRecord {
     /// Compares the settings that the operator gave this node with the stored settings that all cluster members share.
     /// Returns a sentence about the first difference, with both values; nil if all agree. `ours` is the number of

@@ -1,6 +1,3 @@
-internal import Base
-internal import Document
-
 /// The settings in the file that `--config` names: a JSON object whose values are strings or numbers.
 ///
 /// JSON has no comments. So that a file can list and explain all settings, names that begin with `//` are ignored, and

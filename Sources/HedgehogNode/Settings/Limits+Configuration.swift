@@ -1,4 +1,3 @@
-internal import HTTPServer
 internal import Storage
 
 extension HTTPServerLimits {

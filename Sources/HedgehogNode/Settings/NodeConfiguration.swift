@@ -1,8 +1,3 @@
-internal import Authentication
-package import Cluster
-package import Observability
-package import Reactor
-
 /// The validated settings of one node.
 package struct NodeConfiguration: Sendable {
     package enum Sync: Equatable, Sendable {

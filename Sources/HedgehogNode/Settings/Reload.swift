@@ -1,7 +1,4 @@
-internal import Authentication
-internal import Cluster
 internal import HTTPClient
-internal import Reactor
 internal import TLS
 
 /// Compares the settings that a running node has read again with those in force.

@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Storage
 
 /// The result of the command `hedgehogdb rescue`. The command makes the data directory of a stopped node a member of a

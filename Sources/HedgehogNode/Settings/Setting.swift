@@ -1,5 +1,3 @@
-internal import Reactor
-
 /// All settings of a node. The raw value is the name of the command-line flag and of the key in the configuration file;
 /// `environmentName` is the name of the environment variable.
 package enum Setting: String, CaseIterable, Sendable {

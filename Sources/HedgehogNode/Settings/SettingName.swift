@@ -1,6 +1,3 @@
-internal import Base
-internal import Observability
-
 /// The names of settings in the environment and in the configuration file, for the detection of misspelled ones.
 enum SettingName {
     enum Source {

@@ -1,4 +1,3 @@
-internal import Reactor
 internal import Storage
 
 extension NodeConfiguration {

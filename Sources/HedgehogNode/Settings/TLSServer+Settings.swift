@@ -1,5 +1,3 @@
-internal import Observability
-internal import Reactor
 internal import TLS
 
 extension TLSServer {

@@ -1,5 +1,3 @@
-internal import Authentication
-internal import Cluster
 package import HTTPClient
 package import TLS
 

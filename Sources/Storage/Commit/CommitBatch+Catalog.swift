@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 // Storage writes that change metadata: the table catalog, the id of the data directory, or cluster state such as the
 // member list. They are rare, and are always synced to the disk at once, even if the node syncs other writes only at

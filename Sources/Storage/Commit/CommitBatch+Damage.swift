@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // Repairing rows that are damaged on the disk: each is replaced by the row that other replicas hold.
 

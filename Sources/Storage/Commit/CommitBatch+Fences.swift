@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 // A fence is a version below which a replica refuses writes of one key. The coordinator of a conditional write first
 // sets a fence on the replicas, so that no other write can take effect between its read and its write.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // Stores hints, and removes those that were delivered, were superseded or have expired. The stored number and size of
 // each member's hints are updated in the same RocksDB write batch, so they still match the hints after a crash.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // Checks each write of an item against the stored state, such as the key's current version, and adds the accepted
 // writes to the RocksDB write batch.

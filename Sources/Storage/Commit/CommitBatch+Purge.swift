@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // Purges. A purge removes the old tombstones of a partition and stores the timestamp up to which they are removed (the
 // purge mark). Other replicas rely on both, so both are always synced to the disk at once, even if the node syncs other

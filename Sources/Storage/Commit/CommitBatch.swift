@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// A group of storage operations that the store's writer thread commits together. It holds the rows to write, the
 /// changes to the state in memory, and each operation's result. It is reused for every batch, so that its buffers keep

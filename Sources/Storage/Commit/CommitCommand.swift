@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// A storage operation, such as writing an item or a hint, that the event loop queues for the thread that writes to
 /// RocksDB. Each operation gets one result, and the results arrive in the order of submission.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// The results of writes that were committed to RocksDB together. The commit thread sends this message to the event
 /// loop. It also sends one without results when the store starts or stops accepting writes, or the database was

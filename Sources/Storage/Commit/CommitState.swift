@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// The metadata, such as the table catalog, that the commit thread caches to decide whether to accept a write. Only
 /// that thread may use it, except for `leaves`, the Merkle tree leaves, which other threads also read.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The tick, the commit thread's periodic work: twice a second it checks the data directory, its free space, the log
 // files and RocksDB's background errors, reopens a failed database, and compacts it on a full disk. It also runs while

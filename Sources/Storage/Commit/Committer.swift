@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The commit thread: the only thread that writes to the database. It takes all queued writes, decides which ones to
 /// accept, stores these as one RocksDB batch with one sync (group commit), updates the state in memory, and sends the

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Tracks the free bytes and inodes of the file system, and decides whether a write has room.
 ///

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Copies the column family `items` or `index` into a new one, to get rid of a damaged table file on which every
 /// compaction fails.

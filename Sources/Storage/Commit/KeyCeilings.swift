@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// For each table, a row key above which the column family `items` has no row of the table. A write of a greater key
 /// needs no lookup of the stored version. Such writes are common: exports, backups and generated keys are in ascending

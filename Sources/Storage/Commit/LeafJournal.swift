@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Each leaf of a Merkle tree has a row on the disk with its counts and digest, the leaf record. This journal keeps
 /// these values exact without writing one row for every leaf that a batch changes: a batch of 64 writes changes nearly

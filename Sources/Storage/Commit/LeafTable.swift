@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// The counts and digests of the Merkle tree leaves of all tables, in memory, with totals that are computed from them:
 /// for each partition of a table, and over all tables the digests that replicas compare in anti-entropy.

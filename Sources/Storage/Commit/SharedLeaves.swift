@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The counts and digests of all Merkle tree leaves in memory, readable from any thread. Only the commit thread changes
 /// them, after the change is durable.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Collects the changes that a batch of writes makes to the store's in-memory state, such as its Merkle trees. The
 /// changes are applied once the batch is durable, and are dropped if RocksDB fails to write the batch.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// A cache of the current versions of recently written keys, so that the store can usually tell without a RocksDB
 /// lookup whether a write is newer than the stored item. The cache is four-way set-associative; a new key replaces the

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Decides whether the commit thread may write. Writes are refused for two kinds of reasons: a condition of the file
 /// system, such as a full disk, until it has passed; and a failure of the database, until it has been reopened.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// A thread-safe list of the corrupt file blocks and rows that reads, writes and compactions have found since the
 /// process started. It ensures that each corrupt block or row is reported to the operator only once.

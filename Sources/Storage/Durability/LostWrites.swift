@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// The finding, made at startup, that the data directory has lost or may have lost acknowledged writes, for example
 /// because RocksDB's log was truncated.

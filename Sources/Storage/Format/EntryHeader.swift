@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The metadata of a stored item or tombstone, without the value. It suffices to decide whether a write is newer, and
 /// to update the Merkle tree.

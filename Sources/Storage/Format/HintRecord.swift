@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The encoding of a stored hint, with field sizes in bytes:
 // - When the hint was stored, in milliseconds: Unix time (8), the store's total uptime (8).

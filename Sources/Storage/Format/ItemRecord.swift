@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The value of a row in the column family `items`, field sizes in bytes: version (16), flags (1), lineage, checksum
 // (8), the item's value. Flag bit 0 means tombstone, bit 3 conditional write, and bit 7 placeholder for an item lost to

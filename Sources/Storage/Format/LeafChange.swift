@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The counts and the digest of one Merkle tree leaf after a commit batch. Each batch writes one journal entry with a
 /// sequence of these values, each with the fields table id (8), partition (2), leaf number (1), then digest and counts

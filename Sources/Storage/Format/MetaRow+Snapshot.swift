@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The rows of the column family `meta` that are also kept in memory: the cluster's configuration and members, the id of
 // the data directory, the time up to which each partition's tombstones are purged, and the hint counts for each member.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The rows of the `meta` family. Keys are ASCII words; numbers are big-endian.
 //

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // The RocksDB keys of the column families `items`, `index`, `leaves` and `hints`. Integers are big-endian.
 //

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Removes the rows of deleted tables. One durable batch marks the table as deleted in the catalog and deletes the
 /// ranges of its rows; then the files that held only such rows are unlinked. If a crash comes in between, the next

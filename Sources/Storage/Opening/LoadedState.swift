@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// The metadata, such as the table catalog, that is read when the database opens and is then kept in memory.
 struct LoadedState: Sendable {

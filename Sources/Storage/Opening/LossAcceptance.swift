@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Lets an operator accept that a data directory has lost acknowledged writes, so that its node can start again with
 /// the remaining data. This is only for a node whose items have no other replicas. Any other node recovers lost writes

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 // Loads the store's metadata other than the table catalog. If a row cannot be read, the store does not open, because
 // ignoring the row is unsafe. For example, without the timestamp up to which tombstones were purged, late writes could

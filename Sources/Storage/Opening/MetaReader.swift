@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Loads the store's metadata and Merkle tree leaves from RocksDB when the store is opened. Opening fails if any of
 /// these rows is unreadable, because skipping a table's definition or a leaf would lose data silently.

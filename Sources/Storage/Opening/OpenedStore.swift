@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The result of opening a data directory: its identity, the state loaded into memory, and the objects shared with the
 /// thread that commits writes.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// The identity of a data directory and its current run: the store id, and how often the directory was opened.
 struct StoreIdentity {

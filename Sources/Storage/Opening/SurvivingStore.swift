@@ -1,5 +1,5 @@
 internal import Base
-package import Cluster
+package import Model
 
 /// The data directory of a stopped node, opened for a rescue. No node can start on it until `close` is called.
 package final class SurvivingStore {

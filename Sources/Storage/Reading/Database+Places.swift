@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 extension Database {
     /// Returns the table and key of up to a few hundred items that follow the row key `last`, in order; empty if none

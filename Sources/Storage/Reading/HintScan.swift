@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Reads one page of hints from the database, to send them to the member that missed these writes.
 struct HintScan {

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 internal import DequeModule
 
 /// Keeps recently read items in memory, so that reading one again needs no lookup in RocksDB. Event loop only.

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Reads the keys that one table has in a Merkle tree leaf from the column family `index`, in ascending order, and
 /// the record of each from `items`. The keys are those of the moment at which the reading begins. A record is read when

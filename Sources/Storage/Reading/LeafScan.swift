@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Lists the items and tombstones of one Merkle tree leaf, table by table, for anti-entropy.
 struct LeafScan {

@@ -1,5 +1,5 @@
 internal import Base
-internal import Cluster
+internal import Model
 
 /// Reads one page of a scan. Each page opens a new RocksDB iterator, because one that stayed open for the whole scan
 /// would keep RocksDB from freeing the space of overwritten rows.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import Model
 
 /// Reads the items and tombstones of consecutive Merkle tree leaves for a node that copies their partition.
 struct RowPageScan {

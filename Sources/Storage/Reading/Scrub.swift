@@ -1,5 +1,5 @@
 internal import Base
-package import Cluster
+package import Model
 
 /// Where the scrub, the background search for damage on the disk, continues. It reads all items first, and then all
 /// table files. The second part finds damage that RocksDB's caches hide from reads, and damage outside the items.

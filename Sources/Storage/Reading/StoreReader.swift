@@ -1,5 +1,5 @@
 internal import Base
-package import Cluster
+package import Model
 
 /// Reads the store for worker threads, any number of them at once. A read may block on the disk, and it blocks while
 /// the database is being reopened. A listing of a leaf and a page of a partition have each row as it was at some

@@ -1,7 +1,7 @@
 import Base
 import FuzzHarness
 
-@testable import Cluster
+@testable import Model
 
 /// Checks the decoders of messages between nodes. Any bytes must give a message or an error and never a crash, and a
 /// decoded message must be encoded as the same bytes again.

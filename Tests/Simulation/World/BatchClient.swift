@@ -1,5 +1,6 @@
 internal import Cluster
 internal import HistoryChecker
+internal import Items
 
 /// A simulated client that writes several items of one table in each request, as a batch or an import does, until it is
 /// stopped. The consistency checker treats each item as a separate write.
@@ -51,9 +52,8 @@ final class BatchClient: ItemClient {
         request.subjects = subjects
         world.note("client \(number) sends a batch: \(request.consistency) \(subjects.map(\.name))")
         let pending = subjects.map { checker.begin($0, on: process, of: member, request.consistency) }
-        member.put(
-            request.items, table: table, consistency: request.consistency, trace: .none
-        ) { [self] index, answer in
+        process.items?.put(request.items, in: table, request.consistency, trace: .none) { [self] index, result in
+            let answer = result.answer
             checker.complete(pending[index], answer)
             request.outcomes[index] = HistoryOperation.Outcome(answer)
             guard request.outcomes.allSatisfy({ $0 != nil }) else { return }

@@ -118,7 +118,7 @@ final class ScriptedRequests {
         let request = Request<RestoreOutcome>()
         node.process?.enqueue { [self] in
             let rows = [Page.Entry(key: subject.key, item: row)]
-            node.member?.restore(rows, table: subject.table, .keep, trace: .none) { [self] report in
+            node.member?.coordinator.restore(rows, table: subject.table, .keep, trace: .none) { [self] report in
                 switch report.outcomes[0] {
                 case .storedWithVersion, .storedWithNewVersion: end(number, action, .done)
                 case .identical, .different: end(number, action, .notApplied)

@@ -1,5 +1,6 @@
 internal import Cluster
 internal import HistoryChecker
+internal import Items
 
 /// A client that sends one request after another, each to a random node, until it is stopped. It records every request
 /// and its result in the history of the key.
@@ -94,18 +95,17 @@ extension SimulatedClient {
         let pending = checker.begin(subject, on: process, of: member, request.consistency)
         switch request.action {
         case .put(let value):
-            member.put(
-                Array(value.utf8), table: table, key: key, consistency: request.consistency, trace: trace
-            ) { [self] in completeWrite(request, pending, .put(value), $0) }
+            process.items?.write(Array(value.utf8), key, in: table, request.consistency, trace: trace) { [self] in
+                completeWrite(request, pending, .put(value), $0.answer)
+            }
         case .delete:
-            member.delete(table: table, key: key, consistency: request.consistency, trace: trace) { [self] in
-                completeWrite(request, pending, .delete, $0)
+            process.items?.write(nil, key, in: table, request.consistency, trace: trace) { [self] in
+                completeWrite(request, pending, .delete, $0.answer)
             }
         case .get:
-            let answer = member.get(
-                table: table, key: key, consistency: request.consistency, trace: trace
-            ) { [self] in completeRead(request, pending, $0) }
-            if let answer { completeRead(request, pending, answer) }
+            process.items?.get(key, in: table, request.consistency, trace: trace) { [self] in
+                completeRead(request, pending, $0.answer)
+            }
         case .append, .create, .deleteExisting, .compareAndSet: change(request, pending, member)
         }
     }

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Items
 
 /// One machine of a simulated cluster. It runs at most one database process at a time. Its clocks and its disk survive
 /// restarts of that process, unless an injected fault replaces the disk.
@@ -80,6 +81,9 @@ final class SimulatedNode {
         store.onWrite = checker.checkValue
         store.onHintDelivered = { [checker, id] hint in checker.delivered(hint, by: id) }
         process.endIteration = { member.endIteration() }
+        process.items = ItemService(
+            SimulatedItemHost(member, process, world), maximumItemBytes: 1 << 20,
+            timeoutMilliseconds: settings.operationTimeoutMilliseconds)
         network.listen(process) { message, lane, completion in
             member.receive(message, over: lane) { completion($0.mapError { .rejected($0.reason) }) }
         }

@@ -1,3 +1,5 @@
+import Items
+
 /// One process of a node, from its start until it is killed. It executes the actions of its event loop in order, none
 /// while it is frozen and none after it is dead.
 final class SimulatedProcess {
@@ -22,6 +24,8 @@ final class SimulatedProcess {
     /// A closure that the simulated process calls at the end of each loop iteration, as an event loop does. The node
     /// then sends the messages that it has collected.
     var endIteration: () -> Void = {}
+    /// The service for the requests of clients; nil once the process is dead.
+    var items: ItemService?
 
     init(_ world: World, node: Int) {
         self.world = world
@@ -68,6 +72,7 @@ final class SimulatedProcess {
         state = .dead
         ready = []
         endIteration = {}
+        items = nil
     }
 
     private func scheduleIteration() {

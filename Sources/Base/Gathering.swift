@@ -1,0 +1,25 @@
+/// Collects a fixed number of results that arrive in any order, such as the responses to a batch of requests. Calls
+/// `completion` with all results when the last one has arrived.
+package final class Gathering<Element> {
+    private var results: [Element?]
+    private var missing: Int
+    private let completion: ([Element]) -> Void
+
+    package init(count: Int, completion: @escaping ([Element]) -> Void) {
+        results = Array(repeating: nil, count: count)
+        missing = count
+        self.completion = completion
+        if count == 0 { completion([]) }
+    }
+
+    package func set(_ result: Element, at index: Int) {
+        precondition(results[index] == nil, "a result was set twice")
+        results[index] = result
+        missing -= 1
+        guard missing == 0 else { return }
+        var all: [Element] = []
+        all.reserveCapacity(results.count)
+        for case let result? in results { all.append(result) }
+        completion(all)
+    }
+}

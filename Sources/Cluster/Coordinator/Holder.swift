@@ -1,6 +1,0 @@
-/// A replica that has reported holding an item, with the id of its data directory at that time. If the id changes, the
-/// disk was replaced, and the report no longer counts towards a quorum.
-struct Holder {
-    let member: MemberIndex
-    let storeID: StoreID
-}

@@ -1,0 +1,53 @@
+extension Exchange: Caller {
+    package var trace: RequestTrace { context.requestTrace }
+
+    package func beginStep() -> RequestTrace { context.beginStep() }
+
+    /// Returns the body without copying it. The request is left with an empty body.
+    package func takeBody() -> [UInt8] { exchange(&body, with: []) }
+
+    /// Passes the parsed body to `proceed`, unless the client is gone by then. A body above `loopBytes` is parsed on a
+    /// worker thread; an error is then answered instead of thrown.
+    package func parseBody<Parsed: Sendable>(
+        loopBytes: Int, _ parse: @escaping @Sendable ([UInt8]) throws(Failure) -> Parsed,
+        then proceed: @escaping (Parsed) throws(Failure) -> Void
+    ) throws(Failure) {
+        let body = takeBody()
+        guard body.count > loopBytes, let workers = context.workers else { return try proceed(try parse(body)) }
+        do {
+            try workers.offload({ Result { () throws(Failure) in try parse(body) } }) { [self] result in
+                guard isOpen else { return }
+                do throws(Failure) { try proceed(try result.get()) } catch { fail(error) }
+            }
+        } catch {
+            throw .tooBusy
+        }
+    }
+
+    /// Decodes a percent-encoded part of the path. An error has the code `code`, and calls the part `what`.
+    package func decode(_ range: Range<Int>, _ what: String, _ code: ErrorCode) throws(Failure) -> [UInt8] {
+        let bytes = head.bytes
+        do { return try percentDecode(bytes.span.extracting(range)) } catch { throw .badEncoding(what, code) }
+    }
+
+    /// Returns whether the body of a request is compressed with gzip. Throws an error that names the cause if it is
+    /// compressed in another way. [Otherwise: the client gets a misleading error about invalid JSON.]
+    package func isCompressed() throws(Failure) -> Bool {
+        guard head.framing != .none, case .single(let range) = head.values(of: .contentEncoding) else { return false }
+        let given = String(decoding: head.bytes[range], as: UTF8.self)
+        switch given.lowercased() {
+        case "identity": return false
+        case "gzip", "x-gzip": return true
+        default: throw .unsupportedEncoding(given)
+        }
+    }
+}
+
+extension RequestHead {
+    /// Whether the client accepts a body compressed with gzip.
+    package var acceptsGzip: Bool {
+        guard let preferences = preferences(of: .acceptEncoding) else { return false }
+        let named = preferences.first { $0.name == "gzip" } ?? preferences.first { $0.name == "*" }
+        return (named?.weight ?? 0) > 0
+    }
+}

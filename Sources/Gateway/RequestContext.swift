@@ -1,0 +1,175 @@
+internal import Compression
+
+/// The API's record of one request, kept from the arrival of its head until its log line is written: ids, method,
+/// route, table, span and error.
+package final class RequestContext {
+    package let identity: RequestIdentity
+    package let method: RequestMethod
+    package let route: RouteDescription
+    /// The query parameters of the request's URL. Requests with a parameter that their route does not know are refused.
+    package var query = Query.none
+    package var operation: RequestOperation
+    /// The client whose token the request has shown; nil if it has shown none that is valid.
+    package var client: AccessToken?
+    /// The table that the request's path names; nil if no such table was found. The metrics count the requests for all
+    /// missing tables together.
+    package var table: LiveTable?
+    /// The error message with which this request was answered; nil if the answer is not an error.
+    package var failure: String?
+    /// The span of this request; nil if the request's trace is not recorded.
+    package var span: ActiveSpan?
+    /// The header fields that let a page in a browser read the answer; empty unless `--cors-origin` is set.
+    package var originFields: [UInt8] = []
+    /// Whether a cache may store the answer to this request. Before each use of the stored answer, the cache must ask a
+    /// node whether it is still current. If false, no cache may store the answer.
+    package var allowsRevalidation = false
+    /// The reason for which this valid request was rejected to shed load; nil if it was accepted, or rejected for
+    /// another cause.
+    var shed: ShedReason?
+    /// The worker threads that parse a large body and compress a large answer; nil if the event loop does it.
+    package var workers: WorkQueue?
+    /// How many steps this request has begun, if it consists of many: the operations of a batch, or pages of items.
+    private(set) var steps = 0
+
+    /// How many steps of one request have spans. [Otherwise: a batch of 1,000 conditional writes has 25,000 spans,
+    /// which overflow the export queues of all nodes and push all other traces out of their memory.]
+    static let recordedSteps = 8
+
+    package init(
+        identity: RequestIdentity, method: RequestMethod, route: RouteDescription, operation: RequestOperation
+    ) {
+        self.identity = identity
+        self.method = method
+        self.route = route
+        self.operation = operation
+    }
+
+    /// The request id and the trace context of this request, which go with each of its operations to other nodes.
+    var requestTrace: RequestTrace {
+        var id: [UInt8] = []
+        identity.requestID.append(to: &id)
+        let trace = identity.trace
+        let flags = span?.flags ?? trace.flags.subtracting(.sampled)
+        return RequestTrace(
+            requestID: id, traceHigh: trace.traceID.high, traceLow: trace.traceID.low,
+            spanID: (span?.spanID ?? trace.parent)?.rawValue ?? 0, traceFlags: flags.rawValue)
+    }
+
+    /// Counts a step of this request, and returns the trace context for its operations. Only the first steps of a
+    /// request are recorded as spans.
+    func beginStep() -> RequestTrace {
+        steps += 1
+        return steps <= Self.recordedSteps ? requestTrace : requestTrace.unrecorded
+    }
+
+    /// Appends the header fields that every answer of the API has. `contentType` is nil for an answer without a body.
+    func appendFields(to fields: inout [UInt8], contentType: StaticString? = "application/json") {
+        fields.write(atMost: 128 + (contentType?.utf8CodeUnitCount ?? 0) + identity.requestID.textByteCount) { lines in
+            if let contentType {
+                lines.append("Content-Type: ")
+                lines.append(contentType)
+                lines.append("\r\n")
+            }
+            // The answer to a strongly consistent read must not be cached. [Otherwise: a cache answers such a read with
+            // a version that is older than the last acknowledged write.]
+            if method == .get || method == .head {
+                lines.append(allowsRevalidation ? "Cache-Control: no-cache\r\n" : "Cache-Control: no-store\r\n")
+            }
+            lines.append("X-Request-ID: ")
+            identity.requestID.append(to: &lines)
+            lines.append("\r\nX-Trace-ID: ")
+            identity.trace.traceID.append(to: &lines)
+            lines.append("\r\n")
+        }
+        if !originFields.isEmpty { fields.append(contentsOf: originFields) }
+    }
+}
+
+extension Exchange {
+    /// The API's data about this HTTP request, such as its request id, route, table and trace span. The API sets it
+    /// before it handles the request.
+    package var context: RequestContext {
+        guard let context = attachment as? RequestContext else {
+            preconditionFailure("an exchange was answered before its context was attached")
+        }
+        return context
+    }
+
+    /// Sends a complete answer. A large one is compressed if the client accepts that and `isCompressible` is true.
+    package func answer(
+        _ status: Status, _ body: [UInt8], contentType: StaticString = "application/json",
+        isCompressible: Bool = true, with moreFields: (inout [UInt8]) -> Void = { _ in }
+    ) {
+        func appendFields(to fields: inout [UInt8]) {
+            context.appendFields(to: &fields, contentType: status.allowsBody ? contentType : nil)
+            moreFields(&fields)
+        }
+        guard isCompressible, body.count >= Gzip.minimumBytes else {
+            return respond(status: status, body: body, appendFields: appendFields)
+        }
+        var fields: [UInt8] = []
+        fields.reserveCapacity(352)
+        appendFields(to: &fields)
+        fields.append("Vary: Accept-Encoding\r\n")
+        guard head.acceptsGzip else { return respond(status: status, fields: fields, body: body) }
+        let compressedFields = fields + Array("Content-Encoding: gzip\r\n".utf8)
+        guard body.count > Gzip.maximumLoopBytes, let workers = context.workers else {
+            return respond(status: status, fields: compressedFields, body: Gzip.compress(body))
+        }
+        do {
+            try workers.offload({ Gzip.compress(body) }) { [self] compressed in
+                if isOpen { respond(status: status, fields: compressedFields, body: compressed) }
+            }
+        } catch {
+            // The queue of the worker threads is full, so the answer is sent uncompressed.
+            respond(status: status, fields: fields, body: body)
+        }
+    }
+
+    /// Begins an answer whose body is sent in pieces, such as the answer to a scan.
+    package func startStream(as contentType: StaticString, with moreFields: (inout [UInt8]) -> Void = { _ in }) {
+        var fields: [UInt8] = []
+        context.appendFields(to: &fields, contentType: contentType)
+        moreFields(&fields)
+        startStream(status: .ok, fields: fields)
+    }
+
+    /// Answers with a JSON object, unless the client is gone.
+    package func answer(_ status: Status = .ok, members: (inout JSONWriter) -> Void) {
+        if isOpen { answer(status, JSONWriter.line(members)) }
+    }
+
+    /// Returns the value of a result. Returns nil if the client is gone, or after it has answered with the error.
+    package func unwrap<Value>(_ result: Result<Value, ItemError>) -> Value? {
+        guard isOpen else { return nil }
+        if case .failure(let error) = result { fail(Failure(error)) }
+        return try? result.get()
+    }
+
+    package func fail(_ failure: Failure) {
+        context.failure = failure.message
+        context.shed = failure.shed
+        let body = failure.body(context.identity)
+        answer(failure.status, body) { fields in
+            if !failure.allow.isEmpty { fields.appendList("Allow", of: failure.allow) }
+            if let challenge = failure.challenge {
+                fields.append(contentsOf: "\(SignatureField.challenge): \(challenge)\r\n".utf8)
+            } else if failure.status == .unauthorized {
+                fields.append("WWW-Authenticate: Bearer realm=\"hedgehogdb\"\r\n")
+            }
+            if let version = failure.seen?.version { fields.appendETag(version) }
+            if failure.code == .unsupportedPatch { fields.append("Accept-Patch: application/merge-patch+json\r\n") }
+            if let seconds = failure.retryAfterSeconds { fields.appendField("Retry-After", decimal: seconds) }
+        }
+    }
+}
+
+extension Array where Element == UInt8 {
+    /// Appends a header field whose value is a list of HTTP methods, such as `Allow`.
+    package mutating func appendList(_ name: StaticString, of methods: [Method]) {
+        append(name)
+        append(": ")
+        append(contentsOf: methods.map(\.name).joined(separator: ", ").utf8)
+        append("\r\n")
+    }
+}

@@ -1,0 +1,34 @@
+/// What access control, spans and the access log know of the route of a request, whichever API it belongs to.
+package struct RouteDescription {
+    /// The tables that a route uses, for a token that is limited to some of them.
+    package enum Tables {
+        /// The position of the percent-encoded name in the request.
+        case named(Range<Int>)
+        case checkedByHandler, any
+    }
+
+    package let template: String?
+    package let requirement: AccessRequirement
+    package let tables: Tables
+    let isProbe: Bool
+    let checksBrowsers: Bool
+
+    package init(_ template: String?, _ needs: AccessRequirement, tables: Tables, isProbe: Bool, checksBrowsers: Bool) {
+        (self.template, requirement, self.tables) = (template, needs, tables)
+        (self.isProbe, self.checksBrowsers) = (isProbe, checksBrowsers)
+    }
+}
+
+/// The proof of its rights that a client must show to use a route of the API, such as a token with a certain role.
+package enum AccessRequirement: Equatable {
+    case none
+    /// Reading the metrics requires a token with any role, or no token if the node runs with `--metrics-access
+    /// open`.
+    case metrics
+    case role(Role)
+    /// The client must be another node of the cluster, and prove that it knows the cluster secret, if there is one.
+    case member
+    /// The client must be an operator, who shows a token with the role admin or signs with the cluster secret. If a
+    /// node has neither tokens nor a secret, everyone on its own machine may use the route.
+    case `operator`
+}

@@ -1,0 +1,46 @@
+/// Finds the tables that requests name.
+package struct TableLookup {
+    package let live: LiveTables
+    private let knowsCatalog: () -> Bool
+
+    package init(_ live: LiveTables, knowsCatalog: @escaping () -> Bool) {
+        (self.live, self.knowsCatalog) = (live, knowsCatalog)
+    }
+
+    /// Returns the table whose percent-encoded name is at `segment` of the path, and notes it for metrics and the log.
+    package func table(_ segment: Range<Int>, _ exchange: Exchange) throws(Failure) -> TableState {
+        let table: LiveTable
+        if let last = live.lastFound(at: segment, in: exchange.head.bytes) {
+            table = last
+        } else {
+            let name = try exchange.decode(segment, "table name", .invalidTableName)
+            if live[name] == nil { _ = try TableName(ofRequest: name) }
+            table = try self.table(named: name)
+        }
+        exchange.context.table = table
+        return table.state
+    }
+
+    package func table(named name: [UInt8]) throws(Failure) -> LiveTable {
+        if let table = live[name] { return table }
+        try requireCatalog()
+        throw .noSuchTable(name)
+    }
+
+    /// Until this node has the catalog from its peers, it cannot say that a table does not exist.
+    package func requireCatalog() throws(Failure) {
+        if !knowsCatalog() { throw .catalogUnknown }
+    }
+}
+
+extension TableName {
+    package init(ofRequest name: [UInt8]) throws(Failure) {
+        if name.isDotSegment { throw .dotSegment(tableName: name) }
+        do { try self.init(validating: name) } catch { throw .badTableName(error) }
+    }
+}
+
+extension Collection<UInt8> {
+    /// Whether a path segment is `.` or `..`, which URL libraries remove from paths (RFC 3986, 5.2.4).
+    package var isDotSegment: Bool { (1...2).contains(count) && allSatisfy { $0 == UInt8(ascii: ".") } }
+}

@@ -1,0 +1,81 @@
+/// The routes with which `hedgehogctl` backs up and restores tables, one page of rows with each request.
+struct BackupRoutes {
+    let member: ClusterNode
+    let tables: TableLookup
+    let metrics: CoordinatorMetrics
+
+    private struct BackupBody: Decodable {
+        let table: String
+        let after: String?
+    }
+
+    /// Answers a backup command with one page of the rows that this node holds of a table, beginning after the key
+    /// `after`.
+    func backUp(_ exchange: Exchange) throws(Failure) {
+        let command = try BackupBody(
+            jsonBody: exchange.takeBody(), .atLeast(["table", "after"]),
+            required: #""table" that is a string; an example is {"table":"users"}"#)
+        let table = try tables.table(named: Array(command.table.utf8)).state
+        var request = PageRequest(table: table)
+        request.after = command.after.map { Array($0.utf8) }
+        request.limit = BackupLimits.rowsPerPage
+        request.maximumBytes = BackupLimits.bytesPerPage
+        member.readOwnRows(request) { answer in
+            guard exchange.isOpen else { return }
+            switch answer {
+            case .page(let rows):
+                exchange.answer(
+                    .ok, BackupPage(table: table, rows: rows).encoded, contentType: "application/octet-stream",
+                    isCompressible: false)
+            case .tableDeleted: exchange.fail(.noSuchTable(Array(command.table.utf8)))
+            default: exchange.fail(.notBackedUp(answer.explanation))
+            }
+        }
+    }
+
+    /// Stores the rows of one page of a backup in the table whose name the page gives, unless it has newer items. The
+    /// answer is an error if any row fails.
+    func restore(_ exchange: Exchange) throws(Failure) {
+        try restore(exchange.takeBody(), .replaceOlder, exchange) { outcomes, failure in
+            if let failure { return exchange.fail(failure) }
+            exchange.answer { $0.member("rows", outcomes.count) }
+        }
+    }
+
+    /// Restores a page by the policy that the byte after it names, and answers with the outcome of each row.
+    func restoreRows(_ exchange: Exchange) throws(Failure) {
+        var body = exchange.takeBody()
+        guard let policy = body.popLast().flatMap(RestorePolicy.init) else { throw .notABackupPage(.notOurs) }
+        try restore(body, policy, exchange) { outcomes, failure in
+            exchange.context.failure = failure?.message
+            exchange.answer {
+                $0.array("outcomes", outcomes) { $0.text($1.rawValue) }
+                failure?.writeMembers(to: &$0)
+            }
+        }
+    }
+
+    private func restore(
+        _ body: [UInt8], _ policy: RestorePolicy, _ exchange: Exchange,
+        answer: @escaping ([RestoreOutcome], Failure?) -> Void
+    ) throws(Failure) {
+        let page: BackupPage
+        do throws(WireError) {
+            page = try BackupPage(decoding: body)
+        } catch {
+            throw .notABackupPage(error)
+        }
+        let name = Array(page.table.name.description.utf8)
+        let (table, trace) = (try tables.table(named: name).state, exchange.trace)
+        member.coordinator.restore(page.rows.entries, table: table, policy, trace: trace) { report in
+            metrics.countRestored(report.outcomes)
+            guard exchange.isOpen else { return }
+            switch report.obstacle {
+            case nil: answer(report.outcomes, nil)
+            case .unavailable(let unavailable):
+                answer(report.outcomes, .unavailable(unavailable, .write, missing: member.members.missing))
+            case .noTable: exchange.fail(.noSuchTable(name))
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+/// One operation of a batch. One with conditions always uses strong consistency.
+package struct BatchOperation: Sendable {
+    package enum Kind: Equatable, Sendable {
+        case get
+        /// Saves the item, or deletes it if the value is nil.
+        case write([UInt8]?)
+    }
+
+    /// Only a read has a value.
+    package typealias Outcome = Result<(version: Version, value: [UInt8]?), ItemError>
+    /// Takes the index and the outcome of an operation, and returns how many bytes of the answer they need.
+    package typealias Record = (Int, Outcome) -> Int
+
+    package let kind: Kind
+    package let key: ItemKey
+    package let conditions: VersionConditions
+
+    package init(_ kind: Kind, _ key: ItemKey, if conditions: VersionConditions = VersionConditions()) {
+        (self.kind, self.key, self.conditions) = (kind, key, conditions)
+    }
+}

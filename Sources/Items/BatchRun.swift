@@ -1,0 +1,162 @@
+/// Executes the operations of one batch request and calls `completion` when all have ended. Operations on different
+/// keys run concurrently. The batch's operations on the same key run one at a time, in request order. Use this class
+/// only on the event loop's thread.
+final class BatchRun {
+    private enum Limits {
+        /// The most operations of one batch request that run at the same time.
+        static let running = 128
+        /// The size in bytes that the results of a batch request may reach. After that, the remaining reads of the
+        /// batch are not carried out.
+        static let resultBytes = 16 << 20
+    }
+
+    private let service: ItemService
+    private let caller: any Caller
+    private let table: TableState
+    private let consistency: Consistency
+    private let operations: [BatchOperation]
+    private let record: BatchOperation.Record
+    private let completion: () -> Void
+    private let startedAtNanoseconds: UInt64
+    private var resultBytes = 0
+    /// The size of the largest item that the batch has read; nil before the first.
+    private var largestItemBytes: Int?
+    private var runningReads = 0
+    /// The index of the next operation to take from the batch request. Each operation before this index has started, or
+    /// is queued behind another operation on the same key.
+    private var next = 0
+    private var running = 0
+    private var endedCount = 0
+    /// For each item key, the indices of this batch request's operations that wait for an earlier one. Within one batch
+    /// request, operations on the same key run one after another.
+    private var waiting: [ItemKey: [Int]] = [:]
+    /// The puts of the batch request that are collected in this loop iteration. They are then started together, which
+    /// costs less than one by one.
+    private var puts: [Int] = []
+    /// Operations of the batch request that can start now, because the one before them on the same key has ended.
+    private var released: [Int] = []
+    private var isScheduled = false
+
+    fileprivate init(
+        _ service: ItemService, _ caller: any Caller, _ table: TableState, _ consistency: Consistency,
+        _ operations: [BatchOperation], _ record: @escaping BatchOperation.Record, _ completion: @escaping () -> Void
+    ) {
+        (self.service, self.caller, self.table, self.consistency) = (service, caller, table, consistency)
+        (self.operations, self.record, self.completion) = (operations, record, completion)
+        startedAtNanoseconds = service.host.monotonicNanoseconds
+    }
+
+    /// Starts further operations of the batch request, up to the number that may run at the same time. If the client
+    /// has disconnected, the operations that have not started are dropped.
+    func proceed() {
+        isScheduled = false
+        guard caller.isOpen else { return }
+        if endedCount == operations.count { return completion() }
+        var started = 0
+        while running < Limits.running, started < Limits.running, hasRoomForRead, let index = takeNext() {
+            started += 1
+            start(index)
+        }
+        startPuts()
+    }
+
+    /// Whether the items of the running reads are expected to take less memory than the results may.
+    private var hasRoomForRead: Bool {
+        runningReads * (largestItemBytes ?? service.maximumItemBytes) < Limits.resultBytes
+    }
+
+    private func takeNext() -> Int? {
+        if let index = released.popLast() { return index }
+        while next < operations.count {
+            defer { next += 1 }
+            let key = operations[next].key
+            if waiting[key] == nil {
+                waiting[key] = []
+                return next
+            }
+            waiting[key]?.append(next)
+        }
+        return nil
+    }
+
+    private func start(_ index: Int) {
+        running += 1
+        let operation = operations[index]
+        if let failure = failureBeforeStart(of: operation) { return end(index, .failure(failure)) }
+        let (key, trace) = (operation.key, caller.beginStep())
+        switch operation.kind {
+        case .get:
+            runningReads += 1
+            service.get(key, in: table, consistency, trace: trace) { [self] in endRead(index, $0) }
+        case .write(let value) where !operation.conditions.isEmpty:
+            service.edit(value.map { .put($0) } ?? .delete, if: operation.conditions, key, in: table, trace: trace) {
+                self.endWrite(index, $0.map(\.version))
+            }
+        case .write(.some) where !trace.isRecorded: puts.append(index)
+        case .write(let value):
+            service.write(value, key, in: table, consistency, trace: trace) { [self] in endWrite(index, $0) }
+        }
+    }
+
+    /// Passes the puts collected from a client's batch request to the coordinator as one group. A put that is
+    /// recorded in a trace is not collected, but started separately, so that it has spans of its own.
+    private func startPuts() {
+        guard !puts.isEmpty else { return }
+        var indexes: [Int] = []
+        swap(&indexes, &puts)
+        let items = indexes.map { index in
+            guard case .write(let value?) = operations[index].kind else { preconditionFailure("a read is not a put") }
+            return (key: operations[index].key, value: value)
+        }
+        service.put(items, in: table, consistency, trace: caller.trace.unrecorded) { self.endWrite(indexes[$0], $1) }
+    }
+
+    /// The reason for which an operation of a batch request is not started: the time of the whole request has passed,
+    /// or the results are too large already.
+    private func failureBeforeStart(of operation: BatchOperation) -> ItemError? {
+        let timeout = service.timeoutMilliseconds
+        if service.host.monotonicNanoseconds - startedAtNanoseconds >= timeout * 1_000_000 {
+            return service.error(Unavailable(notBegun: .timedOut(afterMilliseconds: timeout)), .write)
+        }
+        return if case .get = operation.kind { excess } else { nil }
+    }
+
+    private var excess: ItemError? {
+        resultBytes >= Limits.resultBytes ? .resultsTooLarge(maximumBytes: Limits.resultBytes) : nil
+    }
+
+    private func endRead(_ index: Int, _ result: Result<StoredItem, ItemError>) {
+        runningReads -= 1
+        if case .success(let item) = result {
+            if let excess { return end(index, .failure(excess)) }
+            largestItemBytes = max(largestItemBytes ?? 0, item.value.count)
+        }
+        end(index, result.map { ($0.version, $0.value) })
+    }
+
+    private func endWrite(_ index: Int, _ result: Result<Version, ItemError>) { end(index, result.map { ($0, nil) }) }
+
+    private func end(_ index: Int, _ outcome: BatchOperation.Outcome) {
+        let key = operations[index].key
+        resultBytes += record(index, outcome)
+        running -= 1
+        endedCount += 1
+        if waiting[key]?.isEmpty ?? true {
+            waiting[key] = nil
+        } else if let following = waiting[key]?.removeFirst() {
+            released.append(following)
+        }
+        guard !isScheduled else { return }
+        isScheduled = true
+        service.host.enqueue { [self] in proceed() }
+    }
+}
+
+extension ItemService {
+    package func batch(
+        _ operations: [BatchOperation], in table: TableState, _ level: Consistency, for caller: any Caller,
+        record: @escaping BatchOperation.Record, completion: @escaping () -> Void
+    ) {
+        BatchRun(self, caller, table, level, operations, record, completion).proceed()
+    }
+}

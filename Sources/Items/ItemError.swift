@@ -1,0 +1,17 @@
+/// Why a request for items or tables has failed. Each API words these in its own protocol.
+package indirect enum ItemError: Error, Sendable {
+    /// The quorum that a failed operation did not reach: the one for reads or the one for writes.
+    package enum Quorum: Sendable { case read, write }
+
+    case noItem
+    case noTable(TableName)
+    case unavailable(Unavailable, Quorum, missing: [MissingMember])
+    /// The stored item, which has the version `current`, does not allow a conditional write.
+    case refused(ItemEdit.Refusal, current: Version?, maximumItemBytes: Int)
+    case idempotencyKeyReused
+    case editsNotSupported(String)
+    case resultsTooLarge(maximumBytes: Int)
+    case tooManyScans, tooManyTableLists
+    case tableNotCreated(TableName, Catalog.CreateError)
+    case tableNotEmpty(TableName), tableMayHaveItems(TableName)
+}

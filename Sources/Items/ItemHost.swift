@@ -1,0 +1,34 @@
+/// The node in which an `ItemService` runs. The simulation provides its own.
+package protocol ItemHost: AnyObject {
+    var coordinator: Coordinator { get }
+    var members: [MemberStatus] { get }
+    var tables: [TableState] { get }
+    /// Counts the items of a table without asking a peer; nil unless this node has all partitions.
+    var localCount: ((TableID) -> Int)? { get }
+    var monotonicNanoseconds: UInt64 { get }
+
+    func randomNumber() -> UInt64
+    func makeAlarm() -> any Alarm
+    /// Runs `work` in the next iteration of the loop.
+    func enqueue(_ work: @escaping () -> Void)
+    /// Runs `work` on another thread and then `complete` on the loop. Returns false if too many jobs wait.
+    func offload<Value: Sendable>(_ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void) -> Bool
+    func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64)
+    func count(_ edit: ItemEdit.Action, _ answer: Coordinator.ChangeAnswer)
+}
+
+/// A timer of the loop. A node that stops closes all of them.
+package protocol Alarm: AnyObject {
+    var isOpen: Bool { get }
+    func start(afterMilliseconds delay: UInt64, repeatMilliseconds: UInt64, _ handler: @escaping () -> Void)
+    func stop()
+    func close()
+}
+
+/// The client of a request with many steps. Once it is gone, no step begins, and the request ends without a result.
+package protocol Caller: AnyObject {
+    var isOpen: Bool { get }
+    var trace: RequestTrace { get }
+    /// Returns the trace context for the operations of the next step.
+    func beginStep() -> RequestTrace
+}

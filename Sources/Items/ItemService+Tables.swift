@@ -1,0 +1,56 @@
+extension ItemService {
+    package func createTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<Void>) {
+        host.coordinator.createTable(name, trace: trace) { [self] in completion(result($0, name)) }
+    }
+
+    package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<Void>) {
+        host.coordinator.deleteTable(name, trace: trace) { [self] in completion(result($0, name)) }
+    }
+
+    /// Deletes a table if all its replicas confirm that it has no items.
+    package func deleteIfEmpty(_ table: TableState, trace: RequestTrace, completion: @escaping Completion<Void>) {
+        host.coordinator.deleteTableIfEmpty(table, trace: trace) { [self] in
+            switch $0 {
+            case .notEmpty: completion(.failure(.tableNotEmpty(table.name)))
+            case .mayHaveItems: completion(.failure(.tableMayHaveItems(table.name)))
+            case .answered(let answer): completion(result(answer, table.name))
+            }
+        }
+    }
+
+    package func count(_ table: TableState, trace: RequestTrace, completion: @escaping Completion<TableCount>) {
+        host.coordinator.count(table, trace: trace) { [self] in
+            switch $0 {
+            case .count(let count): completion(.success(count))
+            case .noTable: completion(.failure(.noTable(table.name)))
+            case .unavailable(let unavailable): completion(.failure(error(unavailable, .read)))
+            }
+        }
+    }
+
+    /// Counts the items of all tables on each member. `completion` may be called before this method returns.
+    package func countReplicas(
+        for caller: any Caller, completion: @escaping Completion<[TableID: Coordinator.LiveCounts]>
+    ) {
+        do {
+            try tableCounter.read(isWanted: { caller.isOpen }) { completion(.success($0)) }
+        } catch {
+            completion(.failure(error))
+        }
+    }
+
+    /// Like `countReplicas`, with a function that returns the total of a table if it is known.
+    package func countTables(for caller: any Caller, completion: @escaping Completion<(TableID) -> Int?>) {
+        if let count = host.localCount { return completion(.success(count)) }
+        countReplicas(for: caller) { completion($0.map { counts in { counts[$0]?.total } }) }
+    }
+
+    private func result(_ answer: Coordinator.TableAnswer, _ name: TableName) -> Result<Void, ItemError> {
+        switch answer {
+        case .done: .success(())
+        case .noTable: .failure(.noTable(name))
+        case .refused(let error): .failure(.tableNotCreated(name, error))
+        case .unavailable(let unavailable): .failure(error(unavailable, .write))
+        }
+    }
+}

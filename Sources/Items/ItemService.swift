@@ -1,0 +1,101 @@
+/// The one way from an API to items and tables. It calls the coordinator, counts each operation, and knows no protocol.
+/// Loop thread only. Requires: the cluster is bootstrapped.
+package final class ItemService {
+    package typealias Completion<Value> = (Result<Value, ItemError>) -> Void
+
+    package let maximumItemBytes: Int
+    /// Whether the node is shutting down, which ends the requests that have no time limit.
+    package var isDraining: Bool = false
+    package let host: any ItemHost
+    let timeoutMilliseconds: UInt64
+    let scans: ScanQueue = ScanQueue()
+    let tableCounter: TableCounter
+
+    package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64) {
+        (self.host, self.maximumItemBytes, self.timeoutMilliseconds) = (host, maximumItemBytes, timeoutMilliseconds)
+        tableCounter = TableCounter(
+            timeoutMilliseconds: timeoutMilliseconds, now: { host.monotonicNanoseconds }, tables: { host.tables }
+        ) { table, completion in
+            // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
+            host.coordinator.liveCounts(table, trace: .none) { counts in host.enqueue { completion(counts) } }
+        }
+    }
+
+    /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.
+    package func peek(_ key: ItemKey, in table: TableState, _ level: Consistency) -> Result<StoredItem, ItemError>? {
+        let began = host.monotonicNanoseconds
+        return host.coordinator.peek(key, in: table, level).map { counted(result($0, table), .get, level, began) }
+    }
+
+    /// Calls `completion` before it returns if this node may answer alone and needs no disk read.
+    package func get(
+        _ key: ItemKey, in table: TableState, _ level: Consistency, trace: RequestTrace,
+        completion: @escaping Completion<StoredItem>
+    ) {
+        let began = host.monotonicNanoseconds
+        let end = { [self] (answer: Coordinator.ReadAnswer) in
+            completion(counted(result(answer, table), .get, level, began))
+        }
+        if let answer = host.coordinator.get(key, in: table, level, trace: trace, completion: end) { end(answer) }
+    }
+
+    /// Saves an item, or deletes it if `value` is nil.
+    package func write(
+        _ value: [UInt8]?, _ key: ItemKey, in table: TableState, _ level: Consistency, trace: RequestTrace,
+        completion: @escaping Completion<Version>
+    ) {
+        let (began, isDelete) = (host.monotonicNanoseconds, value == nil)
+        let end = { [self] (answer: Coordinator.WriteAnswer) in
+            completion(counted(result(answer, table), isDelete ? .delete : .put, level, began))
+        }
+        guard let value else { return host.coordinator.delete(key, in: table, level, trace: trace, completion: end) }
+        host.coordinator.put(value, key, in: table, level, trace: trace, completion: end)
+    }
+
+    /// Saves several items, not atomically, and calls `completion` with the index of each. This is far cheaper than
+    /// separate writes if they are eventual and this node is their replica. Requires: all keys differ.
+    package func put(
+        _ items: [(key: ItemKey, value: [UInt8])], in table: TableState, _ level: Consistency, trace: RequestTrace,
+        completion: @escaping (Int, Result<Version, ItemError>) -> Void
+    ) {
+        let began = host.monotonicNanoseconds
+        host.coordinator.put(items, in: table, level, trace: trace) { [self] in
+            completion($0, counted(result($1, table), .put, level, began))
+        }
+    }
+
+    private func result(_ answer: Coordinator.ReadAnswer, _ table: TableState) -> Result<StoredItem, ItemError> {
+        switch answer {
+        case .found(let item): .success(item)
+        case .noItem: .failure(.noItem)
+        case .noTable: .failure(.noTable(table.name))
+        case .unavailable(let unavailable): .failure(error(unavailable, .read))
+        }
+    }
+
+    private func result(_ answer: Coordinator.WriteAnswer, _ table: TableState) -> Result<Version, ItemError> {
+        switch answer {
+        case .done(let version): .success(version)
+        case .noItem: .failure(.noItem)
+        case .noTable: .failure(.noTable(table.name))
+        case .unavailable(let unavailable): .failure(error(unavailable, .write))
+        }
+    }
+
+    func counted<Value>(
+        _ result: Result<Value, ItemError>, _ kind: ReceivedOperation.Kind, _ level: Consistency, _ began: UInt64
+    ) -> Result<Value, ItemError> {
+        let error: ItemError? = if case .failure(let error) = result { error } else { nil }
+        host.count(kind, level, error, since: began)
+        return result
+    }
+
+    package func error(_ unavailable: Unavailable, _ quorum: ItemError.Quorum) -> ItemError {
+        .unavailable(unavailable, quorum, missing: host.members.missing)
+    }
+}
+
+extension Unavailable {
+    /// The failure of an operation that has asked no replica.
+    package init(notBegun reason: Reason) { self.init(reason: reason, acks: 0, required: 1, outcome: .notApplied) }
+}

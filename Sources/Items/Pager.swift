@@ -1,0 +1,112 @@
+/// Reads a range of keys page by page, for scans, exports, counts and deletions. It waits for its turn before each page,
+/// and keeps to the operation timeout. Its owner must close it, unless a page has failed.
+package final class Pager {
+    /// The time that counts towards the operation timeout.
+    package enum Timed { case everything, reading, eachPage }
+
+    package typealias Part = (items: ArraySlice<Page.Entry>, progress: ClientScan.Progress)
+    /// Changes an item or leaves it out. It may look at each byte, because it runs on a worker thread.
+    package typealias Transform = @Sendable (Page.Entry) -> Page.Entry?
+
+    /// The pause before a page is read again after an overload, which so does not end an answer that has begun.
+    private static let retryMilliseconds: UInt64 = 20
+
+    private let service: ItemService
+    private let caller: any Caller
+    private let timed: Timed
+    private let transform: Transform?
+    private let alarm: any Alarm
+    private var scan: ClientScan
+    private var completion: ItemService.Completion<Part>?
+    private var deadline: UInt64
+    /// When the last page was handed over; nil before the first.
+    private var deliveredAt: UInt64?
+    /// The number of items before the transform.
+    package private(set) var examined: Int = 0
+
+    /// The key after which another request can continue.
+    package var cursor: [UInt8]? { scan.round.after }
+    var hasBegun: Bool { deliveredAt != nil }
+    private var now: UInt64 { service.host.monotonicNanoseconds / 1_000_000 }
+
+    fileprivate init(_ service: ItemService, _ range: PageRequest, _ caller: any Caller, _ timed: Timed, _ transform: Transform?) {
+        (self.service, self.caller, self.timed, self.transform) = (service, caller, timed, transform)
+        (scan, alarm) = (ClientScan(range), service.host.makeAlarm())
+        deadline = service.host.monotonicNanoseconds / 1_000_000 + service.timeoutMilliseconds
+    }
+
+    /// Reads the next page. `completion` is not called if the pager is closed or the caller is gone.
+    package func next(completion: @escaping ItemService.Completion<Part>) {
+        self.completion = completion
+        if timed == .reading, let deliveredAt { deadline += now - deliveredAt }
+        if timed == .eachPage { deadline = now + service.timeoutMilliseconds }
+        awaitTurn()
+    }
+
+    package func close() {
+        completion = nil
+        alarm.close()
+    }
+
+    private func closeIfAbandoned() -> Bool {
+        if !caller.isOpen || !alarm.isOpen { close() }
+        return completion == nil
+    }
+
+    private func awaitTurn() {
+        if closeIfAbandoned() { return }
+        let left = deadline.subtractingToZero(now)
+        alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in fail(.tooManyScans) }
+        if left > 0 || !hasBegun { service.scans.enqueue(read) }
+    }
+
+    private func read() -> Bool {
+        if closeIfAbandoned() { return false }
+        // The first page has only the timeout of its read, whose error tells the client the reason.
+        if !hasBegun { alarm.stop() }
+        if timed == .eachPage, service.isDraining {
+            service.host.enqueue { [self] in take(.unavailable(Unavailable(notBegun: .shuttingDown))) }
+        } else {
+            service.host.coordinator.page(scan.round, trace: caller.beginStep(), completion: prepare)
+        }
+        return true
+    }
+
+    private func prepare(_ answer: Coordinator.PageAnswer) {
+        guard case .page(let page) = answer, let transform, alarm.isOpen else { return take(answer) }
+        let isAccepted = service.host.offload({ page.entries.compactMap(transform) }) { [self] in
+            examined += page.entries.count
+            take(.page(Page(entries: $0, next: page.next)))
+        }
+        if !isAccepted { take(.unavailable(Unavailable(notBegun: .overloaded))) }
+    }
+
+    private func take(_ answer: Coordinator.PageAnswer) {
+        service.scans.endPage()
+        if closeIfAbandoned() { return }
+        alarm.stop()
+        switch answer {
+        case .page(let page):
+            deliveredAt = now
+            completion.take()?(.success(scan.take(page)))
+        case .unavailable(let unavailable) where hasBegun && unavailable.reason == .overloaded:
+            alarm.start(afterMilliseconds: Self.retryMilliseconds, repeatMilliseconds: 0, awaitTurn)
+        case .unavailable(let unavailable): fail(service.error(unavailable, .read))
+        case .noTable: fail(.noTable(scan.round.table.name))
+        }
+    }
+
+    private func fail(_ error: ItemError) {
+        alarm.close()
+        if let completion = completion.take(), caller.isOpen { completion(.failure(error)) }
+    }
+}
+
+extension ItemService {
+    /// Returns nil if too many scans wait for their turn.
+    package func pager(
+        _ range: PageRequest, for caller: any Caller, timing: Pager.Timed, transform: Pager.Transform? = nil
+    ) -> Pager? {
+        scans.isFull ? nil : Pager(self, range, caller, timing, transform)
+    }
+}

@@ -1,0 +1,27 @@
+/// How far a request has come in a range of keys. Unless `next` is nil, another request can continue after that key.
+package typealias RangeProgress = (count: Int, next: [UInt8]?)
+
+extension ItemService {
+    /// Counts the items in a range by reading their keys, until the timeout has passed or a page cannot be read.
+    package func count(_ range: PageRequest, for caller: any Caller, completion: @escaping Completion<RangeProgress>) {
+        var range = range
+        (range.keysOnly, range.limit) = (true, .max / 2)
+        guard let pager = pager(range, for: caller, timing: .everything) else {
+            return completion(.failure(.tooManyScans))
+        }
+        count(pager, after: 0, completion)
+    }
+
+    private func count(_ pager: Pager, after counted: Int, _ completion: @escaping Completion<RangeProgress>) {
+        pager.next { [self] in
+            switch $0 {
+            case .success((let items, .complete)):
+                pager.close()
+                completion(.success((counted + items.count, nil)))
+            case .success((let items, _)): count(pager, after: counted + items.count, completion)
+            case .failure(.noTable(let name)): completion(.failure(.noTable(name)))
+            case .failure(let error): completion(pager.hasBegun ? .success((counted, pager.cursor)) : .failure(error))
+            }
+        }
+    }
+}

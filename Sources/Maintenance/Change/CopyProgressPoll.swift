@@ -1,0 +1,44 @@
+/// During a membership change, asks the other members once per second how far they have copied the partitions that are
+/// newly assigned to them. This lets every member show operators the overall progress.
+package final class CopyProgressPoll {
+    private static let intervalMilliseconds: UInt64 = 1_000
+
+    private unowned let calls: any PeerCalls
+    private let clock: any TimeSource
+    private let settings: MemberSettings
+    package private(set) var known: [MemberIndex: CopyProgress] = [:]
+    /// The members that are no longer asked how far they have copied their new partitions, because they run an earlier
+    /// program version that does not support this request.
+    private var silent: Set<MemberIndex> = []
+    private var nextAt: UInt64 = 0
+    private let startedAt: UInt64
+
+    package init(calls: any PeerCalls, dependencies: MemberDependencies) {
+        self.calls = calls
+        clock = dependencies.clock
+        settings = dependencies.settings
+        startedAt = clock.monotonicMilliseconds
+    }
+
+    /// The milliseconds since this node began to take part in the current membership change.
+    package var ageMilliseconds: UInt64 { clock.monotonicMilliseconds.subtractingToZero(startedAt) }
+
+    package func tick() {
+        let (now, roster) = (clock.monotonicMilliseconds, calls.roster)
+        guard now >= nextAt else { return }
+        nextAt = now + Self.intervalMilliseconds
+        for member in roster.record.next?.members ?? [] where member != roster.selfIndex && !silent.contains(member) {
+            guard roster.liveness(of: member).answers else { continue }
+            calls.call(
+                member, .change(.progress), over: .bulk, trace: .none,
+                timeoutMilliseconds: settings.replicaTimeoutMilliseconds
+            ) { [self] answer in
+                switch answer {
+                case .success(.progress(let progress)): known[member] = progress
+                case .failure(.rejected): silent.insert(member)
+                default: break
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+/// The name of a table: 1 to 128 characters of `[A-Za-z0-9_.-]`.
+package struct TableName: Hashable, Comparable, Sendable, CustomStringConvertible {
+    package static let maximumBytes = 128
+
+    package let description: String
+
+    package init(validating bytes: [UInt8]) throws(NameError) {
+        guard !bytes.isEmpty else { throw .empty }
+        guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes: bytes.count) }
+        for byte in bytes where !Self.isAllowed(byte) { throw .notAllowed(byte: byte) }
+        description = String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static let reservedPrefix = "..hedgehogdb."
+
+    /// Creates a name that no real table can have, by putting a reserved prefix before `text`. The table catalog is
+    /// replicated to all members, so a member can share a value, such as its operation timeout, by storing it there
+    /// under such a name. `text` may contain only characters that are valid in a table name.
+    package init(reserved text: String) { description = Self.reservedPrefix + text }
+
+    /// Whether the name is reserved for internal use, so that no table can have it. Members share values such as their
+    /// operation timeouts by storing them in the table catalog under reserved names.
+    package var isReserved: Bool { description.utf8.starts(with: Self.reservedPrefix.utf8) }
+
+    package static func < (left: TableName, right: TableName) -> Bool {
+        left.description.utf8.lexicographicallyPrecedes(right.description.utf8)
+    }
+
+    private static func isAllowed(_ byte: UInt8) -> Bool {
+        switch byte {
+        case UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "a")...UInt8(ascii: "z"),
+            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "."), UInt8(ascii: "-"):
+            return true
+        default:
+            return false
+        }
+    }
+}
+
+/// The id of a table on disk and on the wire: a hash of its name and generation, so that a table that is created again
+/// under an old name shares no rows with the deleted one.
+package struct TableID: Hashable, Comparable, Sendable {
+    package let rawValue: UInt64
+
+    package init(rawValue: UInt64) {
+        self.rawValue = rawValue
+    }
+
+    package init(name: TableName, generation: UInt64) {
+        var bytes = Array(name.description.utf8)
+        bytes.appendBigEndian(PlantedFault.tableGenerationIgnored.isPlanted ? 0 : generation)
+        rawValue = xxh3(bytes)
+    }
+
+    package static func < (left: TableID, right: TableID) -> Bool {
+        left.rawValue < right.rawValue
+    }
+}
+
+/// One node's view of a table: whether it is deleted, and its generation, a number that grows each time the name is
+/// reused after a delete. If two views conflict, the higher generation wins. Within a generation, a delete wins over a
+/// create, and an earlier create over a later one. So concurrent creates of a name make the same table, and an older
+/// create never undoes a delete.
+package struct TableState: Hashable, Sendable {
+    package let name: TableName
+    /// The generation of the table: a number that tells tables of the same name apart. It is at least 1, and higher
+    /// each time the table is created again after a delete.
+    package let generation: UInt64
+    package let isDeleted: Bool
+    /// When the table was created or, for a deleted table, when it was deleted, in milliseconds since 1970. If two
+    /// creates or two deletes are concurrent, the earlier time is kept, so that all nodes converge to the same state.
+    ///
+    /// A creation time comes from the coordinator's clock. A deletion time is only approximate: it has a resolution of
+    /// about 70 minutes.
+    package let createdAtMilliseconds: UInt64
+    /// The table's id, derived from `name` and `generation`. A table that is deleted and created again has a higher
+    /// generation, and so a new id.
+    package let id: TableID
+
+    package init(name: TableName, generation: UInt64, isDeleted: Bool, createdAtMilliseconds: UInt64) {
+        self.name = name
+        self.generation = generation
+        self.isDeleted = isDeleted
+        self.createdAtMilliseconds = createdAtMilliseconds
+        id = TableID(name: name, generation: generation)
+    }
+
+    package var digest: UInt64 {
+        var bytes = Array(name.description.utf8)
+        bytes.appendBigEndian(generation)
+        bytes.append(isDeleted ? 1 : 0)
+        bytes.appendBigEndian(createdAtMilliseconds)
+        return xxh3(bytes)
+    }
+
+    /// Returns the state that marks this table as deleted. It keeps `generation`, the number that tells this table from
+    /// earlier and later tables of the same name.
+    package func deleted(atMilliseconds time: UInt64) -> TableState {
+        TableState(name: name, generation: generation, isDeleted: true, createdAtMilliseconds: time)
+    }
+
+    package func supersedes(_ other: TableState) -> Bool {
+        if generation != other.generation { return generation > other.generation }
+        if isDeleted != other.isDeleted { return isDeleted }
+        return createdAtMilliseconds < other.createdAtMilliseconds
+    }
+}

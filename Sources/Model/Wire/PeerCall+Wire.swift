@@ -1,0 +1,179 @@
+/// The first byte of an encoded request between nodes. It identifies the operation, such as get or put.
+enum CallCode: UInt8 {
+    case version = 1
+    case get = 2
+    case put = 3
+    case readTable = 4
+    case writeTable = 5
+    case page = 6
+    case sums = 7
+    case repair = 8
+    case readCatalog = 9
+    case compare = 10
+    case leaves = 11
+    case list = 12
+    case promise = 13
+    case purge = 14
+    // Nodes with older software refuse a message that contains one of the following request types. So these requests
+    // are sent only when every member has announced that it supports them.
+    case fence = 16
+    case settleFences = 17
+    case change = 19
+    case rowPage = 27
+}
+
+// Wire layout of a call from one node to another (`PeerCall`), field sizes in bytes: code of the operation (1),
+// milliseconds that the caller still waits (4), trace of the client's request, position of the table in the message's
+// list of tables (2, only if the operation concerns a table of the list), arguments of the operation.
+extension PeerCall {
+    static let minimumWireBytes = 1 + 4 + 26
+
+    /// The bytes that this request counts towards the size limits of send queues and of messages to peers. The number
+    /// includes the table metadata sent with the request, and never changes for a given request.
+    package var weightBytes: Int {
+        Self.minimumWireBytes + trace.requestID.count + operation.weightBytes
+    }
+
+    /// The bytes that the puts of several items in one table count towards the size limits of send queues and messages.
+    package static func weightBytes(ofPuts writes: [ReplicaWrite], in table: TableState, trace: RequestTrace) -> Int {
+        var bytes = trace.requestID.count + table.wireBytes + writes.count * (minimumWireBytes + 4)
+        let all = writes.span
+        for index in all.indices { bytes += all[index].key.bytes.count + all[index].item.wireBytes }
+        return bytes
+    }
+
+    static func appendHead(
+        _ code: CallCode, _ remainingMilliseconds: UInt32, _ trace: RequestTrace, to bytes: inout [UInt8]
+    ) {
+        bytes.append(code.rawValue)
+        bytes.appendBigEndian(remainingMilliseconds)
+        trace.append(to: &bytes)
+    }
+
+    func append(to bytes: inout [UInt8], remainingMilliseconds: UInt32, tables: inout BatchTables) {
+        Self.appendHead(operation.code, remainingMilliseconds, trace, to: &bytes)
+        if let table = operation.table { bytes.appendBigEndian(tables.index(of: table)) }
+        switch operation {
+        case .version(_, let key), .get(_, let key): bytes.appendKey(key)
+        case .put(_, let key, let item), .repair(_, let key, let item):
+            bytes.appendKey(key)
+            item.append(to: &bytes)
+        case .readTable(let name): bytes.appendTableName(name)
+        case .page(let request): request.append(to: &bytes)
+        case .compare(let digest): digest.append(to: &bytes)
+        case .leaves(let partitions): bytes.appendPartitions(partitions)
+        case .list(let request): request.append(to: &bytes)
+        case .rowPage(let start, let heldBytes):
+            start.append(to: &bytes)
+            bytes.appendBigEndian(heldBytes)
+        case .promise(let partition, let mark), .purge(let partition, let mark):
+            bytes.appendBigEndian(partition.rawValue)
+            bytes.appendBigEndian(mark.rawValue)
+        case .fence(_, let key, let request):
+            bytes.appendKey(key)
+            request.append(to: &bytes)
+        case .settleFences(let milliseconds): bytes.appendBigEndian(milliseconds)
+        case .change(let change): change.append(to: &bytes)
+        case .writeTable, .sums, .readCatalog: break
+        }
+    }
+
+    init(reading reader: inout WireReader, tables: inout ReadBatchTables) throws(WireError) {
+        let start = reader.offset
+        guard let code = CallCode(rawValue: try reader.integer(UInt8.self, .operation)) else {
+            throw .invalid(.operation, offset: start)
+        }
+        let remaining = try reader.integer(UInt32.self, .number)
+        let trace = try RequestTrace(reading: &reader)
+        self.init(
+            try Operation(code, reading: &reader, tables: &tables), remainingMilliseconds: remaining, trace: trace)
+    }
+}
+
+extension PeerCall.Operation {
+    fileprivate var code: CallCode {
+        switch self {
+        case .version: .version
+        case .get: .get
+        case .put: .put
+        case .readTable: .readTable
+        case .writeTable: .writeTable
+        case .page: .page
+        case .sums: .sums
+        case .repair: .repair
+        case .readCatalog: .readCatalog
+        case .compare: .compare
+        case .leaves: .leaves
+        case .list: .list
+        case .rowPage: .rowPage
+        case .promise: .promise
+        case .purge: .purge
+        case .fence: .fence
+        case .settleFences: .settleFences
+        case .change: .change
+        }
+    }
+
+    /// The table that this request to a peer refers to. A message lists each table once, and its requests carry an
+    /// index into that list. Nil if the request needs no such index, because it concerns no table or carries the
+    /// table's name.
+    package var table: TableState? {
+        switch self {
+        case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
+            .writeTable(let table), .sums(let table), .fence(let table, _, _):
+            table
+        case .page(let request): request.table
+        case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change: nil
+        }
+    }
+
+    fileprivate var weightBytes: Int {
+        let table = table.map { 2 + $0.wireBytes } ?? 0
+        return switch self {
+        case .version(_, let key), .get(_, let key): table + 2 + key.bytes.count
+        case .put(_, let key, let item), .repair(_, let key, let item):
+            table + 2 + key.bytes.count + item.wireBytes
+        case .fence(_, let key, _): table + 2 + key.bytes.count + FenceRequest.maximumWireBytes
+        case .readTable: 1 + TableName.maximumBytes
+        case .page(let request): table + request.wireBytes
+        case .compare, .promise, .purge, .settleFences: 16
+        case .leaves(let partitions): 2 + 2 * partitions.count
+        case .list(let request): request.wireBytes
+        case .rowPage(let start, _): start.wireBytes + 8
+        case .change(let change): change.wireBytes
+        case .writeTable, .sums, .readCatalog: table
+        }
+    }
+
+    /// Decodes the arguments of one request in a message from another node. `code`, the request's first byte,
+    /// identifies the operation and so determines which arguments follow. The message lists its tables once (`tables`),
+    /// and a request refers to a table by its index in that list.
+    fileprivate init(
+        _ code: CallCode, reading reader: inout WireReader, tables: inout ReadBatchTables
+    ) throws(WireError) {
+        switch code {
+        case .version: self = .version(try tables.table(reading: &reader), try reader.key())
+        case .get: self = .get(try tables.table(reading: &reader), try reader.key())
+        case .put:
+            self = .put(try tables.table(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
+        case .repair:
+            self = .repair(try tables.table(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
+        case .writeTable: self = .writeTable(try tables.table(reading: &reader))
+        case .page: self = .page(try PageRequest(of: try tables.table(reading: &reader), reading: &reader))
+        case .sums: self = .sums(try tables.table(reading: &reader))
+        case .readTable: self = .readTable(try reader.tableName())
+        case .readCatalog: self = .readCatalog
+        case .compare: self = .compare(try TreeDigest(reading: &reader))
+        case .leaves: self = .leaves(try reader.partitions())
+        case .list: self = .list(try LeafRequest(reading: &reader))
+        case .rowPage:
+            self = .rowPage(try LeafRequest(reading: &reader), heldBytes: try reader.integer(UInt64.self, .number))
+        case .promise: self = .promise(partition: try reader.partition(), try reader.mark())
+        case .purge: self = .purge(partition: try reader.partition(), try reader.mark())
+        case .fence:
+            self = .fence(try tables.table(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
+        case .settleFences: self = .settleFences(olderThanMilliseconds: try reader.integer(UInt32.self, .number))
+        case .change: self = .change(try ChangeCall(reading: &reader))
+        }
+    }
+}

@@ -1,0 +1,102 @@
+/// The handlers of requests for many items of a table.
+package struct BulkRoutes {
+    /// The size in bytes above which the body of a batch is parsed on a worker thread.
+    private static let largeBatchBytes: Int = 16 * 1024
+    /// The number of failed lines at which an import stops, and the most that `max_errors` may ask for.
+    private static let importFailures: (standard: Int, maximum: Int) = (100, 10_000)
+
+    private let items: ItemService
+    private let tables: TableLookup
+    private let workers: WorkQueue
+
+    package init(_ items: ItemService, _ tables: TableLookup, _ workers: WorkQueue) {
+        (self.items, self.tables, self.workers) = (items, tables, workers)
+    }
+
+    package func scan(_ exchange: Exchange, table: Range<Int>, as form: ScanForm) throws(Failure) {
+        let table = try tables.table(table, exchange)
+        var query = try ScanQuery(exchange.context.query, cursor: form == .lines ? "from" : "after")
+        if form == .lines { (query.limit, query.versions) = (.max / 2, true) }
+        try ScanResponse(exchange, query, as: form, table: table, items, workers).start()
+    }
+
+    package func countRange(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
+        let table = try tables.table(table, exchange)
+        items.count(try ScanQuery(exchange.context.query).request(for: table), for: exchange) {
+            guard let (count, next) = exchange.unwrap($0) else { return }
+            exchange.answer {
+                $0.member("count", count)
+                $0.member("exact", next == nil)
+                if let next { $0.member("next") { $0.plain(ScanCursor(key: next).append) } }
+            }
+        }
+    }
+
+    /// The prefix is required, so that a request which has lost its query does not empty the table.
+    package func deleteRange(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
+        try BodyMembers.atLeast([]).check(unread: exchange.body)
+        let consistency = try exchange.consistency() ?? .eventual
+        try exchange.rejectConditions()
+        let table = try tables.table(table, exchange)
+        let range = try ScanQuery(exchange.context.query).request(for: table)
+        guard !range.prefix.isEmpty else { throw .prefixRequired }
+        items.delete(range, consistency, for: exchange) { progress, error in
+            if var failure = error.map(Failure.init), exchange.isOpen {
+                failure.deletedItems = progress.count
+                return exchange.fail(failure)
+            }
+            exchange.answer {
+                $0.member("deleted", progress.count)
+                if let next = progress.next { $0.member("next") { $0.plain(ScanCursor(key: next).append) } }
+            }
+        }
+    }
+
+    package func importItems(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
+        let consistency = try exchange.consistency() ?? .eventual
+        try exchange.rejectConditions()
+        let failures = try exchange.context.query.number(
+            "max_errors", default: Self.importFailures.standard, maximum: Self.importFailures.maximum)
+        let table = try tables.table(table, exchange)
+        let name = Array(table.name.description.utf8)
+        if name.isDotSegment { throw .dotSegment(tableName: name) }
+        let isGzip = try exchange.isCompressed()
+        ImportRun(items, workers, exchange, table, consistency, maximumFailures: failures, isCompressed: isGzip).start()
+    }
+
+    package func batch(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
+        let consistency = try exchange.consistency()
+        let table = try tables.table(table, exchange)
+        let start = { (request: BatchRequest) throws(Failure) in try run(request, consistency, table, exchange) }
+        guard exchange.head.method == .post else {
+            return try start(BatchRequest(try BatchOperation.reads(in: exchange.context.query)))
+        }
+        try exchange.rejectConditions()
+        let parse = { @Sendable [limit = items.maximumItemBytes] (body: [UInt8]) throws(Failure) in
+            try BatchRequest(body: body, maximumItemBytes: limit)
+        }
+        try exchange.parseBody(loopBytes: Self.largeBatchBytes, parse, then: start)
+    }
+
+    private func run(
+        _ request: BatchRequest, _ named: Consistency?, _ table: TableState, _ exchange: Exchange
+    ) throws(Failure) {
+        let (consistency, operations) = (request.isStrong ? .strong : named, request.operations)
+        if consistency == .eventual, let index = operations.firstIndex(where: { !$0.conditions.isEmpty }) {
+            throw .badOperation(index: index, .editIsStrong)
+        }
+        var results = [[UInt8]](repeating: [], count: operations.count)
+        items.batch(operations, in: table, consistency ?? .eventual, for: exchange) { index, outcome in
+            var json = JSONWriter()
+            json.object { operations[index].write(outcome, to: &$0) }
+            results[index] = json.bytes
+            return json.bytes.count
+        } completion: {
+            exchange.answer {
+                $0.bytes.reserveCapacity(results.reduce(16) { $0 + $1.count + 1 })
+                $0.array("results", results) { json, result in json.raw { $0.append(contentsOf: result) } }
+                $0.warnings(request.warnings)
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// The handlers of writes that depend on the stored item (conditional writes), such as an increment. These writes always
+// use strong consistency.
+extension ItemRoutes {
+    /// Applies the merge patch in the body of a PATCH request (RFC 7396).
+    package func patch(_ request: ItemRequest) throws(Failure) {
+        try request.exchange.requireStrong()
+        try rejectDotSegments(request)
+        let conditions = try WriteConditions(request.exchange.head)
+        let createsItem = try request.exchange.context.query.flag("upsert")
+        guard request.exchange.head.hasMergePatch else { throw .notAMergePatch }
+        try request.exchange.parseBody(loopBytes: Self.largeBodyBytes, Self.parsePatch) { [self] body in
+            edit(request, .patch(body.patch, createsItem: createsItem), conditions, body: body.text)
+        }
+    }
+
+    private static func parsePatch(_ body: [UInt8]) throws(Failure) -> (patch: MergePatch, text: [UInt8]) {
+        let text = try checkedObject(body)
+        do {
+            return (try MergePatch(text), text)
+        } catch {
+            throw .invalidPatch(error)
+        }
+    }
+
+    package func increment(_ request: ItemRequest) throws(Failure) {
+        try request.exchange.requireStrong()
+        try rejectDotSegments(request)
+        let conditions = try WriteConditions(request.exchange.head)
+        let body = request.exchange.takeBody()
+        edit(request, .increment(try JSONIncrement(requestBody: body)), conditions, body: body)
+    }
+
+    /// Executes a client's conditional write and sends the response. The request body, `body`, is hashed to distinguish
+    /// a retry from a different request with the same idempotency key.
+    func edit(_ request: ItemRequest, _ action: ItemEdit.Action, _ conditions: WriteConditions, body: [UInt8] = []) {
+        let (exchange, versions) = (request.exchange, conditions.versions)
+        items.edit(
+            action, if: versions, request.key, in: request.table,
+            repetition: conditions.idempotencyKey.map { ($0, exchange.millisecondsUnread) }, body: body,
+            trace: request.trace
+        ) {
+            guard let (version, result) = exchange.unwrap($0) else { return }
+            let body = JSONWriter.line {
+                $0.member("key") { $0.text(request.key.bytes.span) }
+                switch action {
+                case .put:
+                    $0.member("message", "item saved")
+                    let existed = versions.required != nil
+                    if existed || versions.excluded == .any { $0.member("created", !existed) }
+                case .delete: $0.member("message", "item deleted")
+                case .patch: $0.member("item") { $0.rawOrNull(result?.value) }
+                case .increment: $0.member("value") { $0.rawOrNull(result?.sum.map { Array("\($0)".utf8) }) }
+                }
+            }
+            exchange.answer(.ok, body) { $0.appendETag(version) }
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func rawOrNull(_ text: [UInt8]?) {
+        if let text { raw { $0.append(contentsOf: text) } } else { null() }
+    }
+}
+
+extension RequestHead {
+    /// Whether the body of this request is a JSON merge patch, according to its Content-Type.
+    fileprivate var hasMergePatch: Bool {
+        guard case .single(let range) = values(of: .contentType) else { return false }
+        let type = String(repairing: bytes.span.extracting(range)).prefix { $0 != ";" && $0 != " " }
+        return type.lowercased() == "application/merge-patch+json"
+    }
+}
+
+extension JSONIncrement {
+    /// Parses the body of a request to increment a number. `pointer` is the path of the number in the item, and `by` is
+    /// added to it (1 if absent). If the item has no such number, `by` is added to `initial`.
+    fileprivate init(requestBody body: [UInt8]) throws(Failure) {
+        let text = try checkedObject(body)
+        var members: [String: ArraySlice<UInt8>] = [:]
+        for (quotedName, value) in JSONMembers(text[...]).all {
+            let name = String(decoding: jsonStringContent(quotedName) ?? [], as: UTF8.self)
+            guard ["pointer", "by", "initial"].contains(name), members.updateValue(value, forKey: name) == nil else {
+                throw .invalidIncrement(#"it has the members "pointer", "by" and "initial", each at most once"#)
+            }
+        }
+        guard let pointer = members["pointer"].flatMap(jsonStringContent).flatMap({ JSONPointer($0) }),
+            !pointer.tokens.isEmpty
+        else { throw .invalidIncrement(#""pointer" is the path to a number, such as "/visits" or "/pages/0/visits""#) }
+        func integer(_ name: String) throws(Failure) -> Int64? {
+            guard let text = members[name] else { return nil }
+            guard let number = Int64(String(decoding: text, as: UTF8.self)) else {
+                throw .invalidIncrement("\"\(name)\" is an integer of 64 bits with a sign")
+            }
+            return number
+        }
+        self.init(pointer: pointer, step: try integer("by") ?? 1, initial: try integer("initial"))
+    }
+}

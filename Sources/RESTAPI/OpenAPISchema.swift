@@ -1,0 +1,233 @@
+/// The JSON schemas of requests and answers, by their names in the OpenAPI document.
+enum OpenAPISchema: String, CaseIterable {
+    case object = "Object"
+    case list = "List"
+    case text = "Text"
+    case page = "Page"
+    case script = "Script"
+    case item = "Item"
+    case foundItem = "FoundItem"
+    case savedItem = "SavedItem"
+    case patch = "MergePatch"
+    case increment = "Increment"
+    case sum = "Sum"
+    case items = "Items"
+    case deletedItems = "DeletedItems"
+    case newTable = "NewTable"
+    case newNode = "NewNode"
+    case memberChange = "MemberChange"
+    case plan = "ChangePlan"
+    case pace = "ChangePace"
+    case change = "TableChange"
+    case table = "Table"
+    case tables = "Tables"
+    case count = "Count"
+    case batch = "Batch"
+    case batchResults = "BatchResults"
+    case cluster = "Cluster"
+    case replicas = "Replicas"
+    case tableCounts = "TableCounts"
+    case readiness = "Readiness"
+    case importBody = "ImportBody"
+    case importLines = "ImportLines"
+    case exportLines = "ExportLines"
+
+    var mediaType: String {
+        switch self {
+        case .text: "text/plain"
+        case .page: "text/html"
+        case .script: "text/javascript"
+        case .patch: "application/merge-patch+json"
+        case .importBody, .importLines, .exportLines: "application/x-ndjson"
+        default: "application/json"
+        }
+    }
+
+    var reference: String { "#/components/schemas/\(rawValue)" }
+
+    /// An example of a body with this schema, as JSON, for the OpenAPI document.
+    var example: StaticString? {
+        switch self {
+        case .object, .list, .text, .page, .script: nil
+        case .item: #"{"age":41,"visits":0}"#
+        case .foundItem: #"{"key":"ann","item":{"age":41}}"#
+        case .savedItem: #"{"key":"ann","message":"item saved"}"#
+        case .patch: #"{"city":"Rome","street":null}"#
+        case .increment: #"{"pointer":"/visits","by":1,"initial":0}"#
+        case .sum: #"{"key":"ann","value":1}"#
+        case .items: #"{"items":[{"key":"ann","item":{"age":41}}],"count":1,"next":"1616e6e"}"#
+        case .deletedItems: #"{"deleted":2}"#
+        case .newTable: #"{"name":"users"}"#
+        case .newNode: #"{"node":"node-4"}"#
+        case .memberChange: #"{"join":"node-4","epoch":1}"#
+        case .plan:
+            """
+            {"epoch":1,"joining":["node-2"],"leaving":[],"members":["node-1","node-2"],"replication_n":2,\
+            "read_quorum":2,"write_quorum":2,"nodes":[{"node":"node-2","partitions_before":0,"partitions_after":256,\
+            "partitions_to_copy":256,"bytes_to_copy":1048576}],"warnings":[]}
+            """
+        case .pace: #"{"paused":false,"copy_rate":"64MiB"}"#
+        case .change: #"{"name":"users","message":"table created"}"#
+        case .table: #"{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}"#
+        case .tables: #"{"tables":[{"name":"users","created_at":"2026-01-01T12:00:00Z","item_count":2}]}"#
+        case .count: #"{"count":2,"exact":true}"#
+        case .batch: #"{"operations":[{"op":"put","key":"ann","item":{"age":41}},{"op":"get","key":"bob"}]}"#
+        case .batchResults:
+            #"{"results":[{"key":"ann","status":200},{"key":"bob","status":404,"code":"item_not_found"}]}"#
+        case .cluster: #"{"nodes":[{"id":"node-1","addr":"127.0.0.1:8081","state":"alive"}]}"#
+        case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#
+        case .tableCounts: #"{"users":{"node-1":2,"node-2":2,"node-3":-1}}"#
+        case .readiness: #"{"status":"ready","checks":{"storage":{"ok":true}}}"#
+        case .importBody: #""{\"key\":\"ann\",\"item\":{\"age\":41}}\n""#
+        case .importLines: #""{\"complete\":true,\"lines\":1,\"saved\":1,\"failed\":0}\n""#
+        case .exportLines: #""{\"key\":\"ann\",\"item\":{\"age\":41}}\n{\"complete\":true,\"count\":1}\n""#
+        }
+    }
+
+    var text: StaticString {
+        switch self {
+        case .object: #"{"type":"object"}"#
+        case .list: #"{"type":"array"}"#
+        case .text, .page, .script: #"{"type":"string"}"#
+        case .importBody:
+            #"{"type":"string","description":"each line is {\"key\":\"...\",\"item\":{...}}"}"#
+        case .importLines:
+            """
+            {"type":"string","description":"a line for each line that failed, a line with the progress each second, \
+            and last a line with \\"complete\\" and totals"}
+            """
+        case .exportLines:
+            """
+            {"type":"string","description":"a line for each item, with its key and version, and last a line with \
+            \\"complete\\" and the number of items"}
+            """
+        case .item: #"{"type":"object","description":"any JSON object; it is stored byte for byte"}"#
+        case .foundItem:
+            """
+            {"type":"object","required":["key","item"],\
+            "properties":{"key":{"type":"string"},"item":{"type":["object","null"]}}}
+            """
+        case .savedItem:
+            """
+            {"type":"object","required":["key"],\
+            "properties":{"key":{"type":"string"},"message":{"type":"string"},"created":{"type":"boolean"}}}
+            """
+        case .patch: #"{"type":"object","description":"members to replace; null removes a member (RFC 7396)"}"#
+        case .increment:
+            """
+            {"type":"object","required":["pointer"],"properties":{"pointer":{"type":"string","minLength":1},\
+            "by":{"type":"integer","format":"int64"},"initial":{"type":"integer","format":"int64"}}}
+            """
+        case .sum:
+            """
+            {"type":"object","required":["key","value"],"properties":{"key":{"type":"string"},\
+            "value":{"type":["integer","null"],"format":"int64"}}}
+            """
+        case .items:
+            """
+            {"type":"object","required":["items","count"],"properties":{"items":{"type":"array",\
+            "items":{"type":"object","required":["key"],"properties":{"key":{"type":"string"},\
+            "item":{"type":"object"},"version":{"type":"string"},"time":{"type":"string"}}}},\
+            "count":{"type":"integer"},"scanned":{"type":"integer"},"next":{"type":"string"}}}
+            """
+        case .deletedItems:
+            """
+            {"type":"object","required":["deleted"],\
+            "properties":{"deleted":{"type":"integer"},"next":{"type":"string"}}}
+            """
+        case .newTable:
+            #"{"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128}}}"#
+        case .newNode:
+            """
+            {"type":"object","required":["node"],"properties":{"node":{"type":"string","maxLength":64},\
+            "replace":{"type":"string","maxLength":64}},"additionalProperties":false}
+            """
+        case .memberChange:
+            """
+            {"type":"object","properties":{"join":{"type":"string","maxLength":64},\
+            "leave":{"type":"string","maxLength":64},"replication_n":{"type":"integer","minimum":1},\
+            "read_quorum":{"type":"integer","minimum":1},"write_quorum":{"type":"integer","minimum":1},\
+            "epoch":{"type":"integer","minimum":0,"maximum":4294967295}},"additionalProperties":false}
+            """
+        case .plan:
+            """
+            {"type":"object","required":["epoch","members","nodes","warnings"],"properties":{\
+            "epoch":{"type":"integer"},"joining":{"type":"array","items":{"type":"string"}},\
+            "leaving":{"type":"array","items":{"type":"string"}},"failed":{"type":"string"},\
+            "members":{"type":"array","items":{"type":"string"}},"replication_n":{"type":"integer"},\
+            "read_quorum":{"type":"integer"},"write_quorum":{"type":"integer"},"nodes":{"type":"array","items":{\
+            "type":"object","properties":{"node":{"type":"string"},"partitions_before":{"type":"integer"},\
+            "partitions_after":{"type":"integer"},"partitions_to_copy":{"type":"integer"},\
+            "bytes_to_copy":{"type":"integer"},"zone":{"type":"string"}}}},\
+            "warnings":{"type":"array","items":{"type":"string"}}}}
+            """
+        case .pace:
+            """
+            {"type":"object","properties":{"paused":{"type":"boolean"},"copy_rate":{"type":"string"}},\
+            "additionalProperties":false}
+            """
+        case .change:
+            """
+            {"type":"object","required":["name"],\
+            "properties":{"name":{"type":"string"},"message":{"type":"string"},\
+            "warnings":{"type":"array","items":{"type":"string"}}}}
+            """
+        case .table:
+            """
+            {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
+            "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
+            "tombstones":{"type":"integer"},"partitions":{"type":"integer"}}}
+            """
+        case .tables:
+            """
+            {"type":"object","required":["tables"],"properties":{"tables":{"type":"array",\
+            "items":{"$ref":"#/components/schemas/Table"}}}}
+            """
+        case .count:
+            """
+            {"type":"object","required":["count","exact"],"properties":{"count":{"type":"integer"},\
+            "exact":{"type":"boolean"},"next":{"type":"string"}}}
+            """
+        case .batch:
+            """
+            {"type":"object","required":["operations"],"properties":{"operations":{"type":"array","minItems":1,\
+            "maxItems":1000,"items":{"type":"object","required":["op","key"],"properties":{\
+            "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"type":"object"},\
+            "if_match":{"type":"string"},"if_none_match":{"type":"string"}}}},\
+            "consistency":{"enum":["strong","eventual"]}}}
+            """
+        case .batchResults:
+            """
+            {"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object",\
+            "required":["key","status"],"properties":{"key":{"type":"string"},"status":{"type":"integer"},\
+            "version":{"type":"string"},"item":{"type":"object"},"error":{"type":"string"},"code":{"type":"string"},\
+            "etag":{"type":["string","null"]}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
+            """
+        case .cluster:
+            """
+            {"type":"object","required":["nodes"],"properties":{"node_id":{"type":"string"},\
+            "formed":{"type":"boolean"},"epoch":{"type":"integer"},\
+            "replication_n":{"type":"integer"},"read_quorum":{"type":"integer"},\
+            "write_quorum":{"type":"integer"},"recovery":{"type":["object","null"]},\
+            "change":{"type":["object","null"]},"damage":{"type":"array"},"nodes":{"type":"array","items":{\
+            "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\
+            "addr":{"type":"string"},"state":{"enum":["alive","suspect","dead","recovering"]},\
+            "last_seen":{"type":"string"},"clock_offset_ms":{"type":"integer"},"hints_pending":{"type":"integer"},\
+            "divergent_keys":{"type":"integer"},"zone":{"type":"string"}}}}}}
+            """
+        case .replicas:
+            """
+            {"type":"object","required":["replicas","versions"],"properties":{"primary":{"type":"string"},\
+            "replicas":{"type":"array","items":{"type":"string"}},\
+            "versions":{"type":"object","additionalProperties":{"type":["string","null"]}}}}
+            """
+        case .tableCounts:
+            #"{"type":"object","additionalProperties":{"type":"object","additionalProperties":{"type":"integer"}}}"#
+        case .readiness:
+            """
+            {"type":"object","required":["status","checks"],"properties":{"status":{"enum":["ready","not ready"]},\
+            "checks":{"type":"object"},"error":{"type":"string"}}}
+            """
+        }
+    }
+}

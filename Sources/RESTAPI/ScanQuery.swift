@@ -1,0 +1,83 @@
+/// The parameters of a scan, parsed from the request's query string.
+struct ScanQuery {
+    static let standardLimit = 1000
+    static let maximumLimit = 10_000
+
+    var limit: Int
+    var prefix: [UInt8] = []
+    var start: [UInt8]?
+    var end: [UInt8]?
+    /// The key after which the scan continues, which is the last key of the previous page; nil for the first page.
+    var after: [UInt8]?
+    var keysOnly = false
+    var reverse = false
+    /// Whether the answer to the scan includes the version of each item and the time of its last write.
+    var versions = false
+    /// The condition that an item must fulfil to be returned by the scan; nil if the scan returns all items.
+    var filter: ItemFilter?
+
+    /// Parses the query parameters of a scan. `cursor` is the name of the parameter that says where the scan continues.
+    init(_ query: Query, cursor: StaticString = "after") throws(Failure) {
+        limit = try query.limit(default: Self.standardLimit, maximum: Self.maximumLimit)
+        prefix = try Self.bound("prefix", query) ?? []
+        start = try Self.bound("start", query)
+        end = try Self.bound("end", query)
+        if let text = try query.single(cursor) { after = try ScanCursor(parsing: text, of: cursor).key }
+        keysOnly = try query.flag("keys_only")
+        reverse = try query.flag("reverse")
+        versions = try query.flag("versions")
+        guard let text = try query.single("filter") else { return }
+        do { filter = try ItemFilter(parsing: text) } catch { throw .badFilter(text, error.rule) }
+    }
+
+    func request(for table: TableState) -> PageRequest {
+        var request = PageRequest(table: table)
+        request.prefix = prefix
+        request.start = start
+        request.end = end
+        request.after = after
+        request.reverse = reverse
+        request.keysOnly = keysOnly && filter == nil
+        request.limit = limit
+        return request
+    }
+
+    /// Returns a bound of a scan (`prefix`, `start` or `end`), or nil if it is absent. Throws if it is longer than any
+    /// key, because such a bound is a mistake.
+    private static func bound(_ name: StaticString, _ query: Query) throws(Failure) -> [UInt8]? {
+        guard let bound = try query.single(name) else { return nil }
+        guard bound.count <= ItemKey.maximumBytes else {
+            throw .parameterTooLong("\(name)", bytes: bound.count, maximum: ItemKey.maximumBytes)
+        }
+        return bound
+    }
+}
+
+/// The position at which a scan continues: after a key, in the direction of the scan. It refers to no page or snapshot,
+/// so it stays valid across restarts and while items are written and deleted.
+struct ScanCursor {
+    private static let format = UInt8(ascii: "1")
+
+    let key: [UInt8]
+
+    init(key: [UInt8]) {
+        self.key = key
+    }
+
+    /// Parses the cursor of a scan: one digit for the cursor's format, then the key in hexadecimal. Throws if the text
+    /// is not a valid cursor.
+    init(parsing text: [UInt8], of parameter: StaticString = "after") throws(Failure) {
+        guard text.first == Self.format, text.count % 2 == 1, text.count > 1,
+            let key = Array(lowercaseHex: text.dropFirst()), key.count <= ItemKey.maximumBytes
+        else {
+            throw .badParameter(
+                "\(parameter)", given: text, allowed: #"a cursor from "next" of an earlier page"#)
+        }
+        self.key = key
+    }
+
+    func append(to bytes: inout [UInt8]) {
+        bytes.append(Self.format)
+        for byte in key { bytes.appendHex(UInt64(byte), digitCount: 2) }
+    }
+}

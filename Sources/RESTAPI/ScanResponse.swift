@@ -1,0 +1,182 @@
+internal import Compression
+
+/// The form of the answer to a scan: one page of items, or an export of all.
+package enum ScanForm {
+    /// The answer to the scan is one JSON object: items up to the client's limit, and the cursor of the next page.
+    case page
+    /// An export: all items, one JSON object a line, each with its version. The last line says whether the export is
+    /// complete.
+    case lines
+}
+
+/// Streams the answer to one scan: reads a page, sends it, and reads the next page when the socket has accepted the
+/// bytes. Neither the table nor the answer is ever completely in memory, and writes are not blocked.
+///
+/// A scan that has begun ends with a complete answer. If the next page cannot be read, or the timeout has passed, the
+/// answer has the items found so far and a cursor `next`, from which another request can continue. That request gets
+/// the error, if it persists. An export has no time limit as a whole, only one for each page.
+final class ScanResponse {
+    /// A scan with a filter ends its answer after it has examined about this number of items, even if few of them
+    /// fulfil the filter. [Otherwise: a filter that no item fulfils scans the whole table in one request.]
+    private static let examinedItems = 10_000
+
+    private let exchange: Exchange
+    private let form: ScanForm
+    private let keysOnly: Bool
+    private let versions: Bool
+    private let filter: ItemFilter?
+    private let pager: Pager
+    private let workers: WorkQueue
+    /// The compressor of the answer; nil if the answer is sent as it is.
+    private var gzip: GzipStream?
+    private var sentCount = 0
+    private var hasStarted = false
+
+    init(
+        _ exchange: Exchange, _ query: ScanQuery, as form: ScanForm, table: TableState, _ items: ItemService,
+        _ workers: WorkQueue
+    ) throws(Failure) {
+        (self.exchange, self.form, self.workers) = (exchange, form, workers)
+        (keysOnly, versions, filter) = (query.keysOnly, query.versions, query.filter)
+        let transform: Pager.Transform = { [filter] in
+            filter?.admits($0.item.value) == false ? nil : form == .lines ? $0.onOneLine : $0
+        }
+        guard let pager = items.pager(
+            query.request(for: table), for: exchange, timing: form == .lines ? .eachPage : .reading,
+            transform: filter != nil || form == .lines ? transform : nil)
+        else { throw Failure(.tooManyScans) }
+        self.pager = pager
+    }
+
+    func start() {
+        guard exchange.head.method == .get else { return end(isWhole: true) }
+        exchange.onAbandoned = pager.close
+        readPage()
+    }
+
+    private func readPage() {
+        pager.next { [self] in
+            switch $0.mapError(Failure.init) {
+            case .success((let items, let progress)): send(items, progress)
+            case .failure(let failure): hasStarted ? end(isWhole: false, failure) : exchange.fail(failure)
+            }
+        }
+    }
+
+    private func send(_ items: ArraySlice<Page.Entry>, _ progress: ClientScan.Progress) {
+        var bytes: [UInt8] = []
+        for item in items { append(item, to: &bytes) }
+        guard progress == .unfinished, filter == nil || pager.examined < Self.examinedItems else {
+            return end(bytes, isWhole: progress == .complete)
+        }
+        // A client that has closed its sending side may be gone, which the node detects only by sending to it. So if a
+        // page of a scan has no items, such a client is sent a line feed, which JSON ignores. [Otherwise: a scan that
+        // finds only tombstones sends nothing, and keeps running after its client is gone.]
+        if bytes.isEmpty, exchange.hasInputEnded { bytes.append("\n") }
+        transmit(bytes, isLast: false) { [self] isWritable in
+            guard !isWritable else { return readPage() }
+            guard exchange.isOpen else { return }
+            exchange.onWritable = { [self] in
+                exchange.onWritable = nil
+                readPage()
+            }
+        }
+    }
+
+    /// Sends the next bytes of the answer to a scan. A worker thread compresses them first if the client wants that.
+    /// `completion` gets false if so many bytes wait for the client that the scan must pause.
+    private func transmit(_ bytes: [UInt8], isLast: Bool, completion: @escaping (Bool) -> Void) {
+        let bytes = begin(bytes)
+        if bytes.isEmpty { return completion(true) }
+        guard let gzip else { return completion(exchange.send(bytes)) }
+        let compress = { @Sendable in
+            var gzip = gzip
+            let compressed = gzip.compress(bytes, isLast: isLast)
+            return (gzip, compressed)
+        }
+        let send = { [self] (gzip: GzipStream, compressed: [UInt8]) in
+            self.gzip = gzip
+            completion(exchange.send(compressed))
+        }
+        do {
+            try workers.offload(compress) { send($0.0, $0.1) }
+        } catch {
+            let (gzip, compressed) = compress()
+            send(gzip, compressed)
+        }
+    }
+
+    private func append(_ entry: Page.Entry, to bytes: inout [UInt8]) {
+        if sentCount > 0, form == .page { bytes.append(",") }
+        sentCount += 1
+        bytes.append(#"{"key":"#)
+        bytes.appendJSONString(entry.key.bytes)
+        if !keysOnly {
+            bytes.append(#","item":"#)
+            bytes.append(contentsOf: entry.item.value)
+        }
+        if versions {
+            let version = entry.item.version
+            bytes.append(#","version":""#)
+            version.appendHex(to: &bytes)
+            bytes.append(#"","time":""#)
+            bytes.appendTimestamp(wallNanoseconds: version.clock.milliseconds &* 1_000_000)
+            bytes.append("\"")
+        }
+        bytes.append(form == .page ? "}" : "}\n")
+    }
+
+    /// Returns `bytes` as the next part of the response body of a scan. The first call also sends the response head,
+    /// and prepends `{"items":[` unless the response is an export, which has one JSON object per line.
+    private func begin(_ bytes: [UInt8]) -> [UInt8] {
+        guard !hasStarted else { return bytes }
+        hasStarted = true
+        if exchange.head.acceptsGzip, bytes.count >= Gzip.minimumBytes { gzip = GzipStream() }
+        exchange.startStream(as: form == .page ? "application/json" : "application/x-ndjson") {
+            if self.gzip != nil { $0.append("Content-Encoding: gzip\r\n") }
+            $0.append("Vary: Accept-Encoding\r\n")
+        }
+        return form == .page ? Array(#"{"items":["#.utf8) + bytes : bytes
+    }
+
+    /// Sends `bytes`, the last items of the answer to a scan, and ends the answer. If `isWhole` is false, further items
+    /// follow in the range, and the answer has a cursor `next` from which another request can continue the scan.
+    /// `failure` is the reason if an export ends early.
+    private func end(_ bytes: [UInt8] = [], isWhole: Bool, _ failure: Failure? = nil) {
+        pager.close()
+        var end = bytes
+        switch form {
+        case .page: end.append(#"],"count":"#)
+        case .lines: end.append(isWhole ? #"{"complete":true,"count":"# : #"{"complete":false,"count":"#)
+        }
+        end.appendDecimal(sentCount)
+        if filter != nil {
+            end.append(#","scanned":"#)
+            end.appendDecimal(pager.examined)
+        }
+        if !isWhole, let next = pager.cursor {
+            end.append(#","next":""#)
+            ScanCursor(key: next).append(to: &end)
+            end.append("\"")
+        }
+        if form == .lines, let failure {
+            exchange.context.failure = failure.message
+            var json = JSONWriter()
+            json.object { failure.writeMembers(to: &$0) }
+            end.append(",")
+            end += json.bytes.dropFirst().dropLast()
+        }
+        end.append("}\n")
+        transmit(end, isLast: true) { [exchange] _ in exchange.finishStream() }
+    }
+}
+
+extension Page.Entry {
+    /// The entry with spaces in place of the line feeds in its item, so that it takes one line of an export. In valid
+    /// JSON text a line feed is white space between values, never within a string, so the meaning stays the same.
+    fileprivate var onOneLine: Page.Entry {
+        guard item.value.contains(UInt8(ascii: "\n")) else { return self }
+        let value = item.value.map { $0 == UInt8(ascii: "\n") ? UInt8(ascii: " ") : $0 }
+        return Page.Entry(key: key, item: StoredItem(version: item.version, isTombstone: false, value: value))
+    }
+}

@@ -1,0 +1,111 @@
+/// The routes that list, create, count and delete tables.
+package struct TableRoutes {
+    package let items: ItemService
+    private let tables: TableLookup
+    private let loop: EventLoop
+    private let partitions: Int
+
+    package init(_ items: ItemService, _ tables: TableLookup, loop: EventLoop, partitions: Int) {
+        (self.items, self.tables, self.loop, self.partitions) = (items, tables, loop, partitions)
+    }
+
+    package func handle(_ exchange: Exchange, _ route: Route) throws(Failure) {
+        switch (route, exchange.head.method) {
+        case (.tables, .post): try create(exchange)
+        case (.tables, _): try list(exchange)
+        case (.table(let name), .delete): try deleteTable(exchange, try tables.table(name, exchange))
+        case (.table(let name), _): describe(exchange, try tables.table(name, exchange))
+        case (.tableCount(let name), _): count(exchange, try tables.table(name, exchange))
+        default: throw .noSuchPath
+        }
+    }
+
+    private func list(_ exchange: Exchange) throws(Failure) {
+        try tables.requireCatalog()
+        items.countTables(for: exchange) {
+            if let count = exchange.unwrap($0) { answerList(exchange, itemCount: count) }
+        }
+    }
+
+    /// Lists the tables that the client may see: all of them, unless its token is limited to some tables.
+    private func answerList(_ exchange: Exchange, itemCount: @escaping (TableID) -> Int?) {
+        TableListing(exchange, tables.live, loop, between: #"{"tables":["#, and: "]}\n") { json, table in
+            guard exchange.context.client?.mayUse(table: Array(table.name.description.utf8)) ?? true else {
+                return
+            }
+            json.object { $0.entry(table, itemCount: itemCount(table.id)) }
+        }.proceed()
+    }
+
+    private func describe(_ exchange: Exchange, _ table: TableState) {
+        items.count(table, trace: exchange.trace) {
+            guard let count = exchange.unwrap($0) else { return }
+            exchange.answer {
+                $0.entry(table, itemCount: count.live)
+                $0.member("bytes", count.bytes)
+                $0.member("tombstones", count.tombstones)
+                $0.member("partitions", partitions)
+            }
+        }
+    }
+
+    /// Answers with the number of items of a table. Nothing is scanned: every replica stores the item counts of its
+    /// partitions, updated in the same atomic write as the items.
+    private func count(_ exchange: Exchange, _ table: TableState) {
+        items.count(table, trace: exchange.trace) {
+            guard let count = exchange.unwrap($0) else { return }
+            exchange.answer {
+                $0.member("count", count.live)
+                $0.member("exact", count.isExact)
+            }
+        }
+    }
+
+    private struct CreateTableBody: Decodable {
+        static let members: BodyMembers = .atLeast(["name"])
+
+        let name: String
+    }
+
+    private func create(_ exchange: Exchange) throws(Failure) {
+        let body = exchange.takeBody()
+        let name = try tableName(body)
+        let warnings = try CreateTableBody.members.check(JSONMembers(body[...]).all)
+        if let client = exchange.context.client, !client.mayUse(table: Array(name.description.utf8)) {
+            throw .tableForbidden(client)
+        }
+        items.createTable(name, trace: exchange.trace) { answer in
+            finishChange(exchange, name, answer, status: .created, "table created", warnings: warnings)
+        }
+    }
+
+    func finishChange(
+        _ exchange: Exchange, _ name: TableName, _ result: Result<Void, ItemError>, status: Status, _ message: String,
+        warnings: [String] = []
+    ) {
+        guard exchange.unwrap(result) != nil else { return }
+        exchange.answer(status) {
+            $0.member("name", name.description)
+            $0.member("message", message)
+            $0.warnings(warnings)
+        }
+    }
+
+    private func tableName(_ body: [UInt8]) throws(Failure) -> TableName {
+        let command = try CreateTableBody(
+            jsonBody: body, CreateTableBody.members,
+            required: #""name" that is a string; an example is {"name":"users"}"#)
+        return try TableName(ofRequest: Array(command.name.utf8))
+    }
+}
+
+extension JSONWriter {
+    /// Writes the JSON members that describe a table. An unknown number of items is written as -1.
+    fileprivate mutating func entry(_ table: TableState, itemCount: Int?) {
+        member("name", table.name.description)
+        member("created_at") {
+            $0.plain { $0.appendTimestamp(wallNanoseconds: table.createdAtMilliseconds * 1_000_000) }
+        }
+        member("item_count", itemCount ?? -1)
+    }
+}

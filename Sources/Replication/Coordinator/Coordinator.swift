@@ -1,0 +1,219 @@
+/// Coordinates the client requests that this node receives. It assigns versions to writes, sends each request to the
+/// key's replicas, which may include this node, and answers the client when a quorum of them has answered.
+///
+/// Event loop thread only. Each completion handler is called once, on that thread, and never before the method that
+/// received the handler has returned.
+package final class Coordinator {
+    package enum WriteAnswer: Equatable, Sendable {
+        case done(Version)
+        case noItem
+        case noTable
+        case unavailable(Unavailable)
+    }
+
+    package enum TableAnswer: Equatable, Sendable {
+        case done
+        case noTable
+        case refused(Catalog.CreateError)
+        case unavailable(Unavailable)
+    }
+
+    package enum EmptyTableAnswer: Equatable, Sendable {
+        case notEmpty
+        /// The table was not deleted, because not all replicas have confirmed that it is empty.
+        case mayHaveItems
+        case answered(TableAnswer)
+    }
+
+    package enum ReadAnswer: Equatable, Sendable {
+        case found(StoredItem)
+        case noItem
+        case noTable
+        case unavailable(Unavailable)
+    }
+
+    package let services: OperationServices
+
+    package init(_ services: OperationServices) {
+        self.services = services
+    }
+
+    package func context(_ trace: RequestTrace) -> OperationContext {
+        OperationContext(services: services, trace: trace)
+    }
+
+    package func replicas(of key: ItemKey, in table: TableState) -> ReplicaSet {
+        ReplicaSet(table: table, key: key, in: services.roster)
+    }
+}
+
+// Items.
+extension Coordinator {
+    package func put(
+        _ value: [UInt8], _ key: ItemKey, in table: TableState, _ consistency: Consistency, trace: RequestTrace,
+        completion: @escaping (WriteAnswer) -> Void
+    ) {
+        let replicas = replicas(of: key, in: table)
+        let context = context(trace).coordinating(.put, on: replicas, consistency)
+        admit(WriteOperation(.put(value), replicas, consistency, context, completion: completion))
+    }
+
+    package func delete(
+        _ key: ItemKey, in table: TableState, _ consistency: Consistency, trace: RequestTrace,
+        completion: @escaping (WriteAnswer) -> Void
+    ) {
+        let replicas = replicas(of: key, in: table)
+        let context = context(trace).coordinating(.delete, on: replicas, consistency)
+        admit(WriteOperation(.delete, replicas, consistency, context, completion: completion))
+    }
+
+    private func admit(_ operation: WriteOperation) {
+        let scheduler = services.scheduler
+        if let problem = services.roster.clockProblem {
+            return scheduler.enqueue { operation.reject(.clock(problem)) }
+        }
+        scheduler.start(operation)
+    }
+
+    /// Reads an item. Returns the answer at once, and never calls `completion`, if this node may answer alone and needs
+    /// no disk read. Otherwise returns nil, and `completion` receives the answer.
+    package func get(
+        _ key: ItemKey, in table: TableState, _ consistency: Consistency, trace: RequestTrace,
+        completion: @escaping (ReadAnswer) -> Void
+    ) -> ReadAnswer? {
+        let replicas = replicas(of: key, in: table)
+        let context = context(trace).coordinating(.get, on: replicas, consistency)
+        if let answer = answerFromMemory(replicas, consistency, context) {
+            context.end(ClusterWorkEnd(answer))
+            return answer
+        }
+        switch consistency {
+        case .strong:
+            let read = StrongRead(replicas, context) { [services] outcome in
+                let answer = ReadAnswer(outcome)
+                context.end(ClusterWorkEnd(answer))
+                services.scheduler.complete { completion(answer) }
+            }
+            services.scheduler.start(read)
+        case .eventual: services.scheduler.start(EventualRead(replicas, context, completion: completion))
+        }
+        return nil
+    }
+
+    package func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> ReadAnswer? {
+        answerFromMemory(replicas(of: key, in: table), consistency, context(.none))
+    }
+
+    private func answerFromMemory(
+        _ replicas: ReplicaSet, _ consistency: Consistency, _ context: OperationContext
+    ) -> ReadAnswer? {
+        // An eventual read asks this node's own replica first.
+        let mayAnswer = consistency == .eventual
+            ? context.ownReplicaServes(in: replicas)
+            : replicas.members.count == 1 && context.ownReplicaVotes(in: replicas)
+        guard mayAnswer else { return nil }
+        let work = services.tracer.begin(.readStore, parent: context.trace)
+        let found = services.store.peek(replicas.tableID, replicas.key)
+        services.tracer.end(work, ClusterWorkEnd(found))
+        return switch found {
+        case .found(let item): ReadAnswer(item)
+        case .absent: .noItem
+        case .failed, .needsDisk: nil
+        }
+    }
+}
+
+// Conditional writes.
+extension Coordinator {
+    /// Changes an item in a way that depends on its current state. No other write takes effect in between.
+    package func change(
+        _ key: ItemKey, in table: TableState, _ change: ItemChange, trace: RequestTrace,
+        completion: @escaping (ChangeAnswer) -> Void
+    ) {
+        let record = services.roster.record
+        func refuse(_ reason: Unavailable.Reason) {
+            let unavailable = Unavailable(
+                reason: reason, acks: 0, required: record.quorums.write, outcome: .notApplied)
+            services.scheduler.enqueue { completion(.unavailable(unavailable)) }
+        }
+        if let problem = services.roster.clockProblem { return refuse(.clock(problem)) }
+        switch services.fenceSupport.problem {
+        case .permanent(let reason)?: return services.scheduler.enqueue { completion(.unsupported(reason)) }
+        case .temporary(let reason)?: return refuse(.notReady(reason))
+        case nil: break
+        }
+        let replicas = replicas(of: key, in: table)
+        let context = context(trace).coordinating(.put, on: replicas, .strong, isConditional: true)
+        guard record.memberIndexes.count > 1 else {
+            return services.scheduler.start(LocalChange(change, replicas, context, completion: completion))
+        }
+        services.scheduler.start(
+            ConditionalWrite(FencedWrite.Goal(change), replicas, context) { [services] answer in
+                context.end(ClusterWorkEnd(answer))
+                services.scheduler.complete { completion(answer) }
+            })
+    }
+
+    /// Begins to decide the conditional writes for which this node's replica has been waiting too long.
+    package func settleDue(_ fences: StandingFences) {
+        for place in fences.takeDue() { settle(place) { fences.settleEnded(place) } }
+    }
+
+    /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
+    /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
+    /// `completion` is called when the attempt has succeeded or failed.
+    func settle(_ place: RowPlace, completion: @escaping () -> Void) {
+        guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
+            let table = services.tables.catalog.live(place.table)
+        else { return services.scheduler.enqueue(completion) }
+        let replicas = replicas(of: place.key, in: table)
+        services.scheduler.start(
+            ConditionalWrite(.settle, replicas, context(.none)) { [services] answer in
+                if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
+                services.scheduler.complete(completion)
+            })
+    }
+}
+
+// Tables.
+extension Coordinator {
+    package func createTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
+        let kind = TableOperation.Kind.create(createdAtMilliseconds: services.time.milliseconds)
+        services.scheduler.start(TableOperation(kind, name, context(trace), completion: completion))
+    }
+
+    package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
+        services.scheduler.start(TableOperation(.delete, name, context(trace), completion: completion))
+    }
+
+    /// Deletes a table if it is empty. All replicas are asked twice whether they hold items of the table. The second
+    /// request also makes them refuse writes to it. [Otherwise: a write is acknowledged between the check and the
+    /// deletion, and its item is lost.] The first request does not block writes, so an attempt to delete a table that
+    /// has items does not disturb its clients.
+    package func deleteTableIfEmpty(
+        _ table: TableState, trace: RequestTrace, completion: @escaping (EmptyTableAnswer) -> Void
+    ) {
+        requireEmpty(table, trace, orElse: completion) { [self] in
+            let clock = services.clock
+            let end = clock.monotonicMilliseconds + CoordinatorLimits.sealMilliseconds / 2
+            requireEmpty(table.deleted(atMilliseconds: 0), trace, orElse: completion) { [self] in
+                guard clock.monotonicMilliseconds < end else { return completion(.mayHaveItems) }
+                deleteTable(table.name, trace: trace) { completion(.answered($0)) }
+            }
+        }
+    }
+
+    private func requireEmpty(
+        _ table: TableState, _ trace: RequestTrace, orElse fail: @escaping (EmptyTableAnswer) -> Void,
+        then go: @escaping () -> Void
+    ) {
+        count(table, trace: trace) { answer in
+            switch answer {
+            case .count(let count) where count.live > 0: fail(.notEmpty)
+            case .count(let count) where count.isExact: go()
+            case .count, .unavailable: fail(.mayHaveItems)
+            case .noTable: fail(.answered(.noTable))
+            }
+        }
+    }
+}

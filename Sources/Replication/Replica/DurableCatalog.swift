@@ -1,0 +1,140 @@
+/// This node's list of tables, kept in memory and on disk. The creation or deletion of a table becomes visible in
+/// memory only after it is durable on disk.
+package final class DurableCatalog {
+    package private(set) var catalog: Catalog
+    /// The names of all tables, deleted ones included, ordered by the time at which this node last stored a change of
+    /// the table, so that heartbeats can carry the latest changes first. A table that has changed more than once is
+    /// perhaps listed more than once.
+    package private(set) var changes: [TableName]
+    private let store: any ReplicaStore
+    private let observer: any ClusterObserver
+    private var isForgetting = false
+    /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
+    /// measures the age of table deletions ticks at fixed intervals of uptime. If a crash or a new disk has set the
+    /// uptime back to before the last tick, the next tick is timed from this value instead.
+    private let uptimeAtStart: UInt64
+    /// The tables that briefly refuse writes, so that they stay empty while a client's delete-if-empty request runs.
+    /// Each table id maps to the time at which writes are accepted again, in milliseconds of the store's uptime.
+    private var seals: [TableID: UInt64] = [:]
+
+    init(_ catalog: Catalog, store: any ReplicaStore, observer: any ClusterObserver) {
+        self.catalog = catalog
+        changes = catalog.allStates.map(\.name)
+        self.store = store
+        self.observer = observer
+        uptimeAtStart = store.uptimeMilliseconds
+    }
+
+    /// Durably stores the creation or deletion of a table in this node's table catalog, unless the catalog already has
+    /// this change or a later one for the same table name.
+    package func adopt(_ state: TableState, completion: @escaping (PeerAnswer) -> Void) {
+        switch catalog.mergeResult(of: state) {
+        case .known: return completion(.stored)
+        case .collides(let other):
+            return completion(.refused("table \(state.name) has the same internal id as \(other)"))
+        case .newer: break
+        }
+        store.submit(state) { [self] result in
+            let answer = PeerAnswer(result)
+            if answer == .stored { merge(state) }
+            completion(answer)
+        }
+    }
+
+    /// Applies the creation or deletion of a table to the table catalog in memory. Writes nothing to the disk, so
+    /// `state` must already be stored there.
+    package func merge(_ state: TableState) {
+        guard catalog.merge(state) else { return }
+        changes.append(state.name)
+        // `changes` lists the names of changed tables, so that heartbeats can report the latest changes. A name is
+        // appended at every change, so duplicates pile up. Removing them takes a pass over the whole list, so it is
+        // done only when the list has about twice as many names as the catalog.
+        if changes.count > 2 * catalog.nameCount + 64 { removeRepeatedChanges() }
+        observer.tableChanged(state)
+    }
+
+    private func removeRepeatedChanges() {
+        var seen: Set<TableName> = []
+        changes = changes.reversed().filter { seen.insert($0).inserted && catalog.state(of: $0) != nil }.reversed()
+    }
+}
+
+// Forgetting deleted tables.
+extension DurableCatalog {
+    /// Advances the table catalog's coarse clock by one period (about 70 minutes) if that much uptime has passed. This
+    /// clock measures how long ago tables were deleted. Only the first member of the cluster advances it; the other
+    /// members receive it with the catalog.
+    package func advance(nowMilliseconds: UInt64) {
+        let next = catalog.nextPeriod(
+            nowMilliseconds: nowMilliseconds, uptime: store.uptimeMilliseconds, uptimeAtStart: uptimeAtStart)
+        if let next { adopt(next) { _ in } }
+    }
+
+    /// Removes tables that were deleted long ago from the table catalog, on the disk and in memory. Every member must
+    /// already know of these deletions.
+    package func forgetOldDeletions() {
+        guard catalog.oldDeletionCount > 0, !isForgetting else { return }
+        isForgetting = true
+        let deletions = catalog.oldDeletions
+        store.submit(forgetting: deletions) { [self] result in
+            isForgetting = false
+            guard result == .committed else { return }
+            catalog.forget(deletions)
+            removeRepeatedChanges()
+        }
+    }
+}
+
+// Blocks writes to a table during a delete-if-empty request, so that no write arrives between the check that the table
+// is empty and its deletion.
+extension DurableCatalog {
+    /// Refuses writes of a table for as long as its deletion may take. If the table still exists then, its deletion has
+    /// failed, and it accepts writes again.
+    func seal(_ table: TableID) {
+        let now = store.uptimeMilliseconds
+        seals = seals.filter { $0.value > now }
+        seals[table] = now + CoordinatorLimits.sealMilliseconds
+    }
+
+    func unseal(_ table: TableID) { seals[table] = nil }
+
+    func isSealed(_ table: TableID) -> Bool {
+        guard !seals.isEmpty, let end = seals[table], !PlantedFault.sealIgnored.isPlanted else { return false }
+        return store.uptimeMilliseconds < end
+    }
+}
+
+extension PeerAnswer {
+    /// The refusal of a write to an empty table that a delete-if-empty request is deleting. The client can try again.
+    static let sealed = refused("the table was empty and is being deleted; try again")
+
+    package init(_ result: WriteResult) {
+        switch result {
+        case .committed: self = .stored
+        case .superseded(let version): self = .superseded(by: version)
+        case .expired: self = .expired
+        case .overtaken(let version): self = .overtaken(by: version)
+        case .fenced(let version): self = .fenced(by: version)
+        case .tableDeleted: self = .tableDeleted
+        case .refused(.queueFull): self = .overloaded
+        case .refused(.diskFull):
+            self = .refused("the disk is nearly full; delete items, drop tables or remove other files")
+        case .refused(.inputOutput(let message)): self = .refused("the disk failed: \(message)")
+        case .refused(.damaged): self = .refused("what it stores of this key is damaged; its log names the file")
+        case .refused(.hintBudget): self = .refused("the hint budget is used up")
+        case .refused(.closing): self = .refused("the node is shutting down")
+        case .failed(let message): self = .failed("the disk failed: \(message)")
+        }
+    }
+
+    package init(_ error: StoreError) {
+        switch error {
+        case .overloaded: self = .overloaded
+        case .tableDeleted: self = .tableDeleted
+        // The client learns only that the data is damaged. The text log of the replica names the damaged file, for
+        // operators.
+        case .damaged: self = .failed("what it stores of this is damaged; its log names the file")
+        case .inputOutput, .closed: self = .failed(error.description)
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// Client operations on a whole table. Scans and counts have eventual consistency.
+
+extension Coordinator {
+    package enum PageAnswer: Equatable, Sendable {
+        /// One page of a scan: live items in scan order, the newest version of each. `next` is the key after which the
+        /// next page begins; nil at the end of the range. An empty page can have a `next`.
+        case page(Page)
+        case noTable
+        case unavailable(Unavailable)
+    }
+
+    package enum CountAnswer: Equatable, Sendable {
+        case count(TableCount)
+        case noTable
+        case unavailable(Unavailable)
+    }
+
+    /// The number of live items of one table.
+    package struct LiveCounts: Equatable, Sendable {
+        /// The number of live items in the whole cluster, each counted once; nil if no replica of some partition
+        /// answered.
+        package let total: Int?
+        /// The number of the table's items on each member, without tombstones, in the order of the cluster's member
+        /// list; nil for a member that does not answer or has deleted the table.
+        package let members: [Int?]
+
+        package init(total: Int?, members: [Int?]) {
+            self.total = total
+            self.members = members
+        }
+    }
+
+    /// Reads one page of a table with at most `request.limit` entries and about `request.maximumBytes` bytes. Together,
+    /// the members send up to about N times as many bytes, because each item is on N replicas.
+    package func page(_ request: PageRequest, trace: RequestTrace, completion: @escaping (PageAnswer) -> Void) {
+        services.scheduler.start(ScanOperation(request, context(trace), completion: completion))
+    }
+
+    package func count(_ table: TableState, trace: RequestTrace, completion: @escaping (CountAnswer) -> Void) {
+        let services = services
+        sum(table, trace: trace) { answer in
+            guard case .sums(let sums, let uncovered) = answer else { return completion(.noTable) }
+            if let uncovered { return completion(.unavailable(services.readUnavailable(uncovered))) }
+            // At least one replica of every partition has reported its item count. So computing the table's total can
+            // fail only if the cluster's members have changed since then.
+            guard let count = TableCount(sums, in: services.roster) else {
+                let reason = Unavailable.Reason.tooFewReplicas(last: "the members of the cluster have just changed")
+                return completion(.unavailable(services.readUnavailable(reason)))
+            }
+            completion(.count(count))
+        }
+    }
+
+    package func liveCounts(_ table: TableState, trace: RequestTrace, completion: @escaping (LiveCounts) -> Void) {
+        let roster = services.roster
+        sum(table, trace: trace) { answer in
+            guard case .sums(let sums, _) = answer else {
+                let members = roster.record.members.count
+                return completion(LiveCounts(total: nil, members: Array(repeating: nil, count: members)))
+            }
+            completion(LiveCounts(total: TableCount(sums, in: roster)?.live, members: sums.map { $0.map(Self.live) }))
+        }
+    }
+
+    private func sum(
+        _ table: TableState, trace: RequestTrace, completion: @escaping (SumsOperation.Answer) -> Void
+    ) {
+        services.scheduler.start(SumsOperation(table, context(trace), completion: completion))
+    }
+
+    private static func live(_ sums: [PartitionSums]) -> Int {
+        Int(clamping: sums.reduce(UInt64(0)) { $0.addingSaturated($1.live) })
+    }
+}
+
+extension OperationServices {
+    func readUnavailable(_ reason: Unavailable.Reason) -> Unavailable {
+        observer.noted(.quorumFailed(.eventual, isWrite: false))
+        return Unavailable(reason: reason, acks: 0, required: 1, outcome: .notApplied)
+    }
+}

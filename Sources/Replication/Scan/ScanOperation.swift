@@ -1,0 +1,85 @@
+/// Reads one page of a table: fetches a page from every member that may answer reads, and merges them.
+final class ScanOperation: Operation {
+    private let request: PageRequest
+    private let context: OperationContext
+    private var round: MemberRound<Page>?
+    private var completion: ((Coordinator.PageAnswer) -> Void)?
+
+    init(
+        _ request: PageRequest, _ context: OperationContext,
+        completion: @escaping (Coordinator.PageAnswer) -> Void
+    ) {
+        self.request = request
+        self.context = context
+        self.completion = completion
+    }
+
+    var isFinished: Bool { completion == nil }
+
+    func start() {
+        let share = request.share(of: context.roster.record)
+        let round = MemberRound(
+            .page(share), context, isAllOrNothing: true,
+            value: { answer in
+                guard case .page(let page) = answer, page.isProper(for: share) else { return nil }
+                return page
+            }, completion: { [self] in finish($0, $1) })
+        self.round = round
+        round.start()
+    }
+
+    func expire(afterMilliseconds timeout: UInt64) { round?.expire(afterMilliseconds: timeout) }
+
+    func membersChanged() {
+        round?.cancel()
+        start()
+    }
+
+    private func finish(_ result: MemberRound<Page>.Outcome, _ pages: [Page?]) {
+        round = nil
+        switch result {
+        case .covered:
+            let valid = pages.enumerated().compactMap { index, page in
+                page.map { context.roster.valid($0, of: MemberIndex(index)) }
+            }
+            answer(.page(PageMerge.merge(valid, for: request)))
+        case .tableDeleted: answer(.noTable)
+        case .uncovered(let reason): answer(.unavailable(context.services.readUnavailable(reason)))
+        }
+    }
+
+    private func answer(_ answer: Coordinator.PageAnswer) {
+        guard let completion = completion.take() else { preconditionFailure("a scan was answered twice") }
+        context.scheduler.complete { completion(answer) }
+    }
+}
+
+extension Roster {
+    /// Filters the scan results of one member: drops the rows of partitions that the member no longer holds, or is
+    /// still copying. Such rows exist only after a membership change. [Otherwise: a former replica still has an item.
+    /// The current replicas delete the item and purge its tombstone, and a scan lists the item again.]
+    package func valid(_ page: Page, of member: MemberIndex) -> Page {
+        guard record.previousHash != 0, !PlantedFault.pageUnfiltered.isPlanted else { return page }
+        let entries = page.entries.filter { entry in
+            let place = KeyPlace(key: entry.key, partitions: record.partitions)
+            return preferenceList(partition: place.partition).contains(member)
+        }
+        return Page(entries: entries, next: page.next)
+    }
+}
+
+extension PageRequest {
+    /// The request for a scan page as it is sent to each member. With 10 members and N = 3, a member holds about 3/10
+    /// of all keys. So it is asked for that share of the page, plus a quarter because keys are not spread evenly. If
+    /// that is not enough, the merged page is shorter than the limit.
+    fileprivate func share(of record: ClusterRecord) -> PageRequest {
+        var share = self
+        share.limit = Self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
+        share.maximumBytes = Self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
+        return share
+    }
+
+    private static func share(_ whole: Int, of record: ClusterRecord, atLeast least: Int) -> Int {
+        min(whole, whole * record.quorums.replicas * 5 / (record.current.members.count * 4) + least)
+    }
+}

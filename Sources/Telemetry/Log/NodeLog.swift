@@ -1,0 +1,85 @@
+/// The node's log: writes events and access lines to one descriptor. Only the event loop may use it.
+package final class NodeLog {
+    /// How long, in milliseconds, a node that stops waits for its last log lines to be written if the reader of the log
+    /// is stuck.
+    private static let closeMilliseconds = 1000
+
+    private let writer: LogWriter
+    private var encoder: LogEncoder
+    /// Events below this level are not logged. The level can be changed while the node runs.
+    package var level: LogLevel
+    private let logsRequests: Bool
+    /// Exports a log line to a collector. The argument is a function that appends the encoded log record to a buffer.
+    /// Nil if the log is not exported.
+    var exportRecord: (((inout [UInt8]) -> Void) -> Void)?
+
+    package init(
+        nodeID: NodeID, format: LogFormat, level: LogLevel, access: AccessLog, descriptor: Int32, file: LogFile?
+    ) throws(StartError) {
+        guard let writer = LogWriter(descriptor: descriptor, file: file) else {
+            throw StartError("cannot start the log's thread; raise the system's limit on threads")
+        }
+        self.writer = writer
+        encoder = LogEncoder(format: format, nodeID: nodeID.description)
+        self.level = level
+        logsRequests = access != .off && access != .errors
+    }
+
+    package var droppedLines: UInt64 { writer.droppedLines }
+
+    /// Writes a log line about an event and flushes it at once, so that the line is in the log even if the event ends
+    /// the process.
+    package func write(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
+        event(level, message, fields)
+        flush()
+    }
+
+    package func info(_ message: String, _ fields: [LogField] = []) { write(.info, message, fields) }
+
+    package func warn(_ message: String, _ fields: [LogField] = []) { write(.warn, message, fields) }
+
+    /// Writes the log line of a slow request. It is not flushed at once, because an overloaded node writes such a line
+    /// for every request.
+    package func slowRequest(_ fields: [LogField]) { event(.warn, "slow request", fields) }
+
+    /// Logs an operation that this node did as a replica for a client request whose trace is recorded, so that the
+    /// request can be found in the log of every node that took part.
+    func replicated(_ operation: ReceivedOperation) {
+        guard logsRequests else { return }
+        event(.info, "replicated", [
+            LogField("operation", .text(operation.kind.rawValue)),
+            LogField("table", .text(operation.table.name.description)),
+            LogField("source_node", .text(operation.sender.description)),
+            LogField("result", .text(operation.succeeded ? "success" : "failure")),
+            LogField("duration_ms", .duration(nanoseconds: operation.nanoseconds)),
+        ] + operation.trace.logFields)
+    }
+
+    package func access(_ record: AccessRecord) {
+        writer.beginLine()
+        encoder.append(record, to: &writer.gathered)
+        writer.endLine()
+        exportRecord?({ OTLPLogs.append(record, to: &$0) })
+    }
+
+    /// Writes a batch of exported spans to the log as one line. `line` is already encoded and ends with a line feed.
+    package func spans(_ line: [UInt8]) {
+        writer.beginLine()
+        writer.gathered += line
+        writer.endLine()
+    }
+
+    package func flush() { writer.flush() }
+
+    package func close() { writer.close(withinMilliseconds: Self.closeMilliseconds) }
+
+    private func event(_ level: LogLevel, _ message: String, _ fields: [LogField]) {
+        guard level >= self.level else { return }
+        let now = EventLoop.wallMilliseconds() * 1_000_000
+        let record = EventRecord(wallNanoseconds: now, level: level, message: message, fields: fields)
+        writer.beginLine()
+        encoder.append(record, to: &writer.gathered)
+        writer.endLine()
+        exportRecord?({ OTLPLogs.append(record, to: &$0) })
+    }
+}

@@ -1,0 +1,32 @@
+extension FenceEvent.Refused: LabelValue {}
+extension FenceEvent.Occasion: LabelValue {}
+extension FenceEvent.Conclusion: LabelValue {}
+
+/// The metrics that show how much conditional writes of the same item disturb each other.
+package struct FenceMetrics {
+    private let registry: MetricRegistry
+    private let rounds: Histogram
+    private let refusals: LabelTable<FenceEvent.Refused, Counter>
+    private let settled: LabelTable<FenceEvent.Occasion, Counter>
+    private let concluded: LabelTable<FenceEvent.Conclusion, Counter>
+    private let plainWrites: Counter
+
+    init(registry: MetricRegistry) {
+        self.registry = registry
+        rounds = registry.histogram(.conditionalRounds)
+        refusals = LabelTable { registry.counter(.fenceRefusals, $0.rawValue) }
+        settled = LabelTable { registry.counter(.settled, $0.rawValue) }
+        concluded = LabelTable { registry.counter(.concluded, $0.rawValue) }
+        plainWrites = registry.counter(.writesThroughFence)
+    }
+
+    package func count(_ event: FenceEvent) {
+        switch event {
+        case .ended(let count): registry.record(UInt64(count), in: rounds)
+        case .refused(let kind): registry.increment(refusals[kind])
+        case .settled(let occasion): registry.increment(settled[occasion])
+        case .concluded(let result): registry.increment(concluded[result])
+        case .plainWrite: registry.increment(plainWrites)
+        }
+    }
+}
