@@ -119,7 +119,7 @@ let package = Package(
         .target(name: "HTTPClient", dependencies: ["Base", "Reactor", "CCurl"], swiftSettings: edgeSettings),
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
-        // What a node serves
+        // A node and its APIs
         .target(name: "Items", dependencies: ["Document", "Replication"], swiftSettings: pureSettings),
         .target(
             name: "Telemetry",

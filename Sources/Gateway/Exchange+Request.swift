@@ -14,8 +14,9 @@ extension Exchange: Caller {
     ) throws(Failure) {
         let body = takeBody()
         guard body.count > loopBytes, let workers = context.workers else { return try proceed(try parse(body)) }
+        let work = { @Sendable in Result { () throws(Failure) in try parse(body) } }
         do {
-            try workers.offload({ Result { () throws(Failure) in try parse(body) } }) { [self] result in
+            try workers.offload(work) { [self] result in
                 guard isOpen else { return }
                 do throws(Failure) { try proceed(try result.get()) } catch { fail(error) }
             }

@@ -1,4 +1,4 @@
-/// What access control, spans and the access log know of the route of a request, whichever API it belongs to.
+/// The route of a request as access control, spans and the access log see it, whichever API it belongs to.
 package struct RouteDescription {
     /// The tables that a route uses, for a token that is limited to some of them.
     package enum Tables {

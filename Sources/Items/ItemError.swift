@@ -13,5 +13,6 @@ package indirect enum ItemError: Error, Sendable {
     case resultsTooLarge(maximumBytes: Int)
     case tooManyScans, tooManyTableLists
     case tableNotCreated(TableName, Catalog.CreateError)
-    case tableNotEmpty(TableName), tableMayHaveItems(TableName)
+    case tableNotEmpty(TableName)
+    case tableMayHaveItems(TableName)
 }

@@ -1,7 +1,7 @@
 extension ItemService {
     /// `item` is nil if the request repeats a write that has taken effect, and a later write has replaced the item.
     package typealias Edited = (version: Version, item: EditedItem?)
-    /// What tells the retry of a request, also at another node, and how long the request has waited in its socket.
+    /// The idempotency key of a request, and how long the request has waited in its socket.
     package typealias Repetition = (key: ArraySlice<UInt8>, millisecondsUnread: UInt64?)
 
     /// Carries out a conditional write. `body` tells a retry from another request with the same idempotency key.

@@ -33,7 +33,7 @@ extension ItemService {
         for caller: any Caller, completion: @escaping Completion<[TableID: Coordinator.LiveCounts]>
     ) {
         do {
-            try tableCounter.read(isWanted: { caller.isOpen }) { completion(.success($0)) }
+            try tableCounter.read(isWanted: { caller.isOpen }, completion: { completion(.success($0)) })
         } catch {
             completion(.failure(error))
         }

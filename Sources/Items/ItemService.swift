@@ -14,11 +14,11 @@ package final class ItemService {
     package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64) {
         (self.host, self.maximumItemBytes, self.timeoutMilliseconds) = (host, maximumItemBytes, timeoutMilliseconds)
         tableCounter = TableCounter(
-            timeoutMilliseconds: timeoutMilliseconds, now: { host.monotonicNanoseconds }, tables: { host.tables }
-        ) { table, completion in
-            // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
-            host.coordinator.liveCounts(table, trace: .none) { counts in host.enqueue { completion(counts) } }
-        }
+            timeoutMilliseconds: timeoutMilliseconds, now: { host.monotonicNanoseconds }, tables: { host.tables },
+            count: { table, completion in
+                // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
+                host.coordinator.liveCounts(table, trace: .none) { counts in host.enqueue { completion(counts) } }
+            })
     }
 
     /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.

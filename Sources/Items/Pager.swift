@@ -1,5 +1,5 @@
-/// Reads a range of keys page by page, for scans, exports, counts and deletions. It waits for its turn before each page,
-/// and keeps to the operation timeout. Its owner must close it, unless a page has failed.
+/// Reads a range of keys page by page, for scans, exports, counts and deletions. It waits for its turn before each
+/// page, and keeps to the operation timeout. Its owner must close it, unless a page has failed.
 package final class Pager {
     /// The time that counts towards the operation timeout.
     package enum Timed { case everything, reading, eachPage }
@@ -29,7 +29,9 @@ package final class Pager {
     var hasBegun: Bool { deliveredAt != nil }
     private var now: UInt64 { service.host.monotonicNanoseconds / 1_000_000 }
 
-    fileprivate init(_ service: ItemService, _ range: PageRequest, _ caller: any Caller, _ timed: Timed, _ transform: Transform?) {
+    fileprivate init(
+        _ service: ItemService, _ range: PageRequest, _ caller: any Caller, _ timed: Timed, _ transform: Transform?
+    ) {
         (self.service, self.caller, self.timed, self.transform) = (service, caller, timed, transform)
         (scan, alarm) = (ClientScan(range), service.host.makeAlarm())
         deadline = service.host.monotonicNanoseconds / 1_000_000 + service.timeoutMilliseconds
@@ -74,7 +76,8 @@ package final class Pager {
 
     private func prepare(_ answer: Coordinator.PageAnswer) {
         guard case .page(let page) = answer, let transform, alarm.isOpen else { return take(answer) }
-        let isAccepted = service.host.offload({ page.entries.compactMap(transform) }) { [self] in
+        let work = { @Sendable in page.entries.compactMap(transform) }
+        let isAccepted = service.host.offload(work) { [self] in
             examined += page.entries.count
             take(.page(Page(entries: $0, next: page.next)))
         }

@@ -1,6 +1,6 @@
 internal import Authentication
-internal import Model
 internal import HTTPClient
+internal import Model
 
 /// The nodes from which a backup reads. A node that fails once is left out from then on.
 final class BackupSources {

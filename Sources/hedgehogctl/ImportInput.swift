@@ -1,6 +1,6 @@
 internal import Base
-internal import Model
 internal import Importing
+internal import Model
 
 /// Yields the rows of a file that can be stored, and reports and counts all others.
 final class ImportInput {

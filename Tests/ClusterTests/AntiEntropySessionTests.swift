@@ -192,7 +192,7 @@ import Testing
         let answer = Answer<AntiEntropySession.Outcome>()
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .compare(isBusy: { false })
+            mode: .compare(pacer: Pacer { false })
         ) { answer.set($0) }
         session.start()
         group.settle()

@@ -24,7 +24,7 @@ import Testing
     /// Returns a removal whose first request to the store is under way.
     private func begin(isBusy: Bool) -> PartitionRelease {
         let release = PartitionRelease(
-            replica: node.replica, calls: node.calls, dependencies: node.dependencies, isBusy: { isBusy })
+            replica: node.replica, calls: node.calls, dependencies: node.dependencies, pacer: Pacer { isBusy })
         group.advance(allEndMilliseconds)
         release.tick()
         return release

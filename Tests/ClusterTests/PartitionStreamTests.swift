@@ -113,7 +113,7 @@ import Testing
         let (own, rate) = (group.nodes[0], 20 * ChangeLimits.copiedItemBytes)
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .copy(bytesPerSecond: rate, isBusy: { false })
+            mode: .copy(bytesPerSecond: rate, pacer: Pacer { false })
         ) { _ in }
         group.advance(1_000)
         session.start()
@@ -138,7 +138,7 @@ import Testing
         let own = group.nodes[0]
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .copy(bytesPerSecond: rate, isBusy: { isBusy })
+            mode: .copy(bytesPerSecond: rate, pacer: Pacer { isBusy })
         ) { _ in }
         group.advance(1_000)
         group.held = { if case .rowPage = $0.call.operation { true } else { false } }

@@ -120,7 +120,7 @@ import Testing
         for isReachable in [false, true] {
             group.loses = { !isReachable && $1 == "node-3" }
             let answer = Answer<RestoreReport>()
-            group.member(0).restore([row], table: group.table(), .replace, trace: .none) {
+            group.member(0).coordinator.restore([row], table: group.table(), .replace, trace: .none) {
                 answer.set($0)
             }
             group.member(0).endIteration()

@@ -46,7 +46,7 @@ final class ReplicaGroup {
             scheduler = OperationScheduler(dependencies)
             handoff = HintedHandoff(
                 calls: calls, pendingHints: pendingHints, dependencies: dependencies,
-                isBusy: { [unowned group] in group.busy.contains(index) })
+                pacer: Pacer { [unowned group] in group.busy.contains(index) })
             coordinator = Coordinator(
                 OperationServices(
                     roster: calls, calls: calls, scheduler: scheduler, handoff: handoff, dependencies: dependencies))

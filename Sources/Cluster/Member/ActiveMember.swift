@@ -14,7 +14,7 @@ final class ActiveMember {
     private let rowPageSupport: RowPageSupport
     private let rowRepair: RowRepair
     /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
-    private(set) var handover: Handover?
+    private(set) var handover: Handover? { didSet { listTasks() } }
     private let accepted: [UInt8]?
     private lazy var agreement: ChangeAgreement = ChangeAgreement(
         accepted: accepted, roster: roster, calls: router, membership: membership, dependencies: dependencies,
@@ -41,6 +41,8 @@ final class ActiveMember {
     private let policy: MemberPolicy
     private let scheduler: OperationScheduler
     private let activity: ClientActivity
+    private let pacer: Pacer
+    private(set) var tasks: [any BackgroundTask] = []
     private let links: PeerLinks
     private let router: PeerRouter
 
@@ -64,21 +66,21 @@ final class ActiveMember {
             policy: policy, tracer: dependencies.tracer)
         scheduler = OperationScheduler(dependencies)
         let activity = ClientActivity(scheduler: scheduler, clock: clock)
-        let isBusy = { activity.isBusy }
+        pacer = Pacer { activity.isBusy }
         links = PeerLinks(roster: roster, scheduler: scheduler, dependencies: dependencies)
         router = PeerRouter(
             roster: roster, replica: replica, links: links, scheduler: scheduler, tracer: dependencies.tracer)
         handoff = HintedHandoff(
-            calls: router, pendingHints: pendingHints, dependencies: dependencies, isBusy: isBusy)
+            calls: router, pendingHints: pendingHints, dependencies: dependencies, pacer: pacer)
         coordinator = Coordinator(
             OperationServices(
                 roster: roster, calls: router, scheduler: scheduler, handoff: handoff, dependencies: dependencies))
-        antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
+        antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
         timeouts = OperationTimeouts(roster, dependencies)
         rowPageSupport = RowPageSupport(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
-        release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, isBusy: isBusy)
+        release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         paceGossip = PaceGossip(calls: router, dependencies: dependencies)
         self.roster = roster
         self.activity = activity
@@ -101,30 +103,23 @@ extension ActiveMember {
         links.expireWaiting()
         scheduler.tick()
         coordinator.services.admission.tick()
-        guard !hasLeft else { return replica.fences.holdOff.tick() }
-        handoff.tick()
-        timeouts.tick()
-        coordinator.services.fenceSupport.tick()
-        rowPageSupport.tick()
         replica.fences.holdOff.tick()
+        guard !hasLeft else { return }
         coordinator.settleDue(replica.fences)
-        rowRepair.tick()
-        handover?.tick()
-        agreement.tick()
-        progressPoll?.tick()
-        release.tick()
-        if catchUp != nil { paceGossip.tick() }
-        if !release.isWorking { catchUp?.tick(at: paceGossip.pace) }
+        for task in tasks where policy.recovery == nil || task.runsDuringRecovery { task.tick() }
         if let problem = changeProblem, problem != notedProblem {
             notedProblem = problem
             dependencies.observer.noted(.changeWaits(problem))
         }
-        if let recovery = policy.recovery {
-            recovery.tick()
-        } else {
-            antiEntropy.tick()
-            purger.tick()
-        }
+        policy.recovery?.tick()
+    }
+
+    private func listTasks() {
+        let all: [(any BackgroundTask)?] = [
+            handoff, timeouts, coordinator.services.fenceSupport, rowPageSupport, rowRepair, handover, agreement,
+            progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger,
+        ]
+        tasks = all.compactMap(\.self)
     }
 
     func endIteration() {
@@ -155,10 +150,8 @@ extension ActiveMember: ChangeParticipant {
         if continuesChange { paceGossip.keepPace() }
         links.membersChanged()
         coordinator.services.admission.membersChanged()
-        antiEntropy.membersChanged()
         if handover != nil { beginHandover() }
-        release.membersChanged()
-        agreement.membersChanged()
+        for task in tasks { task.membersChanged() }
         if let recovery = policy.recovery, recovery.phase != .complete {
             recover(afterRollback: recovery.isAfterRollback)
         }
@@ -168,6 +161,7 @@ extension ActiveMember: ChangeParticipant {
 
     /// If `continuesChange`, the progress that operators see goes on from that under the previous record.
     private func useRecord(continuesChange: Bool = false) {
+        defer { listTasks() }
         policy.recordUsedSince = dependencies.time.milliseconds
         if replica.recentWrites == nil, record.memberIndexes.count > 1 {
             replica.recentWrites = RecentWrites(
@@ -180,7 +174,8 @@ extension ActiveMember: ChangeParticipant {
         guard record.next != nil else { return }
         catchUp = CatchUp(
             replica: replica, calls: router, dependencies: dependencies, after: progress,
-            isBusy: { [activity] in activity.isBusy }, allHaveRecord: { [gossip] in gossip.allHaveRecord })
+            pacer: pacer, pace: { [release, paceGossip] in release.isWorking ? nil : paceGossip.pace },
+            allHaveRecord: { [gossip] in gossip.allHaveRecord })
         progressPoll = poll ?? CopyProgressPoll(calls: router, dependencies: dependencies)
     }
 
@@ -197,10 +192,6 @@ extension ActiveMember: ChangeParticipant {
     /// Whether this node has copied all partitions that the running membership change assigns to it. The change cannot
     /// finish before that.
     var isReadyForChange: Bool { catchUp?.problem == nil }
-
-    /// Whether this node has paused the copying of partitions, because it may copy only a limited number of bytes per
-    /// second.
-    var isCopyingPaused: Bool { catchUp?.isPaused ?? false }
 
     /// The number of rows that this node still has to remove, because it no longer holds their partitions.
     var unreleasedRows: UInt64 { release.remainingRows }

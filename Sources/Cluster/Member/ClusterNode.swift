@@ -309,7 +309,7 @@ extension ClusterNode {
     package var wantsFastTicks: Bool {
         guard let active else { return false }
         if hasLeft { return operationsRunning > 0 }
-        return operationsRunning > 0 || active.handoff.isPaused || active.antiEntropy.isPaused || active.isCopyingPaused
+        return operationsRunning > 0 || active.tasks.contains { $0.isPaused }
             || active.replica.fences.holdOff.hasWaiting || bootstrap.nextRankings != nil
     }
 

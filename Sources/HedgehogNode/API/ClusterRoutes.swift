@@ -1,7 +1,7 @@
 internal import Storage
 
-/// The routes about the cluster, answered from this node's own view of it. A single node is a cluster of one and answers
-/// them in the same form.
+/// The routes about the cluster, answered from this node's own view of it. A single node is a cluster of one and
+/// answers them in the same form.
 struct ClusterRoutes {
     let configuration: NodeConfiguration
     let address: SocketAddress

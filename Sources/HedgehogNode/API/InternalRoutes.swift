@@ -59,7 +59,8 @@ struct InternalRoutes {
         }
         let (recovery, damagedRows) = (member.recovery, store.damagedRows.count)
         guard member.acceptDataLoss() else { throw .notRecovering(own) }
-        let cost = recovery?.cost(to: own)
+        let cost =
+            recovery?.cost(to: own)
             ?? "\(own) restores \(damagedRows) damaged rows with what the other replicas hold, even if that is nothing"
         recorder.lossAccepted(cost)
         exchange.answer { $0.member("message", cost) }

@@ -1,6 +1,7 @@
 /// Schedules anti-entropy: one session with another replica at a time. Peers take turns, one per interval; a peer that
 /// has recovered goes first; a peer that was found to differ is synced with again after a second.
-package final class AntiEntropy {
+package final class AntiEntropy: BackgroundTask {
+    package let runsDuringRecovery: Bool = false
     /// How far a peer differed in the last successful anti-entropy session with it, for metrics: the number of rows
     /// that differed, and the age of the oldest of them in milliseconds.
     package struct Divergence: Equatable {
@@ -13,7 +14,7 @@ package final class AntiEntropy {
     private let dependencies: MemberDependencies
     private let clock: any TimeSource
     private let observer: any ClusterObserver
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
     package private(set) var divergence: [MemberIndex: Divergence] = [:]
     private var running: AntiEntropySession?
     private var nextAt: UInt64
@@ -23,14 +24,14 @@ package final class AntiEntropy {
     private var due: [MemberIndex: UInt64] = [:]
 
     package init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, isBusy: @escaping () -> Bool
+        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, pacer: Pacer
     ) {
         self.replica = replica
         self.calls = calls
         self.dependencies = dependencies
         clock = dependencies.clock
         observer = dependencies.observer
-        self.isBusy = isBusy
+        self.pacer = pacer
         nextAt = clock.monotonicMilliseconds + dependencies.settings.antiEntropyIntervalMilliseconds
     }
 
@@ -81,7 +82,7 @@ package final class AntiEntropy {
 
     private func begin(with peer: MemberIndex) {
         let session = AntiEntropySession(
-            with: peer, replica: replica, calls: calls, dependencies: dependencies, mode: .compare(isBusy: isBusy)
+            with: peer, replica: replica, calls: calls, dependencies: dependencies, mode: .compare(pacer: pacer)
         ) { [self] in ended($0, with: peer) }
         session.onRepaired = { [observer] in
             observer.noted(.repaired(with: peer, pulled: $0.pulled, pushed: $0.pushed, dropped: $0.dropped))

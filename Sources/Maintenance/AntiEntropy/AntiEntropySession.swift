@@ -38,12 +38,12 @@ final class AntiEntropySession {
     enum Mode {
         /// An anti-entropy session of a node that is up to date: repairs the rows that differ, and slows down while
         /// clients are served.
-        case compare(isBusy: () -> Bool)
+        case compare(pacer: Pacer)
         /// An anti-entropy session of a recovering node: restores its lost disk as fast as possible.
         case restore
         /// The anti-entropy session copies partitions that a membership change assigns to this node. It reads at most
         /// `bytesPerSecond` from the peer, and slows down while clients are served; 0 means as fast as possible.
-        case copy(bytesPerSecond: Int, isBusy: () -> Bool)
+        case copy(bytesPerSecond: Int, pacer: Pacer)
     }
 
     let peer: MemberIndex
@@ -56,7 +56,7 @@ final class AntiEntropySession {
     let time: ClusterTime
     let tracer: any ClusterTracer
     private let timeoutMilliseconds: UInt64
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
     private var pausedUntil: UInt64 = 0
     private var rowsSincePause = 0
     /// The most bytes per second that this anti-entropy session copies from the peer; 0 if there is no limit.
@@ -112,9 +112,9 @@ final class AntiEntropySession {
         tracer = dependencies.tracer
         timeoutMilliseconds = dependencies.settings.replicaTimeoutMilliseconds
         switch mode {
-        case .compare(let isBusy): (takesAll, self.isBusy, copiedBytesPerSecond) = (false, isBusy, 0)
-        case .restore: (takesAll, isBusy, copiedBytesPerSecond) = (true, { false }, 0)
-        case .copy(let rate, let isBusy): (takesAll, self.isBusy, copiedBytesPerSecond) = (true, isBusy, rate)
+        case .compare(let pacer): (takesAll, self.pacer, copiedBytesPerSecond) = (false, pacer, 0)
+        case .restore: (takesAll, pacer, copiedBytesPerSecond) = (true, Pacer { false }, 0)
+        case .copy(let rate, let pacer): (takesAll, self.pacer, copiedBytesPerSecond) = (true, pacer, rate)
         }
         currentReplicas = switch mode {
         case .compare: [peer, calls.roster.selfIndex].compactMap(\.self)
@@ -199,7 +199,7 @@ final class AntiEntropySession {
 
     private var leavesAllowed: Int {
         if takesAll, copiedBytesPerSecond == 0 { return AntiEntropyLimits.leavesInFlightRestoring }
-        return isBusy() ? AntiEntropyLimits.leavesInFlightBusy : AntiEntropyLimits.leavesInFlight
+        return pacer.isBusy() ? AntiEntropyLimits.leavesInFlightBusy : AntiEntropyLimits.leavesInFlight
     }
 
     /// Continues anti-entropy: compares the rows of the Merkle tree leaves that differ from the peer's, a limited
@@ -223,7 +223,7 @@ final class AntiEntropySession {
             guard case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == chunk else {
                 return finish(answer.failureText)
             }
-            if !takesAll, isBusy(), sampleAgainLater(theirs) { return }
+            if !takesAll, pacer.isBusy(), sampleAgainLater(theirs) { return }
             take(theirs[...])
         }
     }
@@ -350,12 +350,14 @@ final class AntiEntropySession {
     /// not slow the clients down. Rows are counted rather than Merkle tree leaves, because one leaf may hold a single
     /// row or thousands.
     private func pauseIfBusy(afterRows rows: Int) {
-        guard !takesAll, isBusy() else { return rowsSincePause = 0 }
+        guard !takesAll, pacer.isBusy() else { return rowsSincePause = 0 }
         rowsSincePause += rows
         guard rowsSincePause >= AntiEntropyLimits.busyRows else { return }
         let pauses = UInt64(rowsSincePause / AntiEntropyLimits.busyRows)
         rowsSincePause %= AntiEntropyLimits.busyRows
-        pausedUntil = max(pausedUntil, clock.monotonicMilliseconds) + pauses * AntiEntropyLimits.busyPauseMilliseconds
+        pausedUntil = pacer.pause(
+            .antiEntropy, milliseconds: pauses * AntiEntropyLimits.busyPauseMilliseconds,
+            from: max(pausedUntil, clock.monotonicMilliseconds))
     }
 
     /// Pauses the anti-entropy session if it has copied more bytes per second than it is allowed to.
@@ -396,12 +398,13 @@ extension AntiEntropySession {
 
     /// Whether a copy leaves most of the time to clients. It then fetches one page at a time, and pauses for a multiple
     /// of the time that the page took. So it is slowest where the members have the least time to spare.
-    private var yieldsToClients: Bool { copiedBytesPerSecond > 0 && isBusy() }
+    private var yieldsToClients: Bool { copiedBytesPerSecond > 0 && pacer.isBusy() }
 
     private func yieldToClients(afterPageSince began: UInt64) {
         guard yieldsToClients else { return }
         let now = clock.monotonicMilliseconds
-        pausedUntil = max(pausedUntil, now + ChangeLimits.busyPauseMilliseconds(afterWorkOf: now - began))
+        let alone = ChangeLimits.busyPauseMilliseconds(afterWorkOf: now - began)
+        pausedUntil = max(pausedUntil, pacer.pause(.copy, milliseconds: alone, from: now))
     }
 
     /// Requests the next pages. A stream that has begun goes first, so that a restart finds few partitions half copied.

@@ -10,7 +10,7 @@
 ///
 /// Under a learning record, the node only copies each of its new partitions from one replica. That proves nothing, but
 /// leaves little to copy under the joint record, which has a `CatchUp` of its own.
-package final class CatchUp {
+package final class CatchUp: BackgroundTask {
     private let replica: Replica
     private unowned let calls: any PeerCalls
     private let dependencies: MemberDependencies
@@ -21,7 +21,9 @@ package final class CatchUp {
     private let partitions: [PartitionID]
     private let epoch: UInt32
     private let isLearning: Bool
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
+    /// The pace that an operator has set; nil while rows are being removed, when nothing may be copied.
+    private let pace: () -> CopyPace?
     /// For each partition, the replicas from which this node has finished copying during the membership change, each
     /// with the timestamp up to which that replica had purged tombstones. This node must copy from every replica that
     /// held the partition before the change.
@@ -56,10 +58,11 @@ package final class CatchUp {
 
     package init(
         replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, after earlier: CopyProgress,
-        isBusy: @escaping () -> Bool, allHaveRecord: @escaping () -> Bool
+        pacer: Pacer, pace: @escaping () -> CopyPace?, allHaveRecord: @escaping () -> Bool
     ) {
         self.earlier = earlier
-        self.isBusy = isBusy
+        self.pacer = pacer
+        self.pace = pace
         self.replica = replica
         self.calls = calls
         self.dependencies = dependencies
@@ -113,7 +116,8 @@ package final class CatchUp {
         return progress
     }
 
-    package func tick(at pace: CopyPace) {
+    package func tick() {
+        guard let pace = pace() else { return }
         let now = clock.monotonicMilliseconds
         if let heldSince, !pace.isPaused, beganAt != nil { heldMilliseconds += now - heldSince }
         heldSince = pace.isPaused ? heldSince ?? now : nil
@@ -171,7 +175,7 @@ package final class CatchUp {
     private func compare(with peer: MemberIndex) {
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
-            mode: .copy(bytesPerSecond: bytesPerSecond, isBusy: isBusy)
+            mode: .copy(bytesPerSecond: bytesPerSecond, pacer: pacer)
         ) { [self] in ended($0, with: peer) }
         // A learner may have fences from an earlier joint record. They protect nothing now, and nobody settles them.
         session.passesFences = isLearning || fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted

@@ -15,7 +15,7 @@
 ///
 /// A member that has lost its disk has lost its promises. It takes part again when it has taken over those of the
 /// members from which it fetches the table catalogs, which is the first step of its recovery.
-package final class ChangeAgreement: ChangeAcceptor {
+package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
     private let roster: MemberRoster
     private unowned let calls: any PeerCalls
     private let membership: Membership
@@ -183,7 +183,9 @@ extension ChangeAgreement {
         // The only member of a cluster can always cancel the addition of a second one, which may be dead.
         if record.current.members.count == 1, next.current == record.current, next.next == nil { return .stored }
         guard membership.ownIsConfirmed else { return .refused("not sure yet that its disk was not rolled back") }
-        guard record.isAdvanced(by: next), !PlantedFault.changeEndsEarly.isPlanted, let why = participant.unreadiness else {
+        guard record.isAdvanced(by: next), !PlantedFault.changeEndsEarly.isPlanted,
+            let why = participant.unreadiness
+        else {
             return .stored
         }
         return .refused(why)
@@ -199,7 +201,8 @@ extension ChangeAgreement {
         guard acceptance.record.previousHash == roster.recordHash else {
             return completion(.refused("it works with another cluster record"))
         }
-        guard participant.isAcceptor || PlantedFault.replacedStoreAccepts.isPlanted else { return completion(.recovering) }
+        guard participant.isAcceptor || PlantedFault.replacedStoreAccepts.isPlanted
+        else { return completion(.recovering) }
         guard let next = acceptor.accepting(acceptance) else {
             if acceptance.ballot == acceptor.promised, let pending { return completion(.accepted(pending)) }
             return completion(.outbid(by: acceptor.promised))

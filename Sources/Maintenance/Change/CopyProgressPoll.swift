@@ -1,6 +1,6 @@
 /// During a membership change, asks the other members once per second how far they have copied the partitions that are
 /// newly assigned to them. This lets every member show operators the overall progress.
-package final class CopyProgressPoll {
+package final class CopyProgressPoll: BackgroundTask {
     private static let intervalMilliseconds: UInt64 = 1_000
 
     private unowned let calls: any PeerCalls

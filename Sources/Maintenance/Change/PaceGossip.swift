@@ -1,7 +1,7 @@
 /// Spreads the pace of the running membership change among the members. The pace is kept in memory only, because no
 /// guarantee depends on it. Once an operator has set it, every member sends it to all others each second, so that it
 /// also reaches a member that was cut off or has restarted.
-package final class PaceGossip {
+package final class PaceGossip: BackgroundTask {
     private static let intervalMilliseconds: UInt64 = 1_000
 
     private unowned let calls: any PeerCalls

@@ -4,15 +4,13 @@
 /// gives the partition back, and an old write is retried. The node acknowledges the write because it still has the row,
 /// and the pending removal then deletes that row.] The removal is repeated periodically, because a delayed write may
 /// store another such row. Nothing is removed during a membership change, which may give a partition back.
-package final class PartitionRelease {
+package final class PartitionRelease: BackgroundTask {
     private let replica: Replica
     private unowned let calls: any PeerCalls
     private let clock: any TimeSource
     private let observer: any ClusterObserver
     private let timeouts: OperationTimeouts
-    /// Whether this node is serving clients. If so, it slows down the removal of rows from partitions that have moved
-    /// to other members.
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
     /// The partition whose rows this node is deleting because it is no longer one of its replicas; nil if there is
     /// none.
     private var partition: PartitionID?
@@ -27,14 +25,14 @@ package final class PartitionRelease {
     package private(set) var isWorking = false
 
     package init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, isBusy: @escaping () -> Bool
+        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, pacer: Pacer
     ) {
         self.replica = replica
         self.calls = calls
         clock = dependencies.clock
         observer = dependencies.observer
         timeouts = OperationTimeouts(calls.roster, dependencies)
-        self.isBusy = isBusy
+        self.pacer = pacer
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
     }
 
@@ -89,7 +87,8 @@ package final class PartitionRelease {
     /// nearly the same speed, however little time they have to spare, and the clients' requests queue up.]
     private func yieldToClients() {
         let milliseconds = ChangeLimits.busyPauseMilliseconds(afterWorkOf: clock.monotonicMilliseconds - resumedAt)
-        pause(max(milliseconds, ChangeLimits.shortestReleasePauseMilliseconds))
+        let alone = max(milliseconds, ChangeLimits.shortestReleasePauseMilliseconds)
+        nextAt = max(nextAt, pacer.pause(.release, milliseconds: alone, from: clock.monotonicMilliseconds))
     }
 
     /// The next partition to delete from the local disk, or nil if there is none. This node is no longer a replica of
@@ -132,7 +131,7 @@ package final class PartitionRelease {
             rowsSincePause += max(rows.count, ChangeLimits.leastRowsPerRelease)
             if rowsSincePause >= ChangeLimits.rowsReleasedAtOnce {
                 rowsSincePause = 0
-                if isBusy() { return yieldToClients() }
+                if pacer.isBusy() { return yieldToClients() }
             }
             if self.partition != nil { advance() }
         }

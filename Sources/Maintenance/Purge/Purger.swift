@@ -1,6 +1,7 @@
 /// Schedules the purge of old tombstones, one partition at a time, for the partitions whose preference list begins with
 /// this node. A partition with tombstones is purged four times per gc-grace, the minimum lifetime of a tombstone.
-package final class Purger {
+package final class Purger: BackgroundTask {
+    package let runsDuringRecovery: Bool = false
     private let replica: Replica
     private unowned let calls: any PeerCalls
     private let clock: any TimeSource

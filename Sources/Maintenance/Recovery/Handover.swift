@@ -8,7 +8,7 @@
 /// The node takes writes during this check, which may last long. Then it refuses new writes, and checks once more the
 /// leaves that were written meanwhile. [Otherwise: B's disk fills up after the check. A alone stores an acknowledged
 /// eventual write, and gives it up with its store.]
-package final class Handover: WriteWatcher {
+package final class Handover: BackgroundTask, WriteWatcher {
     /// The Merkle tree leaves that one data directory of one peer is not yet known to hold.
     private final class Progress {
         let storeID: StoreID

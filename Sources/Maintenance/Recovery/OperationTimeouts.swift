@@ -5,7 +5,7 @@
 /// second, while B, with a timeout of a minute, still counts an acknowledgement of A's lost disk.]
 ///
 /// Heartbeats have no field for the timeout. A member publishes it in the table catalog if it is not the default.
-package final class OperationTimeouts {
+package final class OperationTimeouts: BackgroundTask {
     private let roster: any Roster
     private let published: PublishedNumber
     private let clock: any TimeSource

@@ -7,7 +7,7 @@
 ///   disk. All operations that may have counted an acknowledgement of the damaged row must have ended before.
 ///   [Otherwise: A and B acknowledge a write, and the row is damaged on A; A restores C's older version, and A and C
 ///   answer a read with it.]
-package final class RowRepair {
+package final class RowRepair: BackgroundTask {
     private struct Row {
         let noticedAt: UInt64
         var nextAt: UInt64

@@ -17,7 +17,7 @@ final class HintReplay {
     private let clock: any TimeSource
     private let tracer: any ClusterTracer
     let onlyExpired: Bool
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
     private let completion: (ClusterEvent.Replayed?) -> Void
     private let began: UInt64
     private var state = State.working
@@ -36,7 +36,7 @@ final class HintReplay {
     /// reached the last hint without delivering or expiring any.
     init(
         to target: MemberIndex, calls: any PeerCalls, dependencies: MemberDependencies, onlyExpired: Bool,
-        isBusy: @escaping () -> Bool, completion: @escaping (ClusterEvent.Replayed?) -> Void
+        pacer: Pacer, completion: @escaping (ClusterEvent.Replayed?) -> Void
     ) {
         self.target = target
         self.calls = calls
@@ -45,7 +45,7 @@ final class HintReplay {
         clock = dependencies.clock
         tracer = dependencies.tracer
         self.onlyExpired = onlyExpired
-        self.isBusy = isBusy
+        self.pacer = pacer
         self.completion = completion
         began = clock.monotonicMilliseconds
     }
@@ -64,7 +64,7 @@ final class HintReplay {
     private func readPage() {
         state = .working
         pageBegan = clock.monotonicMilliseconds
-        let limit = isBusy() ? HintLimits.hintsPerBusyPage : HintLimits.hintsPerPage
+        let limit = pacer.isBusy() ? HintLimits.hintsPerBusyPage : HintLimits.hintsPerPage
         store.hints(of: target, after: after, limit: limit, maximumBytes: HintLimits.bytesPerPage) { [self] result in
             guard case .success(let page) = result else { return finish(complete: false) }
             guard let last = page.last else { return finish(complete: true) }
@@ -153,9 +153,9 @@ final class HintReplay {
         guard allTaken, calls.roster.liveness(of: target).takesWrites || onlyExpired else {
             return finish(complete: false)
         }
-        guard isBusy() else { return readPage() }
-        let milliseconds = UInt64(pageBytes * 1000 / HintLimits.busyBytesPerSecond)
-        state = .waiting(until: pageBegan + max(HintLimits.busyPageMilliseconds, milliseconds))
+        guard pacer.isBusy() else { return readPage() }
+        let alone = max(HintLimits.busyPageMilliseconds, UInt64(pageBytes * 1000 / HintLimits.busyBytesPerSecond))
+        state = .waiting(until: pacer.pause(.hints(target), milliseconds: alone, from: pageBegan))
     }
 
     private func finish(complete: Bool) {

@@ -1,6 +1,6 @@
 /// Hinted handoff: stores a hint when a write misses one of its replicas, replays the hints when the replica answers
 /// again, and drops hints that are older than the hint window. (DeCandia et al., "Dynamo", 2007, section 4.6.)
-package final class HintedHandoff {
+package final class HintedHandoff: BackgroundTask {
     private unowned let calls: any PeerCalls
     private let pendingHints: PendingHints
     private let dependencies: MemberDependencies
@@ -8,15 +8,14 @@ package final class HintedHandoff {
     private let queue: HintQueue
     private let clock: any TimeSource
     private let observer: any ClusterObserver
-    /// Whether operations of clients are running. Hint replay slows down meanwhile, so that it does not delay them.
-    private let isBusy: () -> Bool
+    private let pacer: Pacer
     private var replays: [MemberIndex: HintReplay] = [:]
     private var nextReplayAt: UInt64 = 0
     private var nextSweepAt: UInt64
 
     package init(
         calls: any PeerCalls, pendingHints: PendingHints, dependencies: MemberDependencies,
-        isBusy: @escaping () -> Bool
+        pacer: Pacer
     ) {
         self.calls = calls
         self.pendingHints = pendingHints
@@ -25,7 +24,7 @@ package final class HintedHandoff {
         queue = HintQueue(store: dependencies.store)
         clock = dependencies.clock
         observer = dependencies.observer
-        self.isBusy = isBusy
+        self.pacer = pacer
         nextSweepAt = clock.monotonicMilliseconds
     }
 
@@ -88,7 +87,7 @@ package final class HintedHandoff {
     private func replay(_ target: MemberIndex, onlyExpired: Bool) {
         guard replays[target] == nil, target != calls.roster.selfIndex else { return }
         let replay = HintReplay(
-            to: target, calls: calls, dependencies: dependencies, onlyExpired: onlyExpired, isBusy: isBusy
+            to: target, calls: calls, dependencies: dependencies, onlyExpired: onlyExpired, pacer: pacer
         ) { [self] in
             replays[target] = nil
             if !onlyExpired { pendingHints.passEnded(target, $0) }

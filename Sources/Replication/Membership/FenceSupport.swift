@@ -4,7 +4,7 @@
 ///
 /// An announcement stays valid as long as the member keeps its disk. The member cannot be downgraded, because earlier
 /// program versions refuse to open its data directory.
-package final class FenceSupport {
+package final class FenceSupport: BackgroundTask {
     package enum Problem {
         /// A member is configured not to sync every write to its disk. Conditional writes require that sync, so they
         /// are impossible until the member is restarted with the sync option `always`.

@@ -1,6 +1,6 @@
 /// Tells which members answer requests for row pages. Earlier program versions refuse the whole message that contains
 /// such a request, so it is sent only to a member that has announced its support.
-package final class RowPageSupport {
+package final class RowPageSupport: BackgroundTask {
     private let roster: any Roster
     private let nodeID: NodeID
     private let clock: any TimeSource

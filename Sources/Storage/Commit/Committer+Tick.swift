@@ -101,8 +101,9 @@ extension Committer {
     /// write-ahead log into new table files. This makes data durable that a failed sync left only in the page cache.
     func reopenIfPossible(nowNanoseconds: UInt64) -> CommitOutcome.Reopened? {
         let unflushedBytes = engine.commitThreadDatabase?.unflushedBytes ?? 0
-        guard health.shouldReopen(
-            unflushedBytes: unflushedBytes, nowNanoseconds: nowNanoseconds, isInPlace: engine.isInPlace)
+        guard
+            health.shouldReopen(
+                unflushedBytes: unflushedBytes, nowNanoseconds: nowNanoseconds, isInPlace: engine.isInPlace)
         else { return nil }
         return reopen()
     }

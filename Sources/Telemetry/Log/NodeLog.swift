@@ -46,13 +46,15 @@ package final class NodeLog {
     /// request can be found in the log of every node that took part.
     func replicated(_ operation: ReceivedOperation) {
         guard logsRequests else { return }
-        event(.info, "replicated", [
-            LogField("operation", .text(operation.kind.rawValue)),
-            LogField("table", .text(operation.table.name.description)),
-            LogField("source_node", .text(operation.sender.description)),
-            LogField("result", .text(operation.succeeded ? "success" : "failure")),
-            LogField("duration_ms", .duration(nanoseconds: operation.nanoseconds)),
-        ] + operation.trace.logFields)
+        event(
+            .info, "replicated",
+            [
+                LogField("operation", .text(operation.kind.rawValue)),
+                LogField("table", .text(operation.table.name.description)),
+                LogField("source_node", .text(operation.sender.description)),
+                LogField("result", .text(operation.succeeded ? "success" : "failure")),
+                LogField("duration_ms", .duration(nanoseconds: operation.nanoseconds)),
+            ] + operation.trace.logFields)
     }
 
     package func access(_ record: AccessRecord) {

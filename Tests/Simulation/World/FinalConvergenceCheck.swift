@@ -1,5 +1,6 @@
 internal import Cluster
 internal import HistoryChecker
+internal import Items
 
 /// The last check of a simulation, made when all faults have ended and the replicas have converged. It reads, writes
 /// and again reads every key through random nodes, and scans and counts every table. Every request must succeed. The
@@ -142,12 +143,11 @@ extension FinalConvergenceCheck {
         var found: [String] = []
         var request = PageRequest(table: table)
         request.limit = 1 + world.random.below(3)
-        // An empty page of a scan may still be followed by another page.
-        for _ in 0..<(4 * scenario.keys + 4) {
-            guard let page = page(node, request) else { return }
-            found += page.entries.map { Self.text(($0.key, $0.item)) }
-            guard let next = page.next else { break }
-            request.after = next.bytes
+        for _ in 0...scenario.keys {
+            guard let (items, next) = scan(node, request) else { return }
+            found += items.map { Self.text(($0.key, $0.item)) }
+            guard let next else { break }
+            request.after = next
         }
         if found != expected {
             checker.fail("a scan of \(table.name) on \(node.id) returned \(found), expected \(expected)")
@@ -169,13 +169,22 @@ extension FinalConvergenceCheck {
         }
     }
 
-    private func page(_ node: SimulatedNode, _ request: PageRequest) -> Page? {
-        let answer: Coordinator.PageAnswer? = wait(node, "scan of \(request.table.name)") { _, member, done in
-            member.page(request, trace: .none, completion: done)
+    /// Reads up to `request.limit` items as a client does, and returns them with the cursor for the next request.
+    private func scan(_ node: SimulatedNode, _ request: PageRequest) -> (items: [Page.Entry], next: [UInt8]?)? {
+        guard let pager = node.process?.items?.pager(request, for: PatientCaller(), timing: .eachPage, transform: nil)
+        else {
+            checker.fail("\(node.id) refuses a scan after all faults ended")
+            return nil
         }
-        if case .page(let page) = answer { return page }
-        if let answer {
-            checker.fail("\(node.id) fails a scan of \(request.table.name) after all faults ended: \(answer)")
+        defer { pager.close() }
+        var items: [Page.Entry] = []
+        while let result = wait(node, "scan of \(request.table.name)", { _, _, done in pager.next(completion: done) }) {
+            guard case .success(let part) = result else {
+                checker.fail("\(node.id) fails a scan of \(request.table.name) after all faults ended: \(result)")
+                break
+            }
+            items += part.items
+            if part.progress != .unfinished { return (items, part.progress == .complete ? nil : pager.cursor) }
         }
         return nil
     }

@@ -30,6 +30,13 @@ final class SimulatedItemHost: ItemHost {
     func count(_ edit: ItemEdit.Action, _ answer: Coordinator.ChangeAnswer) {}
 }
 
+final class PatientCaller: Caller {
+    let isOpen = true
+    let trace = RequestTrace.none
+
+    func beginStep() -> RequestTrace { trace }
+}
+
 private final class SimulatedAlarm: Alarm {
     private let process: SimulatedProcess
     private var generation = 0
