@@ -14,6 +14,9 @@ let releaseSettings: [SwiftSetting] = [
     .unsafeFlags(["-enforce-exclusivity=unchecked", "-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 ]
 
+/// Lets other modules inline and specialize all functions of a module, whose values each request uses many times.
+let inlinedElsewhere: [SwiftSetting] = [.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release))]
+
 /// Bytes and values: no C beyond xxHash in Base, no Foundation, no clock, every pointer marked.
 let pureSettings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
@@ -100,7 +103,7 @@ let package = Package(
         // Values, protocols and libraries
         .target(name: "Base", dependencies: ["CXXHash"], swiftSettings: pureSettings),
         .target(name: "HTTP", dependencies: ["Base"], swiftSettings: pureSettings),
-        .target(name: "Model", dependencies: ["Base"], swiftSettings: pureSettings),
+        .target(name: "Model", dependencies: ["Base"], swiftSettings: pureSettings + inlinedElsewhere),
         .target(name: "Replication", dependencies: ["Base", "Model", collections], swiftSettings: pureSettings),
         .target(name: "Maintenance", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
         .target(name: "Cluster", dependencies: ["Base", "Maintenance"], swiftSettings: pureSettings),
@@ -183,7 +186,7 @@ let package = Package(
             name: "HedgehogctlTests", dependencies: ["Model", "hedgehogctl", argumentParser],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "HedgehogNodeTests", dependencies: ["Authentication", "HedgehogNode", "Storage", "CZlib"],
+            name: "HedgehogNodeTests", dependencies: ["HedgehogNode", "Simulation", "CZlib"],
             swiftSettings: compositionSettings),
         .testTarget(
             name: "HistoryCheckerTests", dependencies: ["HistoryChecker", "check-history"],

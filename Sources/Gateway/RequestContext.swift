@@ -139,13 +139,6 @@ extension Exchange {
         if isOpen { answer(status, JSONWriter.line(members)) }
     }
 
-    /// Returns the value of a result. Returns nil if the client is gone, or after it has answered with the error.
-    package func unwrap<Value>(_ result: Result<Value, ItemError>) -> Value? {
-        guard isOpen else { return nil }
-        if case .failure(let error) = result { fail(Failure(error)) }
-        return try? result.get()
-    }
-
     package func fail(_ failure: Failure) {
         context.failure = failure.message
         context.shed = failure.shed

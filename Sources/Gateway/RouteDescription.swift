@@ -8,7 +8,7 @@ package struct RouteDescription {
     }
 
     package let template: String?
-    package let requirement: AccessRequirement
+    let requirement: AccessRequirement
     package let tables: Tables
     let isProbe: Bool
     let checksBrowsers: Bool

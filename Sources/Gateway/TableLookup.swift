@@ -42,5 +42,5 @@ extension TableName {
 
 extension Collection<UInt8> {
     /// Whether a path segment is `.` or `..`, which URL libraries remove from paths (RFC 3986, 5.2.4).
-    package var isDotSegment: Bool { (1...2).contains(count) && allSatisfy { $0 == UInt8(ascii: ".") } }
+    @inlinable package var isDotSegment: Bool { (1...2).contains(count) && allSatisfy { $0 == UInt8(ascii: ".") } }
 }

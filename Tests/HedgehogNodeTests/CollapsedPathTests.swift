@@ -1,5 +1,6 @@
 import Base
 import Cluster
+import Simulation
 import Testing
 
 @testable import HedgehogNode

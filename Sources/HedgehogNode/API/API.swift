@@ -76,7 +76,7 @@ final class API: RequestHandler {
             try requireMethod(exchange.head.method, of: route)
             if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
             let isCompressed = try exchange.isCompressed()
-            if route.needsCluster { try requireMembership() }
+            if route.needsCluster, !node.member.isBootstrapped { try requireMembership() }
             if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, route) }
             try dispatch(exchange, route)
         } catch {
@@ -143,8 +143,8 @@ final class API: RequestHandler {
     }
 
     private func dispatch(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        if case .operator = exchange.context.route.requirement { try internals.senders.requireOperator(exchange) }
         let method = exchange.head.method
+        if case .operator = route.requirement(method) { try internals.senders.requireOperator(exchange) }
         switch route {
         case .item(let table, let key), .increment(let table, let key):
             try items.handle(exchange, table: table, key: key)

@@ -8,7 +8,7 @@ package struct ReplicaSet {
     init(table: TableState, key: ItemKey, in roster: any Roster) {
         self.table = table
         self.key = key
-        partition = KeyPlace(key: key, partitions: roster.record.partitions).partition
+        partition = KeyPlace(key: key, partitions: roster.partitions).partition
         replicas = roster.replicas(of: partition)
     }
 

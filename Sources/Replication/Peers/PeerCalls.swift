@@ -23,6 +23,8 @@ package protocol PeerCalls: AnyObject {
 /// the event loop's thread.
 package protocol Roster: AnyObject {
     var record: ClusterRecord { get }
+    /// The number of partitions, without a copy of the record.
+    var partitions: Int { get }
     /// This node's index in the cluster's list of members; nil if this node is not in the list.
     var selfIndex: MemberIndex? { get }
     /// The N members that hold the partition, the primary first.
@@ -45,6 +47,8 @@ package protocol Roster: AnyObject {
 }
 
 extension Roster {
+    package var partitions: Int { record.partitions }
+
     package func nextPreferenceList(partition: PartitionID) -> [MemberIndex]? { nil }
 }
 
