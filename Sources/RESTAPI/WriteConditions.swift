@@ -56,7 +56,9 @@ extension RequestHead {
 extension Exchange {
     /// Returns the consistency that the client has chosen in the query or in a header field; nil if it has not.
     package func consistency() throws(Failure) -> Consistency? {
-        if head.query != nil, let given = try context.query.single("consistency") { return try consistency("consistency", given) }
+        if head.query != nil, let given = try context.query.single("consistency") {
+            return try consistency("consistency", given)
+        }
         switch head.values(of: .xConsistency) {
         case .absent: return nil
         case .single(let range): return try consistency("X-Consistency", Array(head.bytes[range]))
