@@ -30,8 +30,8 @@ struct DatabaseSizes {
     }
 
     /// The limit on the total size of the table files in level 1 of RocksDB's tree. (Level 0 has the files that were
-    /// flushed from memory.) It is not below the size of a full level 0, which RocksDB would else always merge first.
-    var levelBytes: UInt64 { max(tableFileBytes * (isSmall ? 2 : 4), 8 * UInt64(writeBufferBytes(.items))) }
+    /// flushed from memory.)
+    var levelBytes: UInt64 { tableFileBytes * (isSmall ? 2 : 4) }
 
     /// How many times larger each level of RocksDB's table files is than the level above it. A compaction merges a
     /// table file with the files of the next level that overlap with it; their number is about this factor.
