@@ -37,10 +37,6 @@ extension ClusterNode {
         coordinator.get(key, in: table, consistency, trace: trace, completion: completion)
     }
 
-    package func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> Coordinator.ReadAnswer? {
-        coordinator.peek(key, in: table, consistency)
-    }
-
     package func createTable(
         _ name: TableName, trace: RequestTrace, completion: @escaping (Coordinator.TableAnswer) -> Void
     ) {
