@@ -95,7 +95,7 @@ class ChangeCost:
         parts = ", ".join(f"{p99:.0f}" for p99 in self.load.windows(began, ended, count=12))
         self.test.say(f"  p99 in ms in twelve equal parts of the change: {parts}")
         self._expect_at_most(during / before, self.values.p99_factor, (
-            f"p99 was {during:.1f} ms meanwhile and {before:.1f} ms before: {during / before:.2f} times"))
+            f"p99 was {during:.1f} ms meanwhile and {before:.1f} ms before: {during / before:.2f} times"), timed=True)
         return ratio
 
     def _watch_release(self):
@@ -154,9 +154,10 @@ class ChangeCost:
     def _copies(self):
         return sum(metric(node, "hedgehog_storage_items", table=TABLE) for node in self.cluster.nodes)
 
-    def _expect_at_most(self, ratio, limit, sentence):
+    def _expect_at_most(self, ratio, limit, sentence, timed=False):
         if limit:
-            self.checks.expect(ratio <= limit, f"{sentence} (limit {limit:g})")
+            expect = self.checks.expect_timely if timed else self.checks.expect
+            expect(ratio <= limit, f"{sentence} (limit {limit:g})")
         else:
             self.test.say(f"  {sentence} (not judged)")
 

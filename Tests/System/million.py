@@ -13,7 +13,7 @@ import threading
 import time
 from urllib.parse import quote
 
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, require, require_timely
 from harness.http_client import Connection, Unanswered, request
 from harness.node import Node
 
@@ -219,12 +219,14 @@ def steps(node, count, seed):
     check_count(node, count)
     node.kill()
     seconds = node.start_and_wait()
-    require(seconds < READY_LIMIT_SECONDS, f"ready {seconds:.2f} s after kill -9 (limit {READY_LIMIT_SECONDS:.0f} s)")
+    require_timely(seconds < READY_LIMIT_SECONDS,
+                   f"ready {seconds:.2f} s after kill -9 (limit {READY_LIMIT_SECONDS:.0f} s)")
     check_count(node, count)
     status = node.terminate()
     require(status == 0, f"the exit status after SIGTERM is {status}")
     seconds = node.start_and_wait()
-    require(seconds < READY_LIMIT_SECONDS, f"ready {seconds:.2f} s after SIGTERM (limit {READY_LIMIT_SECONDS:.0f} s)")
+    require_timely(seconds < READY_LIMIT_SECONDS,
+                   f"ready {seconds:.2f} s after SIGTERM (limit {READY_LIMIT_SECONDS:.0f} s)")
     check_count(node, count)
     rate, first_highest = scan_all(node, count)
     rate, highest = scan_all(node, count)

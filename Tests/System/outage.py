@@ -137,7 +137,7 @@ class Outage:
         if factor == 0:
             print(f"  p99 while hints are delivered (not checked): {sentence}", flush=True)
         else:
-            self.checks.expect(
+            self.checks.expect_timely(
                 ratio <= factor, f"p99 while hints are delivered (limit {factor:g} times) is {sentence}")
 
     def _drain(self, returned):

@@ -45,7 +45,7 @@ class ScrapeCost:
                   f"{held:>20.0f}", flush=True)
         self.checks.expect(times[-1] <= LONGEST_SCRAPE_SECONDS, f"each of {SCRAPES} scrapes takes at most a second")
         self.checks.expect(len(page) <= LARGEST_PAGE_BYTES, "the page has at most 20 MiB")
-        self.checks.expect(held == 0, "no scrape keeps the event loop busy for longer than 5 ms")
+        self.checks.expect_timely(held == 0, "no scrape keeps the event loop busy for longer than 5 ms")
 
     def _make_tables(self, count):
         names = [f"table-{number}" for number in range(self.made, count)]

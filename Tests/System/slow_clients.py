@@ -8,7 +8,7 @@ import selectors
 import socket
 import time
 
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, require, require_timely
 from harness.descriptors import raise_descriptor_limit
 from harness.node import Node
 
@@ -105,7 +105,7 @@ def percentile(values, share):
 def check_idle_node(node):
     time.sleep(1)
     share = cpu_share(node, IDLE_WATCH_SECONDS)
-    require(share < CPU_LIMIT, f"idle CPU is {share:.2%} (limit {CPU_LIMIT:.0%})")
+    require_timely(share < CPU_LIMIT, f"idle CPU is {share:.2%} (limit {CPU_LIMIT:.0%})")
     resident = node.resident_bytes()
     require(resident < RESIDENT_LIMIT_BYTES, f"idle resident memory is {resident / (1 << 20):.1f} MiB "
             f"(limit {RESIDENT_LIMIT_BYTES >> 20} MiB)")
@@ -134,12 +134,12 @@ def steps(node, values):
     check_idle_node(node)
     idle = open_idle(node, values.idle)
     share = cpu_share(node, IDLE_WATCH_SECONDS)
-    require(share < CPU_LIMIT, f"CPU with idle connections is {share:.2%} (limit {CPU_LIMIT:.0%})")
+    require_timely(share < CPU_LIMIT, f"CPU with idle connections is {share:.2%} (limit {CPU_LIMIT:.0%})")
     measurement = Measurement(node, values.slow)
     measurement.run()
     latencies = measurement.latencies
     p99 = percentile(latencies, 0.99)
-    require(p99 < P99_LIMIT_SECONDS, f"{len(latencies):,} requests of a normal client took p50 "
+    require_timely(p99 < P99_LIMIT_SECONDS, f"{len(latencies):,} requests of a normal client took p50 "
             f"{percentile(latencies, 0.5) * 1000:.2f} ms, p99 {p99 * 1000:.2f} ms, at most "
             f"{max(latencies) * 1000:.1f} ms (limit of p99 {P99_LIMIT_SECONDS * 1000:.0f} ms)")
     check_slow_clients(measurement.slow_clients)
