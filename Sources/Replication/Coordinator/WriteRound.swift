@@ -90,7 +90,7 @@ final class WriteRound {
         holders.reserveCapacity(replicas.members.count)
         for member in members {
             if pending.contains(member) {
-                context.call(member, operation, over: .writes) { self.answered($0, by: member) }
+                context.call(member, operation, over: .writes, completion: receiver(for: member))
             } else {
                 if member == awaited { awaited = nil }
                 failures.add(silence: context.explain("dead", of: member))
@@ -102,6 +102,12 @@ final class WriteRound {
         undecided = pending.count
         if pending.isEmpty { dropHints() }
         failIfQuorumImpossible()
+    }
+
+    private func receiver(for member: MemberIndex) -> (Result<PeerAnswer, PeerFailure>) -> Void {
+        guard member == replicas.members[0] else { return { self.answered($0, by: member) } }
+        // A closure that captures only this object needs no heap memory of its own.
+        return { self.answered($0, by: self.replicas.members[0]) }
     }
 
     /// Stops waiting for the replicas to acknowledge this write; the completion handler is never called. Used when a
