@@ -158,7 +158,7 @@ package struct Catalog: Sendable {
 // tombstone. [Otherwise: node A has removed a tombstone, and B has not. The table is created again with generation 1,
 // and B's old tombstone deletes it everywhere.]
 extension Catalog {
-    private static let periodName = TableName(reserved: "period")
+    package static let periodName = TableName(reserved: "period")
     /// A deleted table may be removed from the catalog only if its generation is at least this value. (The generation
     /// rises when a table name is reused.) Lower generations belong to tables created before the cluster's first table
     /// deletion, or by an older release. These stay in the catalog forever, so that its hash matches the hash on nodes
@@ -201,9 +201,9 @@ extension Catalog {
     /// The lowest generation for a new table whose name is not in the catalog. A generation is a number that tells a
     /// table from deleted tables of the same name. The catalog discards old deletions, so this minimum grows with time
     /// to stay above their generations. It grows in rare, large steps, so that members nearly always agree on it.
-    /// [Otherwise: two members that create the same table at once choose different generations, and so create different
-    /// tables.]
-    private var lowestNewGeneration: UInt64 {
+    package var lowestNewGeneration: UInt64 { lowestNewGeneration(in: period) }
+
+    package func lowestNewGeneration(in period: UInt64) -> UInt64 {
         if PlantedFault.nameForgottenWithoutFloor.isPlanted, period > 0 { return Self.lowestForgottenGeneration }
         return period - period % max(limits.periodsKept / 2, 1)
     }

@@ -1,6 +1,5 @@
 """Sends three nodes requests and commands that could succeed in words and do something else."""
 
-import itertools
 import json
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
@@ -87,16 +86,6 @@ def creations(cluster, expect):
         ask(node, "POST tables", {"name": table})
         return ask(node, f"PUT tables/{table}/items/k", {}).status
 
-    def knows_period(node):
-        table = f"probe{next(numbers)}"
-        ask(node, "POST tables", {"name": table})
-        line = f'"table":"{table}","generation":'
-        wait_until(lambda: node.has_logged(line), "the creation is logged")
-        return not node.has_logged(line + "1}")
-
-    # Creations can still replace each other while the first period of the catalog spreads (docs/reference/limits.md).
-    numbers = itertools.count()
-    wait_until(lambda: all(map(knows_period, cluster.nodes)), "all nodes know the period of the catalog")
     with ThreadPoolExecutor(6) as pool:
         statuses = [status for n in range(100) for status in pool.map(create_and_put, cluster.nodes * 2, [f"c{n}"] * 6)]
     expect(404 not in statuses, f"a table that exists takes items: {statuses.count(404)} of {len(statuses)} are 404")

@@ -30,10 +30,16 @@ final class TableOperation: Operation {
     /// The table metadata that this operation writes to the members to create or delete the table. It is nil while the
     /// operation is still reading the table's current metadata from them.
     private var written: TableState?
-    /// How often the operation has begun again because the members of the cluster changed. Answers to calls from before
+    /// How often the operation has begun again because the members or the period changed. Answers to calls from before
     /// the last beginning are recognised by this number and ignored.
     private var restarts = 0
     private var mayTakeEffect = false
+    /// The lowest generation of a new table when the first round began.
+    private var floor: UInt64 = 0
+    /// Whether the first round waits for the other live members, too, once a majority has answered.
+    private var waitsForAll = false
+    /// The live members for which the first round has waited in vain. The second round does not wait for them again.
+    private var silent: [MemberIndex] = []
 
     init(
         _ kind: Kind, _ name: TableName, _ context: OperationContext,
@@ -48,11 +54,19 @@ final class TableOperation: Operation {
     var isFinished: Bool { state == .finished }
 
     func start() {
-        pendingReads = send(.readTable(name)) { [self] in read($0, of: $1) }
+        floor = tables.catalog.lowestNewGeneration
+        if case .create = kind, !PlantedFault.periodNotShared.isPlanted {
+            waitsForAll = !PlantedFault.creationHearsMajority.isPlanted
+            pendingReads = send(.readTable(Catalog.periodName)) { [self] in sharePeriod($0, with: $1) }
+        } else {
+            pendingReads = send(.readTable(name)) { [self] in read($0, of: $1) }
+        }
         if !isReadPossible { context.enqueue { self.failReadIfQuorumImpossible() } }
     }
 
-    func membersChanged() {
+    func membersChanged() { restart() }
+
+    private func restart() {
         guard state != .adopting else { return }
         restarts += 1
         mayTakeEffect = mayTakeEffect || undecided > 0
@@ -67,11 +81,15 @@ final class TableOperation: Operation {
         fail(.timedOut(afterMilliseconds: timeout))
     }
 
-    /// Tells the client that the table was created or deleted, without waiting any longer for the remaining live
-    /// members. A quorum has already stored the change.
+    /// Goes on with the answers of a quorum, without waiting any longer for the remaining live members.
     func endGrace() {
-        if !isFinished { answer(.done) }
+        if state == .writing, isStored { return answer(.done) }
+        guard state == .reading, isRead else { return }
+        silent = pendingReads
+        decide()
     }
+
+    private var tables: DurableCatalog { context.services.tables }
 
     private var record: ClusterRecord { context.roster.record }
 
@@ -91,12 +109,39 @@ final class TableOperation: Operation {
         completion: @escaping (Result<PeerAnswer, PeerFailure>, _ member: MemberIndex) -> Void
     ) -> [MemberIndex] {
         let asked = record.memberIndexes.filter { context.roster.liveness(of: $0).takesWrites }
-        for member in asked {
-            context.call(member, operation, over: .bulk) { [self, restarts] in
-                if restarts == self.restarts { completion($0, member) }
-            }
-        }
+        for member in asked { call(member, operation) { completion($0, member) } }
         return asked
+    }
+
+    private func call(
+        _ member: MemberIndex, _ operation: PeerCall.Operation,
+        completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
+    ) {
+        context.call(member, operation, over: .bulk) { [self, restarts] in
+            if restarts == self.restarts { completion($0) }
+        }
+    }
+}
+
+// Members that create one table must choose the same generation, which depends on the period of the catalog. So a
+// creator asks a member for the table only when both have the same period, and it hears all live members. Another
+// creator then chooses the same generation, or has chosen already and reports its table. [Otherwise: two tables are
+// created, and the one with the higher generation replaces the other with its items.]
+extension TableOperation {
+    private func sharePeriod(_ answer: Result<PeerAnswer, PeerFailure>, with member: MemberIndex) {
+        guard state == .reading, case .success(.table(let theirs)) = answer else { return read(answer, of: member) }
+        let readName = { [self] (shared: Result<PeerAnswer, PeerFailure>) in
+            guard state == .reading, case .success(.stored) = shared else { return read(shared, of: member) }
+            call(member, .readTable(name)) { self.read($0, of: member) }
+        }
+        let theirFloor = tables.catalog.lowestNewGeneration(in: theirs?.generation ?? 0)
+        if theirFloor > floor, let theirs {
+            tables.adopt(theirs) { [self, restarts] in if restarts == self.restarts { readName(.success($0)) } }
+        } else if theirFloor < floor, let own = tables.catalog.state(of: Catalog.periodName) {
+            call(member, .writeTable(own), completion: readName)
+        } else {
+            readName(.success(.stored))
+        }
     }
 }
 
@@ -105,6 +150,7 @@ extension TableOperation {
     private func read(_ answer: Result<PeerAnswer, PeerFailure>, of member: MemberIndex) {
         pendingReads.removeAll { $0 == member }
         guard state == .reading else { return }
+        let wasRead = isRead
         switch answer {
         case .success(.table(let known)):
             answered.append(member)
@@ -112,9 +158,12 @@ extension TableOperation {
         case .success(let other): lastFailure = explain(other.explanation, of: member)
         case .failure(let failure): lastFailure = explain(failure.description, of: member)
         }
-        if record.isQuorum(.majority, where: answered.contains) { return decide() }
-        failReadIfQuorumImpossible()
+        guard isRead else { return failReadIfQuorumImpossible() }
+        if pendingReads.allSatisfy(silent.contains) || !waitsForAll || newest?.isDeleted == false { return decide() }
+        if !wasRead { context.scheduler.startGrace(of: self) }
     }
+
+    private var isRead: Bool { record.isQuorum(.majority, where: answered.contains) }
 
     private var isReadPossible: Bool {
         record.isQuorum(.majority) { answered.contains($0) || pendingReads.contains($0) }
@@ -129,6 +178,7 @@ extension TableOperation {
         let services = context.services
         switch kind {
         case .create(let now):
+            guard floor == tables.catalog.lowestNewGeneration else { return restart() }
             do throws(Catalog.CreateError) {
                 write(
                     try services.tables.catalog.creating(
@@ -148,7 +198,6 @@ extension TableOperation {
     /// Answers that there is nothing to change, once this node has stored the state that shows it. [Otherwise: a peer
     /// knows of a concurrent creation, this node answers that the table exists, and then that it has no such table.]
     private func refuse(_ refusal: Coordinator.TableAnswer) {
-        let tables = context.services.tables
         guard let newest, !tables.catalog.mayHaveForgotten(newest) else { return answer(refusal) }
         state = .adopting
         tables.adopt(newest) { [self] _ in
@@ -182,7 +231,7 @@ extension TableOperation {
         }
         guard state == .writing else { return }
         guard isStored else { return failIfQuorumImpossible() }
-        if pendingWrites.isEmpty { return answer(.done) }
+        if pendingWrites.allSatisfy(silent.contains) { return answer(.done) }
         if !wasStored { context.scheduler.startGrace(of: self) }
     }
 

@@ -16,6 +16,8 @@ package final class DurableCatalog {
     /// The tables that briefly refuse writes, so that they stay empty while a client's delete-if-empty request runs.
     /// Each table id maps to the time at which writes are accepted again, in milliseconds of the store's uptime.
     private var seals: [TableID: UInt64] = [:]
+    /// The names whose next state is on its way to the disk, with the reads that wait for it.
+    private var arriving: [TableName: [() -> Void]] = [:]
 
     init(_ catalog: Catalog, store: any ReplicaStore, observer: any ClusterObserver) {
         self.catalog = catalog
@@ -34,11 +36,21 @@ package final class DurableCatalog {
             return completion(.refused("table \(state.name) has the same internal id as \(other)"))
         case .newer: break
         }
+        arriving[state.name] = arriving[state.name] ?? []
         store.submit(state) { [self] result in
             let answer = PeerAnswer(result)
             if answer == .stored { merge(state) }
+            for read in arriving.removeValue(forKey: state.name) ?? [] { read() }
             completion(answer)
         }
+    }
+
+    /// Reads the state of a name, after the change of it that is being stored. [Otherwise: this node has chosen the
+    /// generation of a new table, reports that it has no such table, and another member chooses a higher one.]
+    func read(_ name: TableName, completion: @escaping (PeerAnswer) -> Void) {
+        let read = { [self] in completion(.table(catalog.state(of: name))) }
+        guard arriving[name] != nil, !PlantedFault.arrivingTableUnreported.isPlanted else { return read() }
+        arriving[name]?.append(read)
     }
 
     /// Applies the creation or deletion of a table to the table catalog in memory. Writes nothing to the disk, so

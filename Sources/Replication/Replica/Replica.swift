@@ -45,7 +45,7 @@ package final class Replica {
                 ReplicaWrite(table: table.id, key: key, item: item, isRepair: true), in: table, call.trace,
                 completion: completion)
         case .readTable(let name):
-            completion(policy.knowsCatalog ? .table(catalog.catalog.state(of: name)) : .recovering)
+            if policy.knowsCatalog { catalog.read(name, completion: completion) } else { completion(.recovering) }
         case .writeTable(let state): catalog.adopt(state, completion: completion)
         case .page(let request): page(request, completion: completion)
         case .sums(let table) where table.isDeleted: seal(table, completion: completion)

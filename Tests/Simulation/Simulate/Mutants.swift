@@ -17,6 +17,8 @@ struct Mutants {
         .nameForgottenWithoutFloor: .nameForgottenByMostMembers,
         .periodsByClock: .tableDroppedAfterWrongClocks, .sealIgnored: .writeDuringDropOfEmptyTable,
         .oldTableNotPassedOn: .tableOnlyOnRecoveringMember, .forgottenTableKept: .forgottenTableOnFullDisk,
+        .periodNotShared: .creationFailedInNewPeriod, .creationHearsMajority: .creationsInTwoPeriods,
+        .arrivingTableUnreported: .creationsInTwoPeriods,
         .emptyDiskTakesOldTable: .forgottenTableReachesEmptyDisk,
         .renamedDiskKeepsTable: .forgottenTableUnderNewStoreID, .unawareSenderTrusted: .forgottenTableOnCutOffMember,
         .lastIntactDiskWaits: .lastIntactMemberRestarts, .emptyDiskConfirms: .rollbackSeenOnlyByEmptyDisk,

@@ -204,12 +204,12 @@ extension ScriptedRun {
         }
     }
 
-    private func tableName(_ name: String) -> TableName {
+    func tableName(_ name: String) -> TableName {
         guard let name = try? TableName(validating: Array(name.utf8)) else { preconditionFailure("invalid name") }
         return name
     }
 
-    private func create(_ name: TableName, at node: SimulatedNode) -> Coordinator.TableAnswer? {
+    func create(_ name: TableName, at node: SimulatedNode) -> Coordinator.TableAnswer? {
         change(at: node) { $0.createTable(name, trace: .none, completion: $1) }
     }
 

@@ -84,6 +84,8 @@ final class ScriptedRun {
         case .frozenCoordinatorWithLongTimeout: freezeCoordinatorWithLongTimeout()
         case .tableUnknownToReachableMembers: createUnknownTable()
         case .nameForgottenByMostMembers: createForgottenTable()
+        case .creationsInTwoPeriods: createBesideUnstoredCreation()
+        case .creationFailedInNewPeriod: createAfterFailedCreation()
         case .tableDroppedAfterWrongClocks: dropTableAfterWrongClocks()
         case .tableOnlyOnRecoveringMember: leaveTableOnRecoveringMember()
         case .forgottenTableOnFullDisk: bringTableBackOnFullDisk()

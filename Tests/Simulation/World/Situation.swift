@@ -141,6 +141,10 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a rollback brings back a table whose deletion all have forgotten, and the member is cut off
     /// until it has stopped waiting for a confirmation of its disk.
     case forgottenTableOnCutOffMember = "forgotten-table-on-cut-off-member"
+    /// Simulated situation: two members create one table, just before and just after a period of the catalog begins.
+    case creationsInTwoPeriods = "creations-in-two-periods"
+    /// Simulated situation: the only member that knows a new period dies while it creates a table.
+    case creationFailedInNewPeriod = "creation-failed-in-new-period"
     /// Simulated situation: one of two members loses its disk, and the other one restarts before it has recovered.
     case lastIntactMemberRestarts = "last-intact-member-restarts"
     /// Simulated situation: a member restarts on an earlier copy of its disk, and reaches only a member with an empty
@@ -322,7 +326,7 @@ extension Scenario {
             networkConditions.delayMicroseconds = 5_000...8_000
         case .nameForgottenByMostMembers, .tableDroppedAfterWrongClocks, .tableOnlyOnRecoveringMember,
             .forgottenTableOnFullDisk, .forgottenTableReachesEmptyDisk, .forgottenTableUnderNewStoreID,
-            .forgottenTableOnCutOffMember:
+            .forgottenTableOnCutOffMember, .creationsInTwoPeriods, .creationFailedInNewPeriod:
             configureOldTables(situation)
         case .rollbackSeenOnlyByEmptyDisk:
             (members, replicas, readQuorum, writeQuorum, faults.losesDisks) = (5, 5, 1, 5, true)
@@ -364,6 +368,9 @@ extension Scenario {
         catalogLimits.periodsKept = 2
         faults.losesDisks = situation != .nameForgottenByMostMembers && situation != .tableDroppedAfterWrongClocks
         switch situation {
+        case .creationsInTwoPeriods, .creationFailedInNewPeriod:
+            (timing.operationMilliseconds, timing.replicaMilliseconds) = (5_000, 4_000)
+            timing.failureMilliseconds = 3_000
         case .tableOnlyOnRecoveringMember: (members, networkConditions.delayMicroseconds) = (5, 5_000...8_000)
         case .forgottenTableReachesEmptyDisk: (members, replicas, readQuorum, writeQuorum) = (5, 5, 1, 5)
         default: break
