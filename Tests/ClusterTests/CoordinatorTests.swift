@@ -388,7 +388,7 @@ private func text(_ answer: Answer<Coordinator.ReadAnswer>) -> String? {
     @Test("A node that answers that a table exists, or does not, has that state itself")
     func refusalIsAdopted() throws {
         let group = try ReplicaGroup()
-        group.held = { $0.from == 0 && $0.to == 2 }
+        group.held = { if case .writeTable = $0.call.operation { $0.from == 0 && $0.to == 2 } else { false } }
         _ = create(group, at: 0)
         #expect(create(group, at: 2).value == .refused(.exists) && state(group, 2)?.isDeleted == false)
         _ = delete(group, at: 0)

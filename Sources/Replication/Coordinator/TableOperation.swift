@@ -124,7 +124,7 @@ final class TableOperation: Operation {
 }
 
 // Members that create one table must choose the same generation, which depends on the period of the catalog. So a
-// creator asks a member for the table only when both have the same period, and it hears all live members. Another
+// creator asks a member for the table only when both have the same period, and it waits for all live members. Another
 // creator then chooses the same generation, or has chosen already and reports its table. [Otherwise: two tables are
 // created, and the one with the higher generation replaces the other with its items.]
 extension TableOperation {
