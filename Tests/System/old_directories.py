@@ -3,22 +3,25 @@
 The directories are kept in Tests/System/fixtures, one archive for each storage format. They hold items, tombstones, a
 deleted table, hints for node-3, and what each node knows of the others. node-3 lacks the last writes. node-1 was
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
-the archive of that program first.
+the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
+increment that stopped half way.
 """
 
+import contextlib
 import glob
 import json
 import os
 import tarfile
+import time
 
 from faults.network import Host
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.convergence import Convergence
-from harness.http_client import Unanswered
+from harness.http_client import Unanswered, request
 from harness.member_changes import begin_adding, wait_for_membership
 from harness.node import PATIENT, NodeFailure
-from harness.node_queries import Backlog, ask_json, item_target
+from harness.node_queries import Backlog, ask_json, item_target, metric
 
 FIXTURES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "fixtures")
 TABLE, DELETED_TABLE = "kept", "deleted"
@@ -26,6 +29,9 @@ FLAGS = ["--partitions", "16", "--heartbeat-interval-ms", "200", "--anti-entropy
 # The archive is written with clocks of ten years ago, so that its versions lie in the past on every machine.
 CLOCK_OFFSET_SECONDS = -10 * 365 * 86400
 CONVERGENCE_SECONDS = 90
+COUNTERS = "counters"
+# RocksDB writes the name of the host into each table file.
+ANONYMOUS_HOST = ["unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname localhost && exec "$@"', "sh"]
 
 
 def strong(node, method, key, body=None):
@@ -69,6 +75,43 @@ def fill(cluster):
             "hints": 20, "items": contents(first, keys)}
 
 
+def increment_request(key, name):
+    return ("POST", f"/api/v1/tables/{COUNTERS}/items/{key}/increment", b'{"pointer":"/n","initial":0}',
+            [f"Idempotency-Key: {name}"])
+
+
+def increment(node, key, name):
+    """Repeats the increment with the idempotency key `name` until it succeeds, and returns the counter after it."""
+    with contextlib.closing(node.connect()) as connection:
+        wait_until(lambda: connection.ask(*increment_request(key, name)).status in (200, 201), f"{key} is incremented")
+    return ask_json(node, item_target(COUNTERS, key, "strong"))["item"]["n"]
+
+
+def leave_fence(cluster):
+    """Freezes node-2 later and later in an increment, until node-1 has its fence and not its write. Returns the number
+    of that increment."""
+    coordinator = cluster.node(2)
+    increment(coordinator, "fenced", 1)
+    with contextlib.closing(coordinator.connect()) as connection:
+        for number in range(2, 200):
+            connection.send(request(*increment_request("fenced", number)))
+            time.sleep(number / 10000)
+            coordinator.pause()
+            time.sleep(1)
+            if metric(cluster.node(1), "hedgehog_fences"):
+                return number
+            coordinator.resume()
+            require(connection.receive().status == 200, f"increment {number} succeeds")
+    raise NodeFailure("no increment has left a fence on node-1")
+
+
+def check_counters(node, interrupted):
+    require(increment(node, "conditional", 2) == 3, "the stored lineage identifies a repeated increment")
+    require(increment(node, "conditional", 4) == 4, "the conditional item takes a new increment")
+    require(increment(node, "fenced", interrupted) == interrupted, "the interrupted increment, repeated, counts once")
+    wait_until(lambda: metric(node, "hedgehog_fences") == 0, "the fence ends")
+
+
 def portable(entry):
     """Leaves out RocksDB's text logs and the reserved disk space, and the names of this machine's users."""
     if os.path.basename(entry.name).startswith(("LOG", "reserve")):
@@ -78,16 +121,24 @@ def portable(entry):
 
 
 def write_archive(test, old, name):
-    cluster = Cluster(os.path.join(test.folder, "old"), clocks=True, flags=FLAGS)
+    cluster = Cluster(os.path.join(test.folder, "old"), clocks=True, prefix=ANONYMOUS_HOST, flags=FLAGS)
     test.at_end(cluster.end)
     for number in cluster.numbers:
         cluster.node(number).binary = old
         cluster.clock(number).set(CLOCK_OFFSET_SECONDS)
     cluster.start_all()
+    has_fences = int(test.values.format) >= 3
+    if has_fences:
+        cluster.make_table(COUNTERS)
+        for number in (1, 2, 3):
+            increment(cluster.node(2), "conditional", number)
     expected = fill(cluster)
     cluster.terminate(2)
     cluster.node(2).start_and_wait()
+    if has_fences:
+        expected["interrupted"] = leave_fence(cluster)
     cluster.kill(1)
+    cluster.node(2).resume()
     cluster.terminate(2)
     os.makedirs(FIXTURES, exist_ok=True)
     with open(os.path.join(cluster.folder, "expected.json"), "w", encoding="utf-8") as file:
@@ -112,6 +163,8 @@ def check_archive(test, path):
     require(addresses(first) == {**expected["addresses"], "node-1": first.host_port},
             "before it has met them, node-1 knows the other members and their former addresses")
     require(Backlog(first).stored("node-3") == expected["hints"], "node-1 has kept its account of hints")
+    if "interrupted" in expected:
+        wait_until(lambda: metric(first, "hedgehog_fences") == 1, "node-1 has kept its fence")
     for node in cluster.nodes[1:]:
         node.start()
     for node in cluster.nodes:
@@ -121,6 +174,8 @@ def check_archive(test, path):
     require(all(contents(node, items) == items for node in cluster.nodes),
             f"all {len(items)} keys have their items and versions, or stay deleted")
     require(first.ask("GET", f"/api/v1/tables/{DELETED_TABLE}").status == 404, "the deleted table stays deleted")
+    if "interrupted" in expected:
+        check_counters(first, expected["interrupted"])
     new = cluster.start_candidate(Host(4))
     begin_adding(first, new)
     new.wait_until_ready()
