@@ -1,0 +1,65 @@
+"""Compares the surface of this build with that of earlier releases. Additions pass; a line that is missing fails.
+
+The surface is what clients and scripts depend on: routes, parameters, JSON fields, metrics, commands, flags, defaults,
+environment variables and targets of make. It is collected from the programs, one fact in each line, so that a changed
+type or default is a missing line, too. With OLD and RELEASE, the test first writes fixtures/surface-RELEASE/.
+"""
+
+import itertools
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+from harness.checks import require
+from harness.node import BINARY, ROOT
+from surface_cluster import cluster_lines
+from surface_commands import make_lines, program_lines
+
+FIXTURES = Path(__file__).parent / "fixtures"
+LINES_PER_FILE = 600  # the limit of scripts/lint
+
+
+def write(lines, folder):
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    for kind, group in itertools.groupby(sorted(lines), lambda line: line.split()[0]):
+        rows = [f"{line}\n" for line in group]
+        for number, start in enumerate(range(0, len(rows), LINES_PER_FILE), 1):
+            (folder / f"{kind}-{number}.txt").write_text("".join(rows[start:start + LINES_PER_FILE]), encoding="utf-8")
+
+
+def collect(test, binary, tree, name):
+    folder = Path(test.folder, name)
+    folder.mkdir()
+    return {*make_lines(tree), *program_lines(binary, folder), *cluster_lines(binary, folder)}
+
+
+def record(test, binary, release):
+    tree = Path(test.folder, "tree")
+    tree.mkdir()
+    archive = subprocess.check_output(["git", "archive", release], cwd=ROOT)
+    subprocess.run(["tar", "-x"], input=archive, cwd=tree, check=True)
+    first, second = (collect(test, binary, tree, name) for name in ("first", "second"))
+    require(first == second, f"no line of {release} appears by chance: {sorted(first ^ second)}")
+    write(first, FIXTURES / f"surface-{release}")
+
+
+def run(test):
+    for name in [name for name in os.environ if name.startswith(("HEDGEHOG_", "OTEL_"))]:
+        del os.environ[name]
+    if test.values.old or test.values.release:
+        require(test.values.old and test.values.release, "OLD is a program, and RELEASE is its commit")
+        record(test, os.path.abspath(test.values.old), test.values.release)
+    fixtures = sorted(FIXTURES.glob("surface-*"))
+    require(fixtures, "the fixtures have the surface of a release")
+    current = collect(test, os.path.abspath(BINARY), ROOT, "current")
+    write(current, Path(test.folder, "surface"))
+    # A field that was null has no type in a fixture, and may have any.
+    current |= {line.partition(": ")[0] for line in current if line.startswith("answer ")}
+    for fixture in fixtures:
+        recorded = {line for file in fixture.iterdir() for line in file.read_text(encoding="utf-8").splitlines()}
+        for line in sorted(recorded - current):
+            test.checks.expect(False, f"missing or changed: {line}")
+        test.checks.expect(recorded and recorded <= current,
+                           f"this build has {len(recorded & current)} of the {len(recorded)} lines of {fixture.name}")
