@@ -5,6 +5,8 @@ import time
 
 # CI shares its machine, so it prints times and ratios of speed without a verdict.
 JUDGES_TIMES = os.environ.get("JUDGE_TIMES") != "0"
+# The factor for all deadlines. While times are not judged, a deadline only ends a test that hangs.
+PATIENCE = 1 if JUDGES_TIMES else 4
 
 
 class CheckFailed(Exception):
@@ -28,6 +30,7 @@ def require_timely(condition, sentence):
 
 def wait_until(condition, sentence, seconds=60):
     """Calls `condition` until its result is true, and returns that result. Raises CheckFailed after `seconds`."""
+    seconds *= PATIENCE
     deadline = time.monotonic() + seconds
     while not (result := condition()):
         if time.monotonic() > deadline:

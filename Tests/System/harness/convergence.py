@@ -2,6 +2,7 @@
 
 import time
 
+from harness.checks import PATIENCE
 from harness.http_client import Unanswered
 from harness.node_queries import Backlog, ask_json, count_of, metric, table_counts, unequal_keys
 
@@ -26,9 +27,11 @@ class Convergence:
         """Returns after how many seconds replicas were equal, or None if they were not in time (see `problem`)."""
         started = time.monotonic()
         while True:
+            # One look at many keys can outlast the limit, so only a look that begins after it may fail.
+            is_last = time.monotonic() - started > seconds * PATIENCE
             if self._holds():
                 return time.monotonic() - started
-            if time.monotonic() - started > seconds:
+            if is_last:
                 return None
             time.sleep(POLL_SECONDS)
 
@@ -65,7 +68,7 @@ class Convergence:
 def wait_until_settled(cluster, seconds):
     """Waits until every node is ready and sees all others alive, no hint is pending and no key is known to differ.
     Returns an empty text, or the reason why the cluster did not settle in time."""
-    deadline = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds * PATIENCE
     while True:
         problem = unsettled_reason(cluster)
         if not problem or time.monotonic() > deadline:

@@ -3,7 +3,7 @@
 import json
 import time
 
-from harness.checks import wait_until
+from harness.checks import PATIENCE, wait_until
 from harness.node import NodeFailure
 from harness.node_queries import ask_json
 
@@ -49,7 +49,7 @@ def set_replication(asked, members, replicas, read, write):
 
 def wait_for_membership(members, node, is_member, seconds=CHANGE_SECONDS, poll_seconds=POLL_SECONDS):
     """Waits until each of `members` knows that no change is under way, and that `node` is a member or not."""
-    deadline = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds * PATIENCE
     for asked in members:
         while True:
             status = ask_json(asked, "/api/v1/cluster/status")

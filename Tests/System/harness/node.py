@@ -9,6 +9,7 @@ import socket
 import subprocess
 import time
 
+from harness.checks import PATIENCE
 from harness.http_client import Connection, Unanswered, ask_once
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
@@ -83,8 +84,8 @@ class Node:
             problem = self.readiness()
             if not problem:
                 return elapsed
-            if elapsed > timeout_seconds:
-                raise NodeFailure(f"{self.node_id} was not ready after {timeout_seconds} s: {problem}\n"
+            if elapsed > timeout_seconds * PATIENCE:
+                raise NodeFailure(f"{self.node_id} was not ready after {elapsed:.0f} s: {problem}\n"
                                   f"{self.log_tail()}")
             time.sleep(0.01)
 
