@@ -8,7 +8,7 @@ package final class OperationScheduler {
     private var hedges = DelayQueue<any Operation>(delayMilliseconds: CoordinatorLimits.hedgeMilliseconds)
     private var readerWaits = DelayQueue<any Operation>(
         delayMilliseconds: CoordinatorLimits.readerWaitMilliseconds)
-    private var graces = DelayQueue<TableOperation>(delayMilliseconds: CoordinatorLimits.graceMilliseconds)
+    private var graces: DelayQueue<TableOperation>
     /// The client operations that are backing off after a conflict with another node's conditional write. Each element
     /// has the time at which to resume and the closure that does so. The list is not sorted.
     private var pauses: [(due: UInt64, work: () -> Void)] = []
@@ -20,6 +20,8 @@ package final class OperationScheduler {
         clock = dependencies.clock
         observer = dependencies.observer
         running = DelayQueue(delayMilliseconds: dependencies.settings.operationTimeoutMilliseconds)
+        // A creation has its second round after a grace period, so that must end well before the timeout.
+        graces = DelayQueue(delayMilliseconds: min(CoordinatorLimits.graceMilliseconds, running.delayMilliseconds / 3))
     }
 
     package var operationsRunning: Int { running.count }

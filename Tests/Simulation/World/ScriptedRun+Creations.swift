@@ -8,7 +8,7 @@ extension ScriptedRun {
         let name = tableName("fresh")
         waitForNextPeriod()
         run(milliseconds: 3_700)
-        network.holds = { $0.from == b.index && ($0.calls.contains(.readTable(name)) || $0.created != nil) }
+        network.holds = { $0.created != nil || !$0.involves(a) && $0.calls.contains(.readTable(name)) }
         b.process?.enqueue { b.member?.createTable(name, trace: .none) { _ in } }
         b.disk.syncMicroseconds = 250_000...250_000
         waitForNextPeriod()
@@ -16,9 +16,12 @@ extension ScriptedRun {
         a.process?.enqueue { a.member?.createTable(name, trace: .none) { _ in } }
         run(milliseconds: 2)
         // B chooses a generation of the old period, because the new one is still on its way to B's disk.
-        network.release()
-        wait(until: "a member has chosen a generation") { network.held.contains { $0.message.created != nil } }
-        let chosen = network.held.compactMap(\.message.created).first
+        network.release { $0.created == nil }
+        var chosen: TableState?
+        wait(until: "a member has chosen a generation") {
+            chosen = network.held.filter { $0.message.from == b.index }.compactMap(\.message.created).first
+            return chosen != nil
+        }
         run(milliseconds: 1_000)
         b.disk.syncMicroseconds = SimulatedDisk.usualSyncMicroseconds
         expectEverywhere(chosen)

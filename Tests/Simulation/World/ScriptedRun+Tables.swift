@@ -38,8 +38,10 @@ extension ScriptedRun {
         wait(until: "the other members have forgotten the table") {
             a.disk.tables[name] == nil && c.disk.tables[name] == nil
         }
-        b.disk.health = .good
+        isolate(b)
         guard create(name, at: a) == .done else { return checker.fail("a forgotten table cannot be created") }
+        network.reconnectAll()
+        b.disk.health = .good
         run(milliseconds: 3_000)
         if nodes.contains(where: { $0.member?.catalog.live(name) == nil }) {
             checker.fail("a table that was created again has vanished")
