@@ -7,9 +7,6 @@ package final class CopyProgressPoll: BackgroundTask {
     private let clock: any TimeSource
     private let settings: MemberSettings
     package private(set) var known: [MemberIndex: CopyProgress] = [:]
-    /// The members that are no longer asked how far they have copied their new partitions, because they run an earlier
-    /// program version that does not support this request.
-    private var silent: Set<MemberIndex> = []
     private var nextAt: UInt64 = 0
     private let startedAt: UInt64
 
@@ -27,17 +24,13 @@ package final class CopyProgressPoll: BackgroundTask {
         let (now, roster) = (clock.monotonicMilliseconds, calls.roster)
         guard now >= nextAt else { return }
         nextAt = now + Self.intervalMilliseconds
-        for member in roster.record.next?.members ?? [] where member != roster.selfIndex && !silent.contains(member) {
+        for member in roster.record.next?.members ?? [] where member != roster.selfIndex {
             guard roster.liveness(of: member).answers else { continue }
             calls.call(
                 member, .change(.progress), over: .bulk, trace: .none,
                 timeoutMilliseconds: settings.replicaTimeoutMilliseconds
             ) { [self] answer in
-                switch answer {
-                case .success(.progress(let progress)): known[member] = progress
-                case .failure(.rejected): silent.insert(member)
-                default: break
-                }
+                if case .success(.progress(let progress)) = answer { known[member] = progress }
             }
         }
     }
