@@ -36,6 +36,12 @@ $(system_tests):
 $(benchmarks):
 	$(call forward,Tests/Benchmarks/run)
 
+# Names of the first release.
+disk-full: disk-states
+
+load-cluster:
+	@Tests/Benchmarks/run bench CASES=three-nodes
+
 race-test: race-build
 
 check-tracing: span-encodings

@@ -19,3 +19,13 @@ static inline uint32_t hedgehog_tcp_milliseconds_since_input(int descriptor) {
 #endif
     return 0;
 }
+
+/* Returns whether the other side of a TCP socket has closed it, and 0 on systems whose kernel does not tell. */
+static inline int hedgehog_tcp_has_peer_closed(int descriptor) {
+#ifdef __linux__
+    struct tcp_info info = {0};
+    socklen_t size = sizeof info;
+    if (getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size) == 0) return info.tcpi_state != TCP_ESTABLISHED;
+#endif
+    return 0;
+}

@@ -311,6 +311,7 @@ extension Failure {
 
     private static func howToConfirm(_ name: TableName) -> String {
         "to delete it with all its items, add ?confirm=\(name) to the path or send the body {\"confirm\":\"\(name)\"}"
+            + "; nodes with --confirm-table-deletion off need neither"
     }
 
     /// The error for an operation that did not reach its quorum. `missing` lists the members that are not alive or are

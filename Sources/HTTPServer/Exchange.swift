@@ -89,6 +89,9 @@ package final class Exchange {
     /// request waits there while the process is stopped; its client has perhaps sent it to another node meanwhile.
     package var millisecondsUnread: UInt64 { connection?.stream.millisecondsSinceInput ?? 0 }
 
+    /// Whether the client has closed its sending side, even if the server has not read that far. Costs a system call.
+    package var hasClientClosed: Bool { hasInputEnded || connection?.stream.hasPeerClosed == true }
+
     /// Whether a response, or the rest of one, can still reach the client.
     package var isOpen: Bool { stage != .finished }
 

@@ -93,6 +93,7 @@ package final class Node {
         // stores of all nodes are damaged, and the nodes serve an empty database as if nothing had happened.]
         configuration.hasReplacedStore = configuration.quarantine.isOccupied
         if configuration.hasReplacedStore { configuration.cluster.bootstrapExpect = 0 }
+        if configuration.givenTexts[.bind] == nil, let former = store.formerAddress { configuration.bind = [former] }
         self.configuration = configuration
         metrics = NodeMetrics(configuration)
         do {
@@ -193,6 +194,8 @@ extension Node {
         observe(services, service.server)
         log.started(services, store)
         log.opened(store, services.member)
+        for warning in configuration.compatibility.warnings(at: services.member.record?.level) { log.warn(warning) }
+        store.noteServed(at: address)
         if let reloadedConfiguration { apply(reloadedConfiguration) }
         warnOfFewDescriptors(EventLoop.monotonicNanoseconds())
         services.recorder.onBootstrapped.append { [unowned self] in self.bootstrapped($0) }
@@ -407,6 +410,7 @@ extension Node {
 
     private func tick(nowNanoseconds: UInt64) {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
+        services?.lateWrites.tick()
         if case .serving(let services, let service) = state {
             let damage = store.takeNewDamage()
             for place in damage { log.damaged(place, advice: services.damageAdvice) }

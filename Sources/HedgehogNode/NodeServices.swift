@@ -34,6 +34,7 @@ final class NodeServices {
     let member: ClusterNode
     let items: ItemService
     let replacement: StoreReplacement
+    let lateWrites: LateWrites
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
@@ -54,6 +55,7 @@ final class NodeServices {
         self.loop = loop
         self.store = store
         registry = metrics.registry
+        lateWrites = LateWrites(loop: loop)
         workers = WorkQueue(loop: loop)
         scrubber = Scrubber(store: store, workers: workers, bytesPerSecond: configuration.scrubBytesPerSecond)
         let listeners = try Self.listen(on: configuration.bind, loop)
@@ -100,6 +102,9 @@ final class NodeServices {
             timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
+        if let secret = configuration.compatibility.plainSecret {
+            transport.plainSecret = { [weak member] in member?.record?.level ?? .first == .first ? secret : nil }
+        }
         if let refusal = startRefusal {
             close()
             throw StartError(refusal)
@@ -173,6 +178,7 @@ extension MemberSettings {
         failureTimeoutMilliseconds = cluster.failureTimeoutMilliseconds
         maximumClockSkewMilliseconds = cluster.maximumClockSkewMilliseconds
         antiEntropyIntervalMilliseconds = cluster.antiEntropyIntervalMilliseconds
+        allowedLevel = configuration.compatibility.allowedLevel
         syncsEveryWrite = configuration.sync == .always
         copiedBytesPerSecond = configuration.copiedBytesPerSecond
     }

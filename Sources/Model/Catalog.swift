@@ -185,8 +185,11 @@ extension Catalog {
     /// Periods are measured in `uptime`: the total time for which this node's store has been open, across restarts. A
     /// crash or a disk replacement can set `uptime` back to before the current period began. The period is then
     /// measured from `uptimeAtStart`, the uptime when this process started.
-    package func nextPeriod(nowMilliseconds: UInt64, uptime: UInt64, uptimeAtStart: UInt64) -> TableState? {
-        guard states.count > liveByID.count else { return nil }
+    /// If `startsAtOnce`, the clock does not wait for a deletion.
+    package func nextPeriod(
+        nowMilliseconds: UInt64, uptime: UInt64, uptimeAtStart: UInt64, startsAtOnce: Bool = false
+    ) -> TableState? {
+        guard startsAtOnce || states.count > liveByID.count else { return nil }
         var next = max(nowMilliseconds / limits.periodMilliseconds, Self.lowestForgottenGeneration)
         if PlantedFault.periodsByClock.isPlanted {
             guard next > period else { return nil }

@@ -206,14 +206,15 @@ enum OpenAPISchema: String, CaseIterable {
         case .cluster:
             """
             {"type":"object","required":["nodes"],"properties":{"node_id":{"type":"string"},\
-            "formed":{"type":"boolean"},"epoch":{"type":"integer"},\
+            "formed":{"type":"boolean"},"epoch":{"type":"integer"},"feature_level":{"type":"integer"},\
+            "feature_level_waits_for":{"type":"array","items":{"type":"string"}},\
             "replication_n":{"type":"integer"},"read_quorum":{"type":"integer"},\
             "write_quorum":{"type":"integer"},"recovery":{"type":["object","null"]},\
             "change":{"type":["object","null"]},"damage":{"type":"array"},"nodes":{"type":"array","items":{\
             "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\
             "addr":{"type":"string"},"state":{"enum":["alive","suspect","dead","recovering"]},\
             "last_seen":{"type":"string"},"clock_offset_ms":{"type":"integer"},"hints_pending":{"type":"integer"},\
-            "divergent_keys":{"type":"integer"},"zone":{"type":"string"}}}}}}
+            "divergent_keys":{"type":"integer"},"version":{"type":"string"},"zone":{"type":"string"}}}}}}
             """
         case .replicas:
             """

@@ -184,6 +184,14 @@ package enum Route {
         }
     }
 
+    /// Whether the route ignores unknown parameters, because browsers and monitors add their own.
+    package var ignoresUnknownParameters: Bool {
+        switch self {
+        case .root, .console, .consoleFile: true
+        default: isProbe
+        }
+    }
+
     /// Whether the route is one that health checkers and scrapers request at regular intervals. Such requests can be
     /// left out of the access log.
     var isProbe: Bool {

@@ -12,7 +12,7 @@ extension TableRoutes {
 
     func deleteTable(_ exchange: Exchange, _ table: TableState) throws(Failure) {
         let finish = { finishChange(exchange, table.name, $0, status: .ok, "table deleted") }
-        guard try isConfirmed(exchange, table.name) else {
+        guard try isConfirmed(exchange, table.name) || !confirmsDeletion else {
             return items.deleteIfEmpty(table, trace: exchange.trace, completion: finish)
         }
         items.deleteTable(table.name, trace: exchange.trace, completion: finish)

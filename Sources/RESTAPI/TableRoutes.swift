@@ -4,8 +4,13 @@ package struct TableRoutes {
     private let tables: TableLookup
     private let loop: EventLoop
     private let partitions: Int
+    /// Whether the deletion of a table with items needs `confirm`.
+    let confirmsDeletion: Bool
 
-    package init(_ items: ItemService, _ tables: TableLookup, loop: EventLoop, partitions: Int) {
+    package init(
+        _ items: ItemService, _ tables: TableLookup, loop: EventLoop, partitions: Int, confirmsDeletion: Bool
+    ) {
+        self.confirmsDeletion = confirmsDeletion
         (self.items, self.tables, self.loop, self.partitions) = (items, tables, loop, partitions)
     }
 

@@ -105,6 +105,13 @@ extension TCPStream {
         return UInt64(hedgehog_tcp_milliseconds_since_input(descriptor))
     }
 
+    /// Whether the kernel has received the end of the input, or a reset. False on systems other than Linux.
+    package var hasPeerClosed: Bool {
+        loop.assertOnLoop()
+        var descriptor: Int32 = -1
+        return isOpen && uv_fileno(raw, &descriptor) == 0 && hedgehog_tcp_has_peer_closed(descriptor) != 0
+    }
+
     /// Lends the event loop's one read buffer to libuv. All connections can share the buffer, because libuv delivers
     /// the bytes that it has read (`didRead`) before it asks for a buffer again.
     private func lendBuffer(_ buffer: UnsafeMutablePointer<uv_buf_t>?) {

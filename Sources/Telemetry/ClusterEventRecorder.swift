@@ -122,6 +122,7 @@ package final class ClusterEventRecorder: ClusterObserver {
     private func line(announcing next: ClusterRecord) -> String {
         guard next.nodeIDs.contains(nodeID) else { return "this node has left the cluster and can be stopped" }
         if record?.isRescue == true, next.next == nil { return "the rescue has ended" }
+        if let record, record.level < next.level { return "the feature level has risen" }
         let subject = (next.change ?? record?.change)?.keepsMembers == true ? "N, R and W" : "the members"
         return next.next == nil ? "\(subject) have changed" : "\(subject) are changing"
     }

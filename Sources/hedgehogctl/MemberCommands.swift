@@ -23,34 +23,38 @@ protocol PlanningCommand: CallingCommand {
 extension PlanningCommand {
     func call() throws -> Call { Call.plan(move).signed(with: try admin.secret()) }
 
-    func run() throws {
-        try server.run { session in
-            if planning.plan {
-                let body = try session.answer(to: call()).body
-                return try session.show(body) { try PlanAnswer(decodingJSON: body).text.utf8 }
-            }
-            let epoch = try planning.epoch ?? showPlan(session)
-            if let leaving = move.leave {
-                try confirmation.ask(for: leaving) { "this removes \(printable(leaving)) from the cluster" }
-            }
-            if let wanted = move.replication {
-                try confirmation.ask(for: "\(wanted.replicas)") { "this changes the cluster to \(wanted.text)" }
-            }
-            let body = try session.answer(to: Call.begin(move, epoch: epoch).signed(with: admin.secret())).body
-            try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
-            guard planning.wait else { return }
-            try session.output.flush()
-            let (joining, leaving) = ([move.join].compactMap(\.self), [move.leave].compactMap(\.self))
-            try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving, replication: move.replication)
-                .wait(session, secret: admin.secret())
-            Output.inform("the change is complete\n")
+    func run() throws { try server.run { try perform(move, $0, epoch: planning.epoch, waits: planning.wait) } }
+
+    func perform(_ move: MemberMove, _ session: Session, epoch: UInt32?, waits: Bool) throws {
+        if planning.plan {
+            let body = try plan(move, session)
+            return try session.show(body) { try PlanAnswer(decodingJSON: body).text.utf8 }
         }
+        let epoch = try epoch ?? showPlan(move, session)
+        if let leaving = move.leave {
+            try confirmation.ask(for: leaving) { "this removes \(printable(leaving)) from the cluster" }
+        }
+        if let wanted = move.replication {
+            try confirmation.ask(for: "\(wanted.replicas)") { "this changes the cluster to \(wanted.text)" }
+        }
+        let body = try session.answer(to: Call.begin(move, epoch: epoch).signed(with: admin.secret())).body
+        try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
+        guard waits else { return }
+        try session.output.flush()
+        let (joining, leaving) = ([move.join].compactMap(\.self), [move.leave].compactMap(\.self))
+        try ChangeWatch(epoch: epoch + 1, joining: joining, leaving: leaving, replication: move.replication)
+            .wait(session, secret: admin.secret())
+        Output.inform("the change is complete\n")
+    }
+
+    func plan(_ move: MemberMove, _ session: Session) throws -> [UInt8] {
+        try session.answer(to: Call.plan(move).signed(with: admin.secret())).body
     }
 
     /// Prints the plan and returns its epoch. The plan goes to standard error, so that scripts find only the result of
     /// the command on standard output.
-    private func showPlan(_ session: Session) throws -> UInt32 {
-        let plan = try PlanAnswer(decodingJSON: session.answer(to: call()).body)
+    private func showPlan(_ move: MemberMove, _ session: Session) throws -> UInt32 {
+        let plan = try PlanAnswer(decodingJSON: plan(move, session))
         Output.inform(plan.text + "\n")
         return plan.epoch
     }
@@ -63,17 +67,39 @@ struct AddNodeCommand: PlanningCommand {
             First start the new node with an empty data directory, --bootstrap-expect 0 and the address of a member as \
             --seed-nodes. It copies its share of the items while the cluster serves its clients, and then replaces \
             other replicas. `hedgehogctl cluster-status` shows the progress. All members have to be up, except one \
-            that the new node replaces.
+            that the new node replaces. If a member fails for good during the join, repeat the command with --replace.
+
+            Several nodes are added in turn: the command waits for each join before it begins the next.
             """)
 
-    @OptionGroup var place: NodePlace
+    @Argument(help: "The id of the node, or of several.") var node: [String]
     @Option(help: "The id of a member that the new node replaces. It may have failed for good.") var replace: String?
     @OptionGroup var planning: PlanOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    var move: MemberMove { MemberMove(join: place.node, leave: replace) }
+    var move: MemberMove { MemberMove(join: node.first, leave: replace) }
+
+    func validate() throws {
+        for name in node { try checkNotEmpty(name, "node's id") }
+        if Set(node).count < node.count { throw ValidationError("a node is named twice; name each one once") }
+        if node.count > 1, replace != nil || planning.plan {
+            throw ValidationError("--replace and --plan apply to one change; name one node")
+        }
+    }
+
+    func run() throws {
+        try server.run { session in
+            // A misspelled name is refused before anything changes.
+            for name in node.dropFirst() { _ = try plan(MemberMove(join: name), session) }
+            for name in node {
+                try perform(
+                    MemberMove(join: name, leave: replace), session, epoch: name == node.first ? planning.epoch : nil,
+                    waits: planning.wait || name != node.last)
+            }
+        }
+    }
 }
 
 struct RemoveNodeCommand: PlanningCommand {

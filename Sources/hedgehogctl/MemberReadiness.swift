@@ -11,21 +11,31 @@ struct MemberReadiness {
 
     private(set) var nodes: [Node] = []
 
-    /// Asks one node for the list of members, and then all members at the same time whether they are ready.
+    /// Asks one node for the list of members, and then all members at the same time whether they are ready,
+    /// and to which cluster they belong.
     init(of session: Session) throws {
-        let members = try NodeList(decodingJSON: session.answer(to: .clusterNodes).body).nodes
-        let calls = try members.map { (Call.ready, try session.address(of: $0)) }
+        let own = try ClusterStatus(decodingJSON: session.answer(to: .clusterStatus).body)
+        let members = own.nodes
+        let addresses = try members.map { try session.address(of: $0) }
+        let calls = [Call.ready, .clusterStatus].flatMap { call in addresses.map { (call, $0) } }
         let answers = session.answers(to: calls, within: ControlLimits.memberTimeoutMilliseconds)
-        for (member, answer) in zip(members, answers) {
+        for (member, (answer, status)) in zip(members, zip(answers, answers.dropFirst(members.count))) {
             let problem: String? =
                 switch answer {
-                case .success(let response) where response.status == 200: nil
+                case .success(let response) where response.status == 200:
+                    Self.difference(of: try? ClusterStatus(decodingJSON: status.get().body), from: own)
                 case .success(let response):
                     ServerRefusal(status: response.status, body: response.body).description
                 case .failure(let error): "\(error)"
                 }
             nodes.append(Node(id: member.id, address: member.addr, problem: problem))
         }
+    }
+
+    private static func difference(of status: ClusterStatus?, from own: ClusterStatus) -> String? {
+        guard let status else { return "its status cannot be read, so its cluster is unknown" }
+        guard let theirs = status.clusterId, let ours = own.clusterId, theirs != ours else { return nil }
+        return "it belongs to cluster \(theirs), and \(own.nodeId) to \(ours)"
     }
 
     var text: String {

@@ -106,6 +106,7 @@ struct NodeList: ServerAnswer {
         let hintsPending: Int?
         let divergentKeys: Int?
         let zone: String?
+        let version: String?
 
         /// The name of a member's state, such as `alive`. The earlier HedgehogDB server written in Go sends only a
         /// number, from which the name is derived.
@@ -138,6 +139,7 @@ struct NodeList: ServerAnswer {
             ("CLOCK", \.clock, nodes.contains { $0.clockOffsetMs != nil }),
             ("HINTS", { Self.number($0.hintsPending) }, nodes.contains { $0.hintsPending != nil }),
             ("DIVERGENT", { Self.number($0.divergentKeys) }, nodes.contains { $0.divergentKeys != nil }),
+            ("VERSION", { $0.version ?? "-" }, nodes.contains { $0.version != nil }),
         ].filter(\.isShown)
         var grid = Grid((["NODE", "ADDRESS", "STATE", "LAST SEEN"] + more.map(\.title)).map { .init(title: $0) })
         for node in nodes {
@@ -215,6 +217,8 @@ struct ClusterStatus: ServerAnswer {
     let purgeBlocked: PurgeBlocked?
     /// The epoch of the cluster record; nil if the node is no member.
     let epoch: UInt32?
+    let featureLevel: Int?
+    let featureLevelWaitsFor: [String]?
     let change: MemberChange?
     let nodes: [NodeList.Entry]
 
@@ -225,6 +229,10 @@ struct ClusterStatus: ServerAnswer {
             "replicas     \(replicationN) per item; read quorum \(readQuorum), write quorum \(writeQuorum)",
             "partitions   \(ringSize)",
         ]
+        if let featureLevel {
+            let reasons = (featureLevelWaitsFor ?? []).joined(separator: "; ")
+            facts.append("features     level \(featureLevel)" + (reasons.isEmpty ? "" : ", because \(reasons)"))
+        }
         if let recovery {
             let progress = "\(recovery.wholePartitions) of \(recovery.partitions) partitions recovered"
             facts.append("recovery     \(progress): \(recovery.explanation)")

@@ -7,7 +7,12 @@ internal import HedgehogNode
 struct NodeOptions: ParsableArguments {
     @Option(help: "Unique name of this node in its cluster (that of the data directory, or node-1).")
     var nodeId: String?
-    @Option(help: "Address to listen on, or several, comma-separated (127.0.0.1:8081).") var bind: String?
+    @Option(
+        help: """
+            Address to listen on, or several, comma-separated. Without it, a data directory that was last served on \
+            port 8080 keeps that port (127.0.0.1:8081).
+            """)
+    var bind: String?
     @Option(help: "Host name or IP address, with a port, that other nodes connect to (the bound address).")
     var advertise: String?
     @Option(help: "Data directory of this node (./data).") var dataDir: String?
@@ -110,6 +115,22 @@ struct TLSOptions: ParsableArguments {
         compact([
             .tlsCertificateFile: tlsCertificateFile, .tlsKeyFile: tlsKeyFile, .tlsPeerCAFile: tlsPeerCaFile,
             .tlsMode: tlsMode, .tlsMinimum: tlsMinimum,
+        ])
+    }
+}
+
+struct CompatibilityOptions: ParsableArguments {
+    @Option(help: "Holds the cluster's feature level back; at 1, nodes can go back to version 0.1.0 (no limit).")
+    var maxFeatureLevel: String?
+    @Option(help: "on: works with peers that use X-Cluster-Secret, for the time of their upgrade (off).")
+    var plainClusterSecret: String?
+    @Option(help: "off: a table with items is deleted without the parameter confirm (on).")
+    var confirmTableDeletion: String?
+
+    var settings: [Setting: String] {
+        compact([
+            .maximumFeatureLevel: maxFeatureLevel, .plainClusterSecret: plainClusterSecret,
+            .confirmTableDeletion: confirmTableDeletion,
         ])
     }
 }

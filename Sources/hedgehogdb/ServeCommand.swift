@@ -32,6 +32,7 @@ struct ServeCommand: ParsableCommand {
     @OptionGroup(title: "TLS") var tls: TLSOptions
     @OptionGroup(title: "Limits") var limits: LimitOptions
     @OptionGroup(title: "Log") var log: LogOptions
+    @OptionGroup(title: "Compatibility") var earlier: CompatibilityOptions
 
     func run() throws {
         do {
@@ -54,8 +55,10 @@ struct ServeCommand: ParsableCommand {
     }
 
     private var flags: [Setting: String] {
-        [node.settings, cluster.settings, access.settings, tls.settings, limits.settings, log.settings]
-            .reduce(into: [:]) { $0.merge($1) { first, _ in first } }
+        [
+            node.settings, cluster.settings, access.settings, tls.settings, limits.settings, log.settings,
+            earlier.settings,
+        ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
 }
 

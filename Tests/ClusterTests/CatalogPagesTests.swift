@@ -48,10 +48,8 @@ import Testing
             try? GossipMessage(decoding: $0.bytes).catalog.count
         }
         #expect(carried.max() == 8)
-        // The table catalog has 38 names: 30 dropped tables, one live table, and seven pseudo-tables by which members
-        // share metadata. One pseudo-table holds the time counter by which dropped tables expire. Each of the three
-        // members uses two others to announce its support for conditional writes and for row pages.
-        #expect(group.member(2).catalog.nameCount == 38)
+        // The table catalog has 32 names: 30 dropped tables, one live table, and the time counter.
+        #expect(group.member(2).catalog.nameCount == 32)
         group.run(milliseconds: 3_000)
         let idle = group.arrived.suffix(6).compactMap { try? GossipMessage(decoding: $0.bytes).catalog.count }
         #expect(Set(idle) == [0])

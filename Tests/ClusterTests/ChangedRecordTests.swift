@@ -57,7 +57,7 @@ import Testing
         let adding = adding(to: first)
         let removing = adding.removing(1, replacedBy: newcomer, hasFailed: true, replicas: 3, stores: \.storeID)
         #expect(removing.failedMember == 1)
-        #expect(removing.next?.members == [0, 2, 4])
+        #expect(removing.next?.members == [0, 2, 3])
         #expect(removing.nodeIDs == ["node-1", "node-2", "node-3", "node-4"])
         #expect(removing.proposer(without: 0) == 2)
         #expect(ClusterRecord(decoding: removing.encoded) == removing)

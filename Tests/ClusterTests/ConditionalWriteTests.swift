@@ -285,9 +285,10 @@ extension ReplicaGroup {
     /// Lets all nodes know that every member can take part in conditional writes.
     func supportConditionalWrites() {
         for node in nodes {
-            let published = PublishedNumber("conditional-writes", tables: node.catalog)
+            let announced = Announcements(node.calls.roster, node.dependencies)
             for (other, member) in zip(nodes, node.calls.record.members) {
-                published.publish(FenceSupport.mark(of: member.storeID), of: other.settings.nodeID)
+                let mark = Announcements.mark(of: member.storeID)
+                announced.announce(.conditionalWrites, mark, of: other.settings.nodeID)
             }
         }
         settle()

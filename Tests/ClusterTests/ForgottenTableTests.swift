@@ -113,12 +113,11 @@ import Testing
         group.run(milliseconds: 40_000)
         #expect(group.member(0).catalog.oldDeletionCount == 11)
         try group.restart(2)
-        // The test waits until every node has removed the dropped tables from its table catalog. Eight names remain:
-        // the live table, and seven under which the catalog stores internal data (one time counter, and two feature
-        // flags for each of the three members).
-        let haveForgotten = { group.nodes.allSatisfy { $0.member?.catalog.nameCount == 8 } }
+        // The test waits until every node has removed the dropped tables from its table catalog. Two names remain:
+        // the live table, and the time counter.
+        let haveForgotten = { group.nodes.allSatisfy { $0.member?.catalog.nameCount == 2 } }
         #expect(group.run(until: haveForgotten, atMost: 30_000) != nil)
-        #expect(group.nodes.map(\.store.state.tables.count) == [8, 8, 8])
+        #expect(group.nodes.map(\.store.state.tables.count) == [2, 2, 2])
         #expect(change(group, "t-1") == .done)
         group.run(milliseconds: 5_000)
         #expect(group.nodes.allSatisfy { $0.member?.catalog.live(tableName("t-1")) != nil })

@@ -40,9 +40,12 @@ import Testing
             hintWindowMilliseconds: 1)
         let membership = Membership(
             own: node.description, persisted: [], failureTimeoutMilliseconds: 5_000, nowMilliseconds: 0)
+        let dependencies = MemberDependencies(
+            node.settings, store: node.store, tables: [], transport: WireFormatRangeTests.LaterRelease(),
+            clock: node.clock, random: SplitMix(state: 1), observer: node.observer)
         let bootstrap = Bootstrap(
-            node.settings, stored: .bootstrapped(first), membership: membership, store: node.store,
-            random: AnyRandom(SplitMix(state: 1)), contradiction: { _ in nil })
+            dependencies, stored: .bootstrapped(first), membership: membership,
+            founding: Founding(row: nil, dependencies), contradiction: { _ in nil })
         var wasComplete: [Bool?] = []
         bootstrap.onChanged = { [unowned bootstrap] _ in wasComplete.append(bootstrap.nextRankings?.isComplete) }
         let next = first.removing(8, replicas: 3, stores: \.storeID)

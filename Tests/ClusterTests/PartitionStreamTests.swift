@@ -14,8 +14,9 @@ import Testing
 
     private func announce() {
         for node in group.nodes {
-            PublishedNumber("row-pages", tables: node.catalog).publish(
-                FenceSupport.mark(of: node.calls.record.members[1].storeID), of: group.nodes[1].settings.nodeID)
+            Announcements(node.calls.roster, node.dependencies).announce(
+                .rowPages, Announcements.mark(of: node.calls.record.members[1].storeID),
+                of: group.nodes[1].settings.nodeID)
         }
         group.settle()
     }

@@ -64,7 +64,7 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         try group.replaceDisk(0)
         group.run(milliseconds: 25_000)
         let explanation = group.member(0).recovery?.explanation
-        let advice = Recovery.adviceForSimultaneousLoss("node-1")
+        let advice = Recovery.adviceBesideIntactMember("node-1")
         #expect(explanation == "too few healthy members answer: the catalogs of 2 members are needed; \(advice)")
         guard case .unavailable(let refused) = group.write("a", at: 2) else { return _ = Issue.record("no answer") }
         #expect((refused.acks, refused.required) == (0, 2))
@@ -89,7 +89,7 @@ private func cut(_ one: String, _ other: String) -> (String, String) -> Bool {
         try group.replaceDisk(0)
         group.run(milliseconds: 10_000)
         let explanation = group.member(0).recovery?.explanation
-        let advice = Recovery.adviceForSimultaneousLoss("node-1")
+        let advice = Recovery.adviceBesideIntactMember("node-1")
         #expect(explanation == "too few healthy members answer: the catalogs of 3 members are needed; \(advice)")
         try group.restart(1)
         _ = group.run(until: { group.member(0).knowsCatalog }, atMost: 20_000)

@@ -28,8 +28,8 @@ import Testing
     func laterHeartbeat() throws {
         let group = try MemberGroup.bootstrapped()
         let events = group.nodes[0].observer.events
-        for format: UInt8 in [3, 255] {
-            let range = withChecksum(Array("HDBW".utf8) + [0, 2, 2])
+        for format: UInt8 in [4, 255] {
+            let range = withChecksum(Array("HDBW".utf8) + [0, 2, 3])
             #expect(answer(to: message(format: format), over: .gossip, in: group) == range)
         }
         #expect(group.nodes[0].observer.events == events)
@@ -40,7 +40,7 @@ import Testing
         let group = try MemberGroup.bootstrapped(1)
         #expect(answer(to: message(format: 3), over: .writes, in: group) == nil)
         #expect(answer(to: message(format: 1), over: .gossip, in: group) == nil)
-        let intact = message(format: 3)
+        let intact = message(format: 4)
         for length in 0..<intact.count {
             #expect(answer(to: Array(intact.prefix(length)), over: .gossip, in: group) == nil)
         }
@@ -59,17 +59,41 @@ import Testing
     }
 
     /// The network of a node whose peers have dropped its wire format.
-    private final class LaterRelease: PeerTransport {
+    final class LaterRelease: PeerTransport {
         var pending: [(Result<[UInt8], PeerFailure>) -> Void] = []
+        var formats: [UInt8] = []
 
         func send(
             _ message: [UInt8], over lane: PeerLane, to address: String, timeoutMilliseconds: UInt64,
             completion: @escaping (Result<[UInt8], PeerFailure>) -> Void
         ) {
             pending.append(completion)
+            formats.append(message[4])
         }
 
         func leaveOwnNode(at address: String) -> Bool { false }
+    }
+
+    @Test(
+        "A heartbeat is repeated at once in format 2 for a node of an earlier release",
+        arguments: [
+            Result<[UInt8], PeerFailure>.success(WireFormatRange(2...2).encoded),
+            .failure(.rejected("it is of wire format 3, and this node speaks 2")),
+        ])
+    func earlierPeer(refusal: Result<[UInt8], PeerFailure>) throws {
+        let group = MemberGroup()
+        let node = group.add(MemberGroup.settings("node-1", expect: 2, seeds: ["earlier:8081"]), store: 1)
+        let transport = LaterRelease()
+        let member = try ClusterNode(
+            MemberDependencies(
+                node.settings, store: node.store, tables: [], transport: transport, clock: node.clock,
+                random: SplitMix(state: 1), observer: node.observer),
+            description: node.description, rows: [:])
+        member.tick()
+        transport.pending.removeFirst()(refusal)
+        #expect(transport.formats == [3, 2] && member.rejections.isEmpty)
+        transport.pending.removeFirst()(refusal)
+        #expect(transport.formats == [3, 2] && member.rejections.count == 1)
     }
 
     @Test("A node that has no format in common with a peer names the formats of both")
@@ -83,9 +107,9 @@ import Testing
                 random: SplitMix(state: 1), observer: node.observer),
             description: node.description, rows: [:])
         member.tick()
-        for completion in transport.pending { completion(.success(WireFormatRange(3...4).encoded)) }
-        let sentence = "the seed at later:8081 supports wire formats 3 to 4, and this node wire format 2: upgrade this "
-            + "node, and skip no release"
+        for completion in transport.pending { completion(.success(WireFormatRange(4...5).encoded)) }
+        let sentence = "the seed at later:8081 supports wire formats 4 to 5, and this node wire formats 2 to 3: "
+            + "upgrade this node, and skip no release"
         #expect(member.rejections == [sentence])
     }
 }

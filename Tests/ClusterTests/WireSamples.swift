@@ -248,7 +248,19 @@ enum WireSamples {
         gossip(
             bootstrap: BootstrapView(expected: 0, record: record(members: 1), isBootstrapped: true, acceptedBy: []),
             catalog: [users, usersDeleted, long], wallMilliseconds: WireLimits.wallMilliseconds),
+        gossipWithProperties,
     ]
+
+    static var gossipWithProperties: GossipMessage {
+        let raised = record().raising(to: .memberProperties)
+        var message = gossip(
+            bootstrap: BootstrapView(expected: 3, record: raised, isBootstrapped: true, acceptedBy: []))
+        var own = MemberProperties(of: message.sender)
+        (own.version, own.knownLevel, own.allowedLevel) = ("9.9.9", FeatureLevel(9), FeatureLevel(8))
+        (own.syncsEveryWrite, own.operationTimeoutMilliseconds) = (false, 60_000)
+        message.properties = [own, MemberProperties(of: node(2))]
+        return message
+    }
 }
 
 /// Appends a valid checksum to the bytes of a message, whatever they contain.

@@ -144,7 +144,7 @@ import Testing
             DELETE /api/v1/tables/old
             409 table_not_empty
             {"error":"table \"old\" is not empty; to delete it with all its items, add ?confirm=old to the path or \#
-            send the body {\"confirm\":\"old\"}"}
+            send the body {\"confirm\":\"old\"}; nodes with --confirm-table-deletion off need neither"}
             DELETE /api/v1/tables/old/items/.
             200 [ETag]
             {"key":".","message":"item deleted"}

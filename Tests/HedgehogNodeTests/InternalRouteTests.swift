@@ -12,7 +12,7 @@ import Testing
 
     @Test("A message that is not signed is refused, and the error says what to do", arguments: paths, [
         ([], 401, "--cluster-secret-file"), (["X-Cluster-Signature: 00.11"], 401, "--cluster-secret-file"),
-        (["X-Cluster-Secret: s3cret"], 403, "stop all nodes"),
+        (["X-Cluster-Secret: s3cret"], 403, "--plain-cluster-secret on"),
     ] as [([String], Int, String)])
     func secret(path: String, refused: ([String], Int, String)) throws {
         let file = try TestDirectory.privateFile("s3cret\n")

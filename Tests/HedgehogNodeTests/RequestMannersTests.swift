@@ -7,9 +7,9 @@ import Testing
 /// Tests of the rules that hold for all routes of the HTTP API, and of requests that count the items in a part of a
 /// table.
 @Suite(.sharedNode) struct RequestMannersTests {
-    @Test("Every route refuses a parameter that it does not know, with each of its methods")
+    @Test("Every route of the API refuses a parameter that it does not know, with each of its methods")
     func unknownParameters() throws {
-        for route in Route.documented {
+        for route in Route.documented where !route.ignoresUnknownParameters {
             let path = try #require(route.template).replacing(/\{[a-z]+\}/, with: "x")
             for method in route.methods where method != .head {
                 let answer = try #require(TestNode.shared.client().ask(method.name, path + "?colour=red"))

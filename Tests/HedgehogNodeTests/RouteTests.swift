@@ -3,7 +3,7 @@ import Testing
 @Suite(.sharedNode) struct RouteTests {
     private static let ready = #"""
         {"status":"ready","checks":{"storage":{"ok":true},"disk":{"ok":true},"damage":{"ok":true},\#
-        "cluster":{"ok":true},"clock":{"ok":true},"recovery":{"ok":true},"shutdown":{"ok":true}}}
+        "cluster":{"ok":true},"catalog":{"ok":true},"clock":{"ok":true},"recovery":{"ok":true},"shutdown":{"ok":true}}}
         """#
 
     @Test("A table and its items from creation to deletion")
@@ -13,7 +13,7 @@ import Testing
             #"""
             GET /
             200
-            {"name":"HedgehogDB","version":"0.1.0","node_id":"node-1","api":"/api/v1/tables","health":"/readyz",\#
+            {"name":"HedgehogDB","version":"0.2.0","node_id":"node-1","api":"/api/v1/tables","health":"/readyz",\#
             "metrics":"/metrics","cluster":"/api/v1/cluster/status","docs":"README.md and docs/ in the source"}
             GET /api/v1/health
             200
@@ -83,13 +83,14 @@ import Testing
             {"node_id":"node-1","bind_addr":"ADDRESS","formed":true,"cluster_id":"HEX","replication_n":1,\#
             "read_quorum":1,"write_quorum":1,"gc_grace_ms":86400000,\#
             "expected_nodes":1,"total_nodes":1,"ring_size":256,\#
-            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"change":null,\#
+            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":2,\#
+            "feature_level_waits_for":[],"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
-            "clock_offset_ms":0}]}
+            "clock_offset_ms":0,"version":"0.2.0"}]}
             GET /api/v1/cluster/nodes
             200
             {"nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
-            "clock_offset_ms":0}]}
+            "clock_offset_ms":0,"version":"0.2.0"}]}
             GET /api/v1/debug/replica-nodes?table=users&key=alice
             200
             {"primary":"node-1","replicas":["node-1"],"versions":{"node-1":"HEX"}}

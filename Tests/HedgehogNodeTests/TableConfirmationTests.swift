@@ -10,7 +10,7 @@ import Testing
         #expect(node.client().put("/api/v1/tables/full/items/k")?.status == 200)
         let notEmpty =
             #"table \"full\" is not empty; to delete it with all its items, add ?confirm=full to the path or "#
-            + #"send the body {\"confirm\":\"full\"}"#
+            + #"send the body {\"confirm\":\"full\"}; nodes with --confirm-table-deletion off need neither"#
         node.follow(
             #"""
             DELETE /api/v1/tables/full
@@ -90,7 +90,7 @@ import Testing
         #expect(
             refused.json["error"] as? String == "table \"t\" may have items, because not all replicas confirm that it "
                 + "is empty; to delete it with all its items, add ?confirm=t to the path or send the body "
-                + "{\"confirm\":\"t\"}")
+                + "{\"confirm\":\"t\"}; nodes with --confirm-table-deletion off need neither")
         #expect(cluster.client(0).ask("DELETE", "/api/v1/tables/t?confirm=t")?.status == 200)
     }
 }

@@ -127,7 +127,7 @@ def write_archive(test, old, name):
         cluster.node(number).binary = old
         cluster.clock(number).set(CLOCK_OFFSET_SECONDS)
     cluster.start_all()
-    has_fences = int(test.values.format) >= 3
+    has_fences = int(test.values.format.partition("-")[0]) >= 3
     if has_fences:
         cluster.make_table(COUNTERS)
         for number in (1, 2, 3):

@@ -2,9 +2,9 @@
 
 OLD is the hedgehogdb of an earlier commit. Its data directories hold items, tombstones and hints when the new program
 opens them, and in each step nodes of both programs form every quorum. The last step goes back to OLD on one node, which
-must work if the format of the data directory is unchanged; otherwise OLD must refuse the directory and name the format.
+must work if the format and the feature level are unchanged; otherwise OLD must refuse the directory.
 
-While a node is down, more tables are created than one heartbeat names.
+While a node is down, more tables are created than one heartbeat names. rolling_upgrade.py is the second part.
 """
 
 import os
@@ -15,6 +15,7 @@ from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.convergence import wait_until_settled
 from harness.node import BINARY, NodeFailure
+from rolling_upgrade import RollingUpgrade
 
 TABLE = "upgrade"
 ITEMS_WHILE_DOWN = 50
@@ -107,7 +108,8 @@ def switch_back(cluster, number, old, items):
         switch(cluster, number, old, items, tables="by-new")
         switch(cluster, number, BINARY, items)
     except NodeFailure as failure:
-        require("has storage format" in str(failure), f"the old program refuses the format of the directory: {failure}")
+        require("has storage format" in str(failure) or "cannot read the cluster record" in str(failure),
+                f"the old program refuses the format of the directory: {failure}")
         cluster.node(number).binary = BINARY
         cluster.node(number).start_and_wait()
         learn_tables(cluster.node(number), "by-new")
@@ -139,3 +141,5 @@ def run(test):
         node.binary = old
     test.at_end(cluster.end)
     steps(cluster, old, test.values.items)
+    cluster.end()
+    RollingUpgrade(test, old).run()

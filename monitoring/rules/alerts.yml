@@ -109,7 +109,7 @@ groups:
             It has been above 250 ms for 10 minutes. Check fsync, event loop and replica latency for a slow node.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogp99latencyhigh"
       - alert: HedgehogRequestsShed
-        expr: sum by (job, node_id, reason) (rate(hedgehog_requests_shed_total{reason!="draining"}[5m])) > 0.1
+        expr: sum by (job, node_id, reason) (rate(hedgehog_requests_shed_total{reason!~"draining|late"}[5m])) > 0.1
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -85,7 +85,8 @@ function row(node, cluster) {
   const clock = node.clock_offset_ms;
   const isDown = node.state === "dead";
   return [
-    [element("b", {}, name), element("small", {}, node.addr || "address unknown", isOwn && " · this page")],
+    [element("b", {}, name), element("small", {}, node.addr || "address unknown", isOwn && " · this page",
+      node.version && ` · version ${node.version}`)],
     [element("span", {class: `state ${node.state}`}, stateOf(node)), element("small", {}, detail(node))],
     clock === undefined || isDown ? "–" : duration(clock),
     count(node.waiting),
@@ -107,7 +108,9 @@ function notes(cluster) {
   return cluster.nodes.flatMap((node) => {
     if (!node.view) return [];
     const {recovery, damage, purge_blocked: purges} = node.view;
+    const waits = node.id === cluster.node_id ? cluster.feature_level_waits_for : [];
     return [
+      waits?.length > 0 && `The cluster stays at feature level ${cluster.feature_level}: ${waits.join("; ")}`,
       recovery?.explanation && `${node.id}: ${recovery.explanation}`,
       damage?.length > 0 && `${node.id} has damaged data on its disk: ${damage[0].reason}`,
       purges?.count > 0 && cluster.nodes.every((other) => other.state === "alive")

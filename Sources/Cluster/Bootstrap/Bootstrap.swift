@@ -9,6 +9,8 @@ final class Bootstrap {
     private let membership: Membership
     private let store: any ReplicaStore
     private var random: AnyRandom
+    private let properties: KnownProperties
+    let founding: Founding
     /// Checks a cluster configuration proposed during bootstrap against this node's own settings. Returns a description
     /// of the conflict, or nil if they agree.
     let contradiction: (ClusterRecord) -> String?
@@ -36,14 +38,14 @@ final class Bootstrap {
     var onChanged: ((_ record: ClusterRecord) -> Void)?
 
     init(
-        _ settings: MemberSettings, stored: StoredRecord, membership: Membership, store: any ReplicaStore,
-        random: AnyRandom, contradiction: @escaping (ClusterRecord) -> String?
+        _ dependencies: MemberDependencies, stored: StoredRecord, membership: Membership, founding: Founding,
+        contradiction: @escaping (ClusterRecord) -> String?
     ) {
-        self.settings = settings
+        settings = dependencies.settings
         self.stored = stored
         self.membership = membership
-        self.store = store
-        self.random = random
+        (store, random, properties) = (dependencies.store, dependencies.random, dependencies.properties)
+        self.founding = founding
         self.contradiction = contradiction
         if case .accepted = stored { acceptedBy = [settings.nodeID] }
     }
@@ -160,6 +162,7 @@ extension Bootstrap {
             return
         }
         acceptedBy = Set(record.listed(message.bootstrap.acceptedBy))
+        founding.found(record)
         store(.accepted(record))
     }
 
@@ -247,11 +250,13 @@ extension Bootstrap {
         } catch {
             preconditionFailure("invalid quorums passed the configuration check: \(error)")
         }
-        let record = ClusterRecord(
+        var record = ClusterRecord(
             clusterID: ClusterID(using: &random), epoch: 1,
             members: nodes.map { .init(nodeID: $0.nodeID, storeID: $0.storeID, zone: $0.zone) }, quorums: quorums,
             partitions: settings.partitions, gcGraceMilliseconds: settings.gcGraceMilliseconds,
             hintWindowMilliseconds: settings.hintWindowMilliseconds)
+        record.level = properties.allowedLevel(of: record.nodeIDs, in: membership)
+        founding.found(record)
         acceptedBy = []
         // The first configuration of a cluster takes effect when all members have accepted it. In a cluster of one
         // node, it takes effect at once.

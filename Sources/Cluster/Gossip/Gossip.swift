@@ -44,6 +44,8 @@ final class Gossip {
     /// soon as that heartbeat is answered or fails, the peer is sent another one with the new configuration.
     private var outdated: Set<String> = []
     private var pages: CatalogPages
+    private let properties: KnownProperties
+    private var earlierPeers: EarlierPeers = EarlierPeers()
 
     init(
         _ dependencies: MemberDependencies, membership: Membership, bootstrap: Bootstrap
@@ -52,6 +54,7 @@ final class Gossip {
         self.membership = membership
         self.bootstrap = bootstrap
         tables = dependencies.tables
+        properties = dependencies.properties
         store = dependencies.store
         transport = dependencies.transport
         clock = dependencies.clock
@@ -76,9 +79,9 @@ final class Gossip {
         membership.tick(nowMilliseconds: now)
         time.refresh(isDead: membership.isDead)
         bootstrap.advance()
-        if countsPeriods { tables.advance(nowMilliseconds: time.milliseconds) }
-        if allHaveThisCatalog { tables.forgetOldDeletions() }
         let known = membership.known
+        if countsPeriods { tables.advance(nowMilliseconds: time.milliseconds, startsAtOnce: !known.isEmpty) }
+        if allHaveThisCatalog { tables.forgetOldDeletions() }
         let addresses = Set(known.map(\.address))
         let skipped = allMembersAnswer ? ownAddresses.union(ownNames) : ownAddresses
         let seeds = settings.seeds.filter { !addresses.contains($0) && !skipped.contains($0) }
@@ -93,10 +96,12 @@ final class Gossip {
         let sentAt = clock.monotonicNanoseconds
         let own = membership.own
         let timeout = max(min(settings.heartbeatIntervalMilliseconds * 2, 2_000), 1)
-        transport.send(
-            message(to: target).encoded, over: .gossip, to: address, timeoutMilliseconds: timeout
-        ) { [self] result in
+        var heartbeat = message(to: target)
+        let allowsEarlier = heartbeat.bootstrap.record?.level ?? .first == .first
+        if allowsEarlier, earlierPeers.contains(address) { heartbeat.properties = nil }
+        transport.send(heartbeat.encoded, over: .gossip, to: address, timeoutMilliseconds: timeout) { [self] result in
             inFlight.remove(address)
+            if allowsEarlier, earlierPeers.learn(result, from: address) { return send(to: address, target: target) }
             answered(result, from: address, target: target, sentAt: sentAt, sentAs: own)
             // A failed heartbeat is sent again at once if the peer's own heartbeat has arrived since it was sent, which
             // shows that the network works again. [Otherwise: a heartbeat sent during an outage times out after the
@@ -193,7 +198,7 @@ final class Gossip {
                 openedAtSequence: own.openedAtSequence, isRecovering: own.isRecovering, zone: own.zone),
             wallMilliseconds: clock.wallMilliseconds, target: target, seen: seen, known: membership.answering,
             bootstrap: bootstrap.view, catalogDigest: tables.catalog.digest,
-            catalog: tableStates(for: target))
+            catalog: tableStates(for: target), properties: properties.all(own: own))
     }
 }
 
@@ -212,8 +217,9 @@ extension Gossip {
         case .success(let bytes):
             if let formats = WireFormatRange(decoding: bytes) {
                 rejecting.insert(address)
+                let older = formats.numbers.upperBound < WireFormatRange.own.numbers.upperBound ? "that" : "this"
                 failures[address] = "\(target?.description ?? "the seed") at \(address) supports \(formats), and this "
-                    + "node \(WireFormatRange.own): upgrade this node, and skip no release"
+                    + "node \(WireFormatRange.own): upgrade \(older) node, and skip no release"
                 return
             }
             do throws(WireError) {
@@ -276,11 +282,25 @@ extension Gossip {
 
     /// Handles a heartbeat. Returns the response, or the reason why the sender is rejected.
     func receive(_ message: GossipMessage) -> Result<GossipMessage, PeerRejection> {
+        if message.properties != nil { earlierPeers.remove(message.sender.address) }
+        return respond(to: message).map {
+            var response = $0
+            if message.properties == nil { response.properties = nil }
+            return response
+        }
+    }
+
+    private func respond(to message: GossipMessage) -> Result<GossipMessage, PeerRejection> {
         if message.sender.nodeID == settings.nodeID, message.sender.bootNonce == membership.own.bootNonce {
             return .success(self.message(to: settings.nodeID))
         }
         if let target = message.target, target != settings.nodeID {
             return .failure(PeerRejection("this is \(settings.nodeID), not \(target)"))
+        }
+        if let why = bootstrap.founding.check(message, own: bootstrap.bootstrapped)
+            ?? bootstrap.bootstrapped.flatMap(message.outdatedVersion)
+        {
+            return .failure(PeerRejection(why))
         }
         if meetsOutsider(message) { return .success(self.message(to: message.sender.nodeID)) }
         let applied = merge(message)
@@ -324,6 +344,7 @@ extension Gossip {
         let applied = membership.apply(message.sender, isDirect: true, nowMilliseconds: now)
         if case .conflict = applied { return applied }
         for node in message.known where isKnownMember(node) { membership.apply(node, nowMilliseconds: now) }
+        properties.merge(message, membership, record: bootstrap.bootstrapped ?? message.bootstrap.record)
         digests[message.sender.nodeID] = message.catalogDigest
         epochs[message.sender.nodeID] = message.bootstrap.isBootstrapped ? message.bootstrap.record?.epoch : nil
         // A sender whose rollback this node has just found does not know of it yet. [Otherwise: it starts cut off,

@@ -10,8 +10,7 @@ final class ActiveMember {
     let handoff: HintedHandoff
     let antiEntropy: AntiEntropy
     let purger: Purger
-    private let timeouts: OperationTimeouts
-    private let rowPageSupport: RowPageSupport
+    private let announcements: Announcements
     private let rowRepair: RowRepair
     /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
     private(set) var handover: Handover? { didSet { listTasks() } }
@@ -77,8 +76,7 @@ final class ActiveMember {
                 roster: roster, calls: router, scheduler: scheduler, handoff: handoff, dependencies: dependencies))
         antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
-        timeouts = OperationTimeouts(roster, dependencies)
-        rowPageSupport = RowPageSupport(roster, dependencies)
+        announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         paceGossip = PaceGossip(calls: router, dependencies: dependencies)
@@ -116,7 +114,7 @@ extension ActiveMember {
 
     private func listTasks() {
         let all: [(any BackgroundTask)?] = [
-            handoff, timeouts, coordinator.services.fenceSupport, rowPageSupport, rowRepair, handover, agreement,
+            handoff, announcements, rowRepair, handover, agreement,
             progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger,
         ]
         tasks = all.compactMap(\.self)
@@ -167,7 +165,8 @@ extension ActiveMember: ChangeParticipant {
             replica.recentWrites = RecentWrites(
                 clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         }
-        if PlantedFault.readyOfOlderJoint.isPlanted, catchUp != nil, isReadyForChange { return }
+        let keepsReadiness = PlantedFault.successorStaysReady.isPlanted && record.failedMember != nil
+        if PlantedFault.readyOfOlderJoint.isPlanted || keepsReadiness, catchUp != nil, isReadyForChange { return }
         let (progress, poll) = continuesChange ? (copyProgress, progressPoll) : (CopyProgress(), nil)
         catchUp?.cancel()
         (catchUp, progressPoll) = (nil, nil)
@@ -251,9 +250,8 @@ extension ActiveMember: ChangeParticipant {
             case .success(.failed(let reason)): completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
             case .success(let answer): completion(.success(answer))
             case .failure(let failure):
-                let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): start it "
-                    + "again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
-                    + (roster.failedMember(removedBy: change) == nil ? "" : "; \(ChangeRefusal.rescueAdvice)")
+                let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): "
+                    + roster.advice(onDead: proposer)
                 completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
             }
         }
@@ -445,8 +443,11 @@ extension ActiveMember {
     /// Makes the plan of the change that `next` would begin, with this node's knowledge of sizes and of the members.
     func plan(beginning next: ClusterRecord) -> ChangePlan? {
         guard var plan = ChangePlan(beginning: next, sizes: partitionSizes) else { return nil }
-        if let running = record.change {
-            plan.warnings.append("the change that is under way (\(running.summary)) is given up")
+        let keepsNewcomer = record.joiningMembers.contains(where: next.joiningMembers.contains)
+        if let running = record.change, !running.leaving.isEmpty || !keepsNewcomer {
+            let advice = keepsNewcomer ? nil : next.failedMember.flatMap(roster.successionAdvice)
+            plan.warnings.append(
+                "the change that is under way (\(running.summary)) is given up" + (advice.map { "; or \($0)" } ?? ""))
         }
         for member in record.current.members where member != next.failedMember {
             let liveness = roster.liveness(of: member)

@@ -18,11 +18,10 @@ package final class ClusterNode {
     /// The components that run only while this node is a cluster member, such as its coordinator and its replica; nil
     /// until the cluster is bootstrapped.
     private(set) var active: ActiveMember?
-    /// Whether this node was removed from the cluster. Then it serves no clients any more.
-    package var hasLeft: Bool { remainingMembers != nil }
-    /// The members that the cluster had when this node left it, with their addresses, as text for clients; nil if this
-    /// node has not left.
-    private var remainingMembers: String?
+    /// Whether this node was removed from the cluster, or has founded it by accident. Then it serves no clients.
+    package var hasLeft: Bool { departure != nil }
+    /// Why this node has left and what to do, as text for clients; nil if it has not left.
+    private var departure: String?
 
     /// Creates the cluster part of a node that is starting. `rows` is the cluster metadata from the node's disk.
     /// `contradiction` compares the configuration that all members share with this node's own settings, and returns an
@@ -44,10 +43,11 @@ package final class ClusterNode {
             failureTimeoutMilliseconds: settings.failureTimeoutMilliseconds,
             nowMilliseconds: dependencies.clock.monotonicMilliseconds)
         bootstrap = Bootstrap(
-            settings, stored: stored, membership: membership, store: dependencies.store, random: dependencies.random,
-            contradiction: contradiction)
+            dependencies, stored: stored, membership: membership,
+            founding: Founding(row: rows[.founding], dependencies), contradiction: contradiction)
         gossip = Gossip(dependencies, membership: membership, bootstrap: bootstrap)
         dependencies.time.restore(rows[.time])
+        dependencies.properties.restore(rows[.properties])
         let observer = dependencies.observer
         // These callbacks may safely capture the node as `unowned`: only the event loop runs them, and the node is
         // freed after the loop has been closed.
@@ -67,7 +67,9 @@ package final class ClusterNode {
             if $0.next != nil { self.gossip.spreadRecord() }
         }
         bootstrap.onChanged = { [unowned self] in self.replaceRecord(by: $0) }
+        bootstrap.founding.onSecondCluster = { [unowned self] in self.departure = $0 }
         if let record = bootstrap.bootstrapped {
+            departure = bootstrap.founding.problem(of: record)
             activate(record, isNew: false, recovery: recovery, accepted: accepted)
         }
     }
@@ -116,9 +118,11 @@ package final class ClusterNode {
     }
 
     private func leave(_ record: ClusterRecord) {
-        remainingMembers = record.nodeIDs.map { nodeID in
+        let remaining = record.nodeIDs.map { nodeID in
             membership.address(of: nodeID).map { "\(nodeID) at \($0)" } ?? nodeID.description
         }.joined(separator: ", ")
+        departure = "\(dependencies.settings.nodeID) has left the cluster: send requests to \(remaining); stop this "
+            + "node, and to add it again, delete its data directory first"
     }
 
     private func persist(_ member: PersistedMember) {
@@ -262,12 +266,7 @@ extension ClusterNode {
 
     /// The reasons why this node serves no clients, in sentences; empty while it serves them.
     package var bootstrapProblems: [String] {
-        if let remainingMembers {
-            return [
-                "\(dependencies.settings.nodeID) has left the cluster: send requests to \(remainingMembers); stop this "
-                    + "node, and to add it again, delete its data directory first"
-            ]
-        }
+        if let departure { return [departure] }
         guard active == nil else { return [] }
         return [bootstrap.problem ?? "the cluster is not bootstrapped yet"] + gossip.problems
     }
@@ -280,6 +279,16 @@ extension ClusterNode {
 
     package var members: [MemberStatus] {
         membership.statuses(nowMilliseconds: dependencies.clock.monotonicMilliseconds, time: dependencies.time)
+    }
+
+    /// The version of the program that a member runs, or ran last; nil if this node does not know it.
+    package func version(of nodeID: NodeID) -> String? {
+        nodeID == dependencies.settings.nodeID ? Release.version : dependencies.properties[nodeID]?.version
+    }
+
+    /// Returns one sentence for each member for which the features of `level` wait.
+    package func obstacles(to level: FeatureLevel) -> [String] {
+        record.map { dependencies.properties.obstacles(to: level, of: $0, in: membership) } ?? []
     }
 
     package var catalog: Catalog { dependencies.tables.catalog }
@@ -324,7 +333,7 @@ extension ClusterNode {
                 isBehind: gossip.isBehind(record.members[index]))
         }
         return RecordStatus(
-            epoch: record.epoch, gcGraceMilliseconds: record.gcGraceMilliseconds, peers: peers,
+            epoch: record.epoch, level: record.level, gcGraceMilliseconds: record.gcGraceMilliseconds, peers: peers,
             unreleasedRows: active.unreleasedRows)
     }
 

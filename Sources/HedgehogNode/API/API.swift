@@ -28,14 +28,17 @@ final class API: RequestHandler {
         let lookup = TableLookup(node.tables) { member.knowsCatalog }
         items = ItemRoutes(node.items, lookup)
         bulk = BulkRoutes(node.items, lookup, node.workers)
-        tables = TableRoutes(node.items, lookup, loop: node.loop, partitions: node.partitions)
+        tables = TableRoutes(
+            node.items, lookup, loop: node.loop, partitions: node.partitions,
+            confirmsDeletion: configuration.compatibility.confirmsTableDeletion)
         backups = BackupRoutes(member: member, tables: lookup, metrics: node.recorder.coordinator)
         changes = MemberChangeRoutes(member: member, loop: node.loop)
         cluster = ClusterRoutes(
             configuration: configuration, address: node.address, partitions: node.partitions, member: member,
             store: node.store, items: node.items, tables: node.tables, loop: node.loop)
         let senders = SenderCheck(
-            verifier: node.verifier, isOwnMachine: configuration.isOwnMachine, metrics: node.recorder.replication)
+            verifier: node.verifier, plainSecret: configuration.compatibility.plainSecret,
+            isOwnMachine: configuration.isOwnMachine, metrics: node.recorder.replication)
         internals = InternalRoutes(
             configuration: configuration, member: member, store: node.store, senders: senders, recorder: node.recorder,
             clusterSpans: node.clusterSpans)
@@ -75,6 +78,7 @@ final class API: RequestHandler {
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
             try requireMethod(exchange.head.method, of: route)
             if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
+            if exchange.head.method != .get, route.needsCluster { try node.lateWrites.check(exchange) }
             let isCompressed = try exchange.isCompressed()
             if route.needsCluster, !node.member.isBootstrapped { try requireMembership() }
             if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, route) }
@@ -224,6 +228,7 @@ final class API: RequestHandler {
     /// probably misspelled, and ignoring it would do harm: a scan without its cursor never ends, and a write without
     /// its consistency is weaker than intended.
     private func query(_ text: Range<Int>, _ head: RequestHead, of route: Route) throws(Failure) -> Query {
+        if route.ignoresUnknownParameters { return (try? Query(text, in: head.bytes)) ?? .none }
         if head.bytes[text] != lastQuery.text {
             do {
                 lastQuery = (Array(head.bytes[text])[...], try Query(text, in: head.bytes))

@@ -32,7 +32,11 @@ struct ClusterRoutes {
             $0.member("recovery") { $0.recovery(member.recovery) }
             $0.array("damage", store.damagedPlaces) { $0.damagedPlace($1) }
             $0.member("purge_blocked") { $0.blockedPurges(member.blockedPurges) }
-            if let record { $0.member("epoch", Int(record.epoch)) }
+            if let record {
+                $0.member("epoch", Int(record.epoch))
+                $0.member("feature_level", Int(record.level.number))
+                $0.array("feature_level_waits_for", member.obstacles(to: .latest)) { $0.text($1) }
+            }
             $0.member("change") { $0.memberChange(member.changeStatus) }
             $0.member("nodes") { $0.members(of: member) }
         }

@@ -43,8 +43,8 @@ extension Failure {
 
     static let secretInClear = Failure(
         .forbidden,
-        "the sender shows the cluster secret in clear, as earlier versions did: stop all nodes of a cluster with a "
-            + "secret, then start all of them with this version")
+        "the sender shows the cluster secret in clear, as earlier versions did: upgrade it, and until then start this "
+            + "node with --plain-cluster-secret on")
 
     static func hintsOfSelf(_ nodeID: NodeID) -> Failure {
         Failure(.memberNotFound, "\(nodeID) is this node, which holds no hints for itself; ask another node")

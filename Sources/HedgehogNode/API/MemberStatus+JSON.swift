@@ -9,6 +9,7 @@ extension JSONWriter {
             for status in node.members {
                 $0.object {
                     $0.state(of: status, nowMilliseconds: now)
+                    if let version = node.version(of: status.nodeID) { $0.member("version", version) }
                     if let zone = record?.member(status.nodeID)?.zone { $0.member("zone", zone.description) }
                     if let pending = hints[status.nodeID] { $0.member("hints_pending", pending) }
                     if let divergence = divergence[status.nodeID] {

@@ -21,6 +21,8 @@ final class HTTPPeerTransport: PeerTransport {
     /// Returns the HTTP header lines that forward clients' `tracestate` and `baggage` headers to another node. One
     /// message to that node holds several replica operations; the argument lists their span ids.
     var traceHeaderLines: (([UInt64]) -> [String])?
+    /// Returns the secret while peers may need it in clear. Such peers do not sign their answers.
+    var plainSecret: (() -> ClusterSecret?)?
     /// The parsed addresses of peers, at most `TransportLimits.countedAddresses` of them.
     private var endpoints: [String: Endpoint] = [:]
     private var requestsByPeer: [String: Int] = [:]
@@ -135,7 +137,7 @@ final class HTTPPeerTransport: PeerTransport {
                 challenge: response.headers[SignatureField.challenge], from: address, answering: signed)
             {
                 post(message, to: address, isSecond: true, completion: completion)
-            } else if response.status == 200, !signer.isValid(
+            } else if response.status == 200, plainSecret?() == nil, !signer.isValid(
                 response.headers[SignatureField.signature], of: response.body, answering: signed)
             {
                 completion(.failure(.broken("the answer is not signed with the cluster secret")))
@@ -178,6 +180,7 @@ final class HTTPPeerTransport: PeerTransport {
         if let certificates { encrypt(&request, with: certificates, to: message.peer, at: address, message.lane.path) }
         request.headerLines = Self.headerLines + message.traceHeaderLines
         if let signed { request.headerLines.append(signed.headerLine) }
+        if let secret = plainSecret?() { request.headerLines.append(secret.plainHeaderLine) }
         let now = client.loop.nowMilliseconds
         let timeout = message.endMilliseconds > now ? message.endMilliseconds - now : 1
         request.timeoutMilliseconds = Int(clamping: timeout)

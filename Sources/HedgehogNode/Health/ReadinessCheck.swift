@@ -23,6 +23,8 @@ extension NodeServices {
             ReadinessCheck(name: "disk", problem: isFull ? store.problem : nil),
             ReadinessCheck(name: "damage", problem: nil, warning: damageWarning),
             ReadinessCheck(name: "cluster", problem: clusterProblem, warning: certificateWarning),
+            // A node that does not know the tables yet fails the check `recovery`.
+            ReadinessCheck(name: "catalog", problem: nil),
             ReadinessCheck(name: "clock", problem: member.clockProblem, warning: member.clusterTime.warning),
             ReadinessCheck(name: "recovery", problem: recoveryProblem, progress: member.recovery),
             ReadinessCheck(name: "shutdown", problem: isDraining || isLeaving ? "the node is shutting down" : nil),

@@ -40,6 +40,7 @@ extension MetricSamples {
 
     mutating func record(_ status: RecordStatus) {
         gauge(.clusterEpoch, value: Int64(status.epoch))
+        gauge(.featureLevel, value: Int64(status.level?.number ?? 0))
         gauge(.gcGrace, value: Int64(min(status.gcGraceMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
         gauge(.unreleasedRows, value: Int64(clamping: status.unreleasedRows))
         for peer in status.peers {

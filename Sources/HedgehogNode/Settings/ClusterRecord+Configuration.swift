@@ -5,7 +5,7 @@ extension ClusterRecord {
     func contradiction(of cluster: ClusterConfiguration, partitions ours: Int) -> String? {
         // `--bootstrap-expect`, the number of members of a new cluster, must match the stored number of members only
         // until the first membership change. Afterwards a different number is not an error.
-        let expected = previousHash == 0 && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
+        let expected = hasFirstMembers && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
         // The flags are compared with the N, R and W that a rescue leads to, and not with its temporary ones.
         let quorums = isRescue ? next?.quorums ?? self.quorums : self.quorums
         let given: [(Setting, stored: UInt64, given: UInt64, unit: String)] = [
@@ -17,7 +17,7 @@ extension ClusterRecord {
             (.hintWindow, hintWindowMilliseconds, cluster.hintWindowMilliseconds, "ms"),
         ]
         if let first = given.first(where: { cluster.fixedSettingsGiven.contains($0.0) && $0.stored != $0.given }) {
-            if previousHash != 0, [.replicas, .readQuorum, .writeQuorum].contains(first.0) {
+            if !hasFirstMembers, [.replicas, .readQuorum, .writeQuorum].contains(first.0) {
                 return "--\(first.0.rawValue) is \(first.given), but the changed cluster has \(first.stored); start "
                     + "this node without the setting, because the cluster record stores N, R and W"
             }

@@ -14,12 +14,13 @@ package struct NodeConfiguration: Sendable {
     /// Whether the data directory held the folder of a replaced store at the start. The node then forms no cluster.
     var hasReplacedStore = false
     /// The addresses on which the node listens, at least one. Other nodes use the first, unless `advertise` is given.
-    package let bind: [SocketAddress]
+    package internal(set) var bind: [SocketAddress]
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.
     package let advertise: Endpoint?
     package let dataDirectory: String
     package internal(set) var cluster: ClusterConfiguration
     package let access: AccessSettings
+    let compatibility: CompatibilitySettings
     /// How connections with clients and other nodes are encrypted; nil if TLS is off.
     package let tls: TLSSettings?
     package let browsers: BrowserPolicy
@@ -82,6 +83,7 @@ package struct NodeConfiguration: Sendable {
             $0.isEmpty ? nil : $0
         }
         cluster = try ClusterConfiguration(from: sources)
+        compatibility = try CompatibilitySettings(from: sources, secret: cluster.secret)
         access = try AccessSettings(from: sources)
         tls = try TLSSettings.read(sources, nodeID: nodeID, members: cluster.bootstrapExpect)
         browsers = try BrowserPolicy(from: sources, ownName: advertise?.hostName)
@@ -115,9 +117,7 @@ package struct NodeConfiguration: Sendable {
         accessLog = try sources.value(
             .accessLog, default: .all, allowed: "all, errors, off, or sampled:SHARE with a share from 0 to 1"
         ) { try? AccessLog(parsing: $0) }
-        logsProbes = try sources.value(.accessLogProbes, default: true, allowed: "on or off") {
-            ["on": true, "off": false][$0]
-        }
+        logsProbes = try sources.isOn(.accessLogProbes, default: true)
         slowMilliseconds = UInt64(try sources.integer(.slow, default: 100, in: 0...600_000))
         metricsMaximumTables = try sources.integer(
             .metricsMaximumTables, default: ObservabilityLimits.tables, in: 0...ObservabilityLimits.maximumTables)

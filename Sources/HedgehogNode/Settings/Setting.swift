@@ -51,6 +51,9 @@ package enum Setting: String, CaseIterable, Sendable {
     case tracesPerSecond = "trace-max-per-second"
     case drainDelay = "drain-delay"
     case shutdownTimeout = "shutdown-timeout"
+    case maximumFeatureLevel = "max-feature-level"
+    case plainClusterSecret = "plain-cluster-secret"
+    case confirmTableDeletion = "confirm-table-deletion"
 
     package var environmentName: String {
         "HEDGEHOG_" + rawValue.uppercased().map { $0 == "-" ? "_" : $0 }
@@ -132,6 +135,10 @@ package struct SettingSources {
         return try value(setting, default: standard, allowed: allowed) { text in
             Int(text).flatMap { range.contains($0) ? $0 : nil }
         }
+    }
+
+    func isOn(_ setting: Setting, default standard: Bool) throws(ConfigurationError) -> Bool {
+        try value(setting, default: standard, allowed: "on or off") { ["on": true, "off": false][$0] }
     }
 
     func optionalInteger(_ setting: Setting, in range: ClosedRange<Int>) throws(ConfigurationError) -> Int? {

@@ -121,7 +121,7 @@ final class AntiEntropySession {
         case .copy: [peer]
         case .restore: []
         }
-        usesRowPages = takesAll && RowPageSupport(calls.roster, dependencies).isAnnounced(by: peer)
+        usesRowPages = takesAll && Announcements(calls.roster, dependencies).supports(.rowPages, peer)
         self.completion = completion
     }
 

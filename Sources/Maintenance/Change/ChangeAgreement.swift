@@ -115,8 +115,14 @@ package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
             }
         } else if record.next != nil, isProposer {
             propose(nextStep, completion: noteProblem)
+        } else if record.level < .latest, isProposer, allowedLevel > record.level,
+            record.memberIndexes.allSatisfy({ roster.liveness(of: $0) == .alive })
+        {
+            propose(record.raising(to: allowedLevel)) { _ in }
         }
     }
+
+    private var allowedLevel: FeatureLevel { dependencies.properties.allowedLevel(of: record.nodeIDs, in: membership) }
 
     /// The record that the running change needs next. A joint record goes back to learning if the joining node is dead.
     /// [Otherwise: a second node dies while it joins, and all strong operations fail until an operator steps in.]
@@ -157,6 +163,8 @@ extension ChangeAgreement {
     private func readiness(for next: ClusterRecord) -> PeerAnswer {
         guard next.previousHash == roster.recordHash else { return .refused("it works with another cluster record") }
         if let pending { return pending == next ? .stored : .accepted(pending) }
+        // Each member checks all others, so that it has their properties before it depends on them.
+        if next.level > record.level, next.level > allowedLevel { return .refused("not all members allow this level") }
         if let failed = next.failedMember, roster.liveness(of: failed) != .dead {
             let name = record.members[failed].nodeID
             return .refused("\(name) has answered it recently: stop \(name), or try again in some seconds")
@@ -336,7 +344,7 @@ extension ChangeAgreement {
         }
         // If the cluster was bootstrapped with fewer members than the configured N, its first configuration holds an N
         // that was lowered to the number of members. The intended N is then taken from this node's own setting.
-        let isCapped = record.previousHash == 0 && record.quorums.replicas == record.current.members.count
+        let isCapped = record.hasFirstMembers && record.quorums.replicas == record.current.members.count
         let replicas = isCapped
             ? max(dependencies.settings.replicas, record.quorums.replicas) : record.wantedReplicas
         if case .setQuorums(let quorums) = change {
@@ -362,6 +370,11 @@ extension ChangeAgreement {
 
     private func joiningMember(_ nodeID: NodeID?) throws(Refusal) -> ClusterRecord.Member? {
         guard let nodeID else { return nil }
+        if let index = record.index(of: nodeID), record.joiningMembers.contains(index) {
+            // A running change gives way only to the removal of a failed member, whose place the joining node takes.
+            guard roster.liveness(of: index) != .dead else { throw Refusal("\(nodeID) is dead, too; start it again") }
+            return record.members[index]
+        }
         guard record.index(of: nodeID) == nil else { throw Refusal("\(nodeID) is a member already") }
         guard record.members.count < MembershipLimits.nodes else {
             throw Refusal("the cluster has had \(MembershipLimits.nodes) members, the most that it can have")
@@ -386,7 +399,8 @@ extension ChangeAgreement {
         guard record.current.members.count > 2 || PlantedFault.loneMemberDecides.isPlanted else {
             throw Refusal(
                 "\(dead) is dead, and a single other member cannot know whether it has failed or is only cut off: "
-                    + "\(advice), and it copies its items from the other member; \(ChangeRefusal.rescueAdvice)")
+                    + "\(advice), and it copies its items from the other member; the last resort is "
+                    + "`hedgehogdb rescue --help`")
         }
     }
 }
@@ -511,13 +525,7 @@ extension ChangeAgreement {
         let text = "\(name): \(answer.explanation)"
         let isLeaving = !(next.next ?? next.current).members.contains(member)
         switch roster.liveness(of: member) {
-        case .dead where !record.current.members.contains(member):
-            return "\(text); start it again, or undo the change if it has failed for good: `hedgehogctl cancel-change`"
-        case .dead where acceptors(of: next).count < record.current.members.count:
-            return "\(text); start it again, because only one failed member at a time can be removed; "
-                + ChangeRefusal.rescueAdvice
-        case .dead:
-            return "\(text); start it again, or remove it if it has failed for good: `hedgehogctl remove-node \(name)`"
+        case .dead: return "\(text); \(roster.advice(onDead: member))"
         case .suspect where isLeaving: return "\(text); if it stays down, it can be removed in some seconds"
         case .alive, .suspect, .recovering: return text
         }

@@ -14,12 +14,17 @@ package struct RecordStatus: Equatable, Sendable {
     }
 
     package var epoch: UInt32 = 0
+    package var level: FeatureLevel?
     package var gcGraceMilliseconds: UInt64 = 0
     package var peers: [Peer] = []
     /// The rows that this node still has to remove, because it no longer holds their partitions.
     package var unreleasedRows: UInt64 = 0
 
-    package init(epoch: UInt32 = 0, gcGraceMilliseconds: UInt64 = 0, peers: [Peer] = [], unreleasedRows: UInt64 = 0) {
+    package init(
+        epoch: UInt32 = 0, level: FeatureLevel? = nil, gcGraceMilliseconds: UInt64 = 0, peers: [Peer] = [],
+        unreleasedRows: UInt64 = 0
+    ) {
+        self.level = level
         self.epoch = epoch
         self.gcGraceMilliseconds = gcGraceMilliseconds
         self.peers = peers

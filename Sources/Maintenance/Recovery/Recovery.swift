@@ -238,10 +238,18 @@ extension Recovery {
             + "`hedgehogctl accept-data-loss \(node) --yes` on this node, and the same on each of them"
     }
 
+    /// Two nodes that vote with empty disks would answer strong reads without the intact member.
+    package static func adviceBesideIntactMember(_ node: NodeID) -> String {
+        "start the missing members. If several have lost their disks, accept the loss on one of them only, and let the "
+            + "others recover: `hedgehogctl accept-data-loss \(node) --yes`"
+    }
+
     private func block(_ reason: String) {
         if isAfterRollback {
             problem = "\(reason); \(Self.adviceForRestoredCopies)"
             recoverIfAllAreEqual()
+        } else if comparisonsRequired > 0, !intact.isEmpty {
+            problem = "\(reason); \(Self.adviceBesideIntactMember(settings.nodeID))"
         } else {
             problem = comparisonsRequired > 0
                 ? "\(reason); \(Self.adviceForSimultaneousLoss(settings.nodeID))" : reason

@@ -21,11 +21,15 @@ package struct GossipMessage: Equatable, Sendable {
     /// A part of the sender's table catalog: the metadata of created or deleted tables that the recipient may lack. It
     /// is empty unless the sender has found that the two nodes' catalogs differ.
     package let catalog: [TableState]
+    /// The properties of the sender, and then of the members that it knows; nil in wire format 2.
+    package var properties: [MemberProperties]?
 
     package init(
         sender: NodeDescription, wallMilliseconds: UInt64, target: NodeID?, seen: NodeDescription? = nil,
-        known: [NodeDescription], bootstrap: BootstrapView, catalogDigest: UInt64, catalog: [TableState]
+        known: [NodeDescription], bootstrap: BootstrapView, catalogDigest: UInt64, catalog: [TableState],
+        properties: [MemberProperties]? = nil
     ) {
+        self.properties = properties
         self.sender = sender
         self.wallMilliseconds = wallMilliseconds
         self.target = target

@@ -1,7 +1,7 @@
 // Layout of a cluster record that follows another one. The numbers in brackets are field sizes in bytes; integers are
 // big-endian. A text is stored as its length (1) and its UTF-8 bytes.
 //
-//   format (1), level (1, now 3), cluster id (16), epoch (4), hash of the record before (8),
+//   format (1), rules (1, always 3), cluster id (16), epoch (4), hash of the record before (8),
 //   phase (1: 0 stable, 1 learning, 2 joint), flags (1), change id (16), wanted N (2), partitions (4),
 //   gc-grace ms (8), hint-window ms (8), operation timeout ms (4), next free index (2),
 //   number of members (2), then for each, in ascending order of the indexes: index (2), flags (1), seat (text),
@@ -12,20 +12,19 @@
 // Bit 0 of the record's flags marks a rescue. Bit 0 of a member's flags marks the one that is being removed because it
 // has failed for good.
 //
-// The level names the rules by which the members work together; a node refuses a record with another level than its
-// own. The record's change id and operation timeout are 0 so far, and a member's seat, by whose name its
+// The record's change id and operation timeout are 0 so far, and a member's seat, by whose name its
 // partitions are placed, is its node id. The zone is empty for a member without one. Program versions that do not place
 // partitions by zone refuse any other.
 extension ClusterRecord {
     static let formatAfterChange: UInt8 = 2
-    private static let level: UInt8 = 3
+    private static let rules: UInt8 = 3
     private static let stable: UInt8 = 0
     private static let learning: UInt8 = 1
     private static let joint: UInt8 = 2
     private static let changeIDBytes = 16
 
     var encodedAfterChange: [UInt8] {
-        var bytes: [UInt8] = [Self.formatAfterChange, Self.level]
+        var bytes: [UInt8] = [Self.formatAfterChange, Self.rules]
         clusterID.append(to: &bytes)
         bytes.appendBigEndian(epoch)
         bytes.appendBigEndian(previousHash)
@@ -60,7 +59,7 @@ extension ClusterRecord {
     /// exactly one encoding.
     init?(decodingAfterChange bytes: [UInt8]) {
         var reader = ByteReader(bytes)
-        guard reader.integer(UInt8.self) == Self.formatAfterChange, reader.integer(UInt8.self) == Self.level,
+        guard reader.integer(UInt8.self) == Self.formatAfterChange, reader.integer(UInt8.self) == Self.rules,
             let clusterID = ClusterID(reading: &reader), let epoch = reader.integer(UInt32.self), epoch > 1,
             let previousHash = reader.integer(UInt64.self), previousHash != 0,
             let phase = reader.integer(UInt8.self), [Self.stable, Self.learning, Self.joint].contains(phase),

@@ -31,7 +31,7 @@ extension ClusterRecord {
         let members = Set(survivors).sorted().map {
             Member(nodeID: $0, storeID: StoreID(using: &random), zone: member($0)?.zone)
         }
-        let isCapped = previousHash == 0 && quorums.replicas == current.members.count
+        let isCapped = hasFirstMembers && quorums.replicas == current.members.count
         let wanted = isCapped ? max(Self.defaultReplicas, wantedReplicas) : wantedReplicas
         let count = members.count
         guard count > 0, let all = try? Quorums(replicas: count, members: count, read: count, write: count),
@@ -47,7 +47,7 @@ extension ClusterRecord {
             wantedReplicas: wanted, partitions: partitions, gcGraceMilliseconds: gcGraceMilliseconds,
             hintWindowMilliseconds: hintWindowMilliseconds,
             previousHash: isRescue ? previousHash : Self.link(to: clusterID.description))
-        rescue.isRescue = rescue.next != nil
+        (rescue.isRescue, rescue.level) = (rescue.next != nil, level)
         return rescue
     }
 
@@ -121,5 +121,6 @@ extension ClusterRecord {
 
 extension ChangeRefusal {
     /// The end of a refusal that leaves no way to change the members while the cluster runs.
-    package static let rescueAdvice = "if too many members are lost for good, see `hedgehogdb rescue --help`"
+    package static let rescueAdvice = "if the machines are lost, start nodes with the same --node-id and empty data "
+        + "directories, which needs no stop of the others; the last resort is `hedgehogdb rescue --help`"
 }

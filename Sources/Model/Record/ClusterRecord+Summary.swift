@@ -18,6 +18,7 @@ extension ClusterRecord {
         } else if let ended, ended.quorums != quorums {
             parts.append("the cluster now has \(quorums.summary)")
         }
+        if let previous, previous.level < level { parts.append("the feature level is now \(level)") }
         guard parts.isEmpty else { return parts.joined(separator: "; ") }
         return "the members are " + nodeIDs.map(\.description).joined(separator: ", ")
     }

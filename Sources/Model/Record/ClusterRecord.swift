@@ -58,6 +58,9 @@ package struct ClusterRecord: Equatable, Sendable {
     package let hintWindowMilliseconds: UInt64
     /// The hash of the previous cluster configuration, which this one replaced; 0 in a cluster's first configuration.
     package let previousHash: UInt64
+    package var level: FeatureLevel = .first
+    /// Whether nothing but the level has changed since the bootstrap.
+    package internal(set) var hasFirstMembers: Bool
 
     /// Creates the initial configuration of a new cluster.
     package init(
@@ -88,6 +91,7 @@ package struct ClusterRecord: Equatable, Sendable {
         self.gcGraceMilliseconds = gcGraceMilliseconds
         self.hintWindowMilliseconds = hintWindowMilliseconds
         self.previousHash = previousHash
+        hasFirstMembers = previousHash == 0
     }
 
     /// The replication factor N and the quorum sizes R and W. During a membership change, these are the values from
@@ -192,7 +196,7 @@ extension ClusterRecord {
     /// The number of partitions is limited because their ids have 16 bits.
     static let maximumPartitions = 1 << 16
 
-    package var encoded: [UInt8] {
+    var encodedWithoutLevel: [UInt8] {
         guard previousHash == 0 else { return encodedAfterChange }
         let hasZones = members.contains { $0.zone != nil }
         var bytes: [UInt8] = [hasZones ? Self.formatWithZones : Self.format]
@@ -218,7 +222,7 @@ extension ClusterRecord {
 
     /// Decodes a stored cluster configuration. Returns nil for an unknown format, for truncated or trailing bytes, and
     /// for impossible values. Every configuration has exactly one encoding.
-    package init?(decoding bytes: [UInt8]) {
+    init?(decodingWithoutLevel bytes: [UInt8]) {
         if bytes.first == Self.formatAfterChange {
             self.init(decodingAfterChange: bytes)
             return

@@ -83,20 +83,22 @@ extension ClusterRecord {
     }
 
     /// Returns the transitional cluster configuration that begins to remove `member`, and perhaps to add `new` in its
-    /// place. If `member` has failed, its removal replaces any membership change that is under way. Requires: `member`
-    /// is a current member, and not the only one.
+    /// place. If `member` has failed, its removal replaces any membership change that is under way, and `new` may be
+    /// the node that was joining. Requires: `member` is a current member, and not the only one.
     package func removing(
         _ member: MemberIndex, replacedBy new: Member? = nil, hasFailed: Bool = false, replicas: Int,
         stores: (Member) -> StoreID
     ) -> ClusterRecord {
         var all = members.indices.map { position in
             let (index, old) = (MemberIndex(position), members[position])
-            guard current.members.contains(index) else { return Member.former(index) }
+            guard current.members.contains(index) || old == new else { return Member.former(index) }
             return Member(
                 nodeID: old.nodeID, storeID: old.storeID, hasFailed: hasFailed && index == member, zone: old.zone)
         }
         var staying = current.members.filter { $0 != member }
-        if let new {
+        if let joining = joiningMembers.first(where: { members[$0] == new }) {
+            staying.append(joining)
+        } else if let new {
             staying.append(MemberIndex(all.count))
             all.append(new)
         }
@@ -153,10 +155,12 @@ extension ClusterRecord {
                 nodeID: member.nodeID, storeID: keepsStore ? member.storeID : stores(member),
                 hasFailed: member.hasFailed, zone: member.zone)
         }
-        return ClusterRecord(
+        var record = ClusterRecord(
             clusterID: clusterID, epoch: epoch + 1, members: listed,
             current: current, next: next, wantedReplicas: replicas, partitions: partitions,
             gcGraceMilliseconds: gcGraceMilliseconds, hintWindowMilliseconds: hintWindowMilliseconds,
             previousHash: hash)
+        record.level = level
+        return record
     }
 }

@@ -17,4 +17,10 @@ package enum ClusterRow: Hashable, Sendable {
     /// The stored row with a reading of the clock that all members share to order writes, and that clock's offset from
     /// this node's wall clock. A restarted node estimates the shared time from this row until other members answer.
     case time
+    /// The stored row with the properties of the other members.
+    case properties
+    /// The stored row that tells whether this node has founded its cluster on an empty disk.
+    case founding
+    /// The stored row that is 1 if the directory was last served on port 8080, the default of the first release.
+    case formerPort
 }

@@ -2,13 +2,14 @@
 // (8), length of the target's node id (1; 0 if the sender knows only the target's address), that id, flag (1; 1 if a
 // description of the target follows), that description as the sender has it, number of other known nodes (2), their
 // descriptions, state of the bootstrap, digest of the table catalog (8), number of tables in the catalog (4), their
-// states.
+// states. In wire format 3, the properties of the members follow.
 extension GossipMessage {
     /// The heartbeat encoded as a message. Requires: no more known nodes than a message may contain.
     package var encoded: [UInt8] {
         precondition(known.count <= WireLimits.knownNodes, "a gossip message lists more nodes than the format allows")
         let weight = catalog.reduce(4096 + known.count * 128) { $0 + $1.wireBytes }
-        return WireFormat.message(.gossip, reserving: weight) { bytes in
+        let format = properties == nil ? WireFormat.number : WireFormat.withProperties
+        return WireFormat.message(.gossip, format: format, reserving: weight) { bytes in
             sender.append(to: &bytes)
             bytes.appendBigEndian(wallMilliseconds)
             bytes.appendNodeID(target)
@@ -19,6 +20,7 @@ extension GossipMessage {
             bootstrap.append(to: &bytes)
             bytes.appendBigEndian(catalogDigest)
             bytes.appendCatalog(catalog)
+            if let properties { bytes += MemberProperties.encoded(properties) }
         }
     }
 
@@ -33,11 +35,13 @@ extension GossipMessage {
         let bootstrap = try BootstrapView(reading: &reader)
         let digest = try reader.integer(UInt64.self, .number)
         let catalog = try reader.catalog()
+        let hasProperties = bytes[WireFormat.formatOffset] == WireFormat.withProperties
+        let properties = hasProperties ? try MemberProperties.list(reading: &reader) : nil
         try reader.finish()
         self.init(
             sender: sender, wallMilliseconds: wallMilliseconds, target: target, seen: seen,
             known: known,
-            bootstrap: bootstrap, catalogDigest: digest, catalog: catalog)
+            bootstrap: bootstrap, catalogDigest: digest, catalog: catalog, properties: properties)
     }
 
     private static func known(reading reader: inout WireReader) throws(WireError) -> [NodeDescription] {

@@ -4,16 +4,21 @@
 enum WireFormat {
     static let magic: UInt32 = 0x4844_4257
     static let number: UInt8 = 2
+    /// The format of heartbeats that carry the properties of the members. It has no other kind of message.
+    static let withProperties: UInt8 = 3
+    static let formatOffset: Int = 4
     static let headerBytes = 6
     static let checksumBytes = 8
 
     /// Encodes a message of the given kind, whose contents `body` appends. Memory for about `bodyBytes` bytes of
     /// contents is reserved in advance.
-    static func message(_ kind: WireKind, reserving bodyBytes: Int, body: (inout [UInt8]) -> Void) -> [UInt8] {
+    static func message(
+        _ kind: WireKind, format: UInt8 = number, reserving bodyBytes: Int, body: (inout [UInt8]) -> Void
+    ) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(headerBytes + bodyBytes + checksumBytes)
         bytes.appendBigEndian(magic)
-        bytes.append(number)
+        bytes.append(format)
         bytes.append(kind.rawValue)
         body(&bytes)
         bytes.appendBigEndian(xxh3(bytes))
@@ -28,7 +33,7 @@ enum WireFormat {
         var reader = WireReader(message, end: max(bodyEnd, 0))
         guard try reader.integer(UInt32.self, .header) == magic else { throw .notOurs }
         let format = try reader.integer(UInt8.self, .header)
-        guard format == number else { throw .unknownFormat(format) }
+        guard format == number || format == withProperties && kind == .gossip else { throw .unknownFormat(format) }
         let found = try reader.integer(UInt8.self, .header)
         guard found == kind.rawValue else { throw .otherKind(found, expected: kind) }
         let body = message.span.extracting(..<bodyEnd)

@@ -6,11 +6,11 @@
 /// everything before it.
 package struct WireFormatRange: Equatable, Sendable {
     /// The formats of this program version.
-    package static let own = WireFormatRange(WireFormat.number...WireFormat.number)
+    package static let own = WireFormatRange(WireFormat.number...WireFormat.withProperties)
     /// The byte that stands where other messages have their format.
     private static let marker: UInt8 = 0
 
-    let numbers: ClosedRange<UInt8>
+    package let numbers: ClosedRange<UInt8>
 
     package init(_ numbers: ClosedRange<UInt8>) { self.numbers = numbers }
 

@@ -4,12 +4,15 @@
 extension MetricFamily {
     static let records = [
         clusterEpoch, memberBehind, memberJoining, epochRefusals, epochDecisions, unreleasedRows, gcGrace,
+        featureLevel,
     ]
 }
 
 extension MetricFamily {
     package static let clusterEpoch = gauge(
         "hedgehog_cluster_epoch", "The epoch of the cluster record that this node has; 0 while it is no member.")
+    package static let featureLevel: MetricFamily = gauge(
+        "hedgehog_cluster_feature_level", "The feature level in this node's cluster record; 0 while it is no member.")
     package static let memberBehind = gauge(
         "hedgehog_member_behind",
         "1 while this node waits for a heartbeat in which the member reports the present cluster record.",

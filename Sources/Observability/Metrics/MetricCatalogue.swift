@@ -138,7 +138,8 @@ extension MetricFamily {
         "hedgehog_requests_shed_total",
         "Requests answered with 503 to protect the node: queue_full when the write queue is full; workers when the "
             + "queue of the worker threads is full; crowded when there are too many connections, scans or lists of "
-            + "tables, or the memory for request bodies is used up; draining while the node shuts down.",
+            + "tables, or the memory for request bodies is used up; draining while the node shuts down; late for a "
+            + "write whose client gave up while the node was stalled.",
         labels: ["reason"])
     package static let httpRequestBytes = histogram(
         "hedgehog_http_request_bytes", "Size of a request, head and body.", unit: .plain, bounds: sizeBounds)

@@ -151,4 +151,6 @@ package enum ShedReason: String, LabelValue {
     case draining
     /// The node answered 503 because the queue of the worker threads is full.
     case workers
+    /// The node refused a write that had waited while the node was stalled, and whose client had gone.
+    case late
 }

@@ -56,7 +56,7 @@ final class TableOperation: Operation {
     func start() {
         floor = tables.catalog.lowestNewGeneration
         if case .create = kind, !PlantedFault.periodNotShared.isPlanted {
-            waitsForAll = !PlantedFault.creationHearsMajority.isPlanted
+            waitsForAll = !PlantedFault.creationAsksMajority.isPlanted
             pendingReads = send(.readTable(Catalog.periodName)) { [self] in sharePeriod($0, with: $1) }
         } else {
             pendingReads = send(.readTable(name)) { [self] in read($0, of: $1) }

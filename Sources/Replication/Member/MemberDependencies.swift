@@ -12,6 +12,7 @@ package struct MemberDependencies {
     package let tables: DurableCatalog
     /// The median of the members' wall clocks. This node uses it to timestamp writes and to measure their ages.
     package let time: ClusterTime
+    package let properties: KnownProperties
 
     /// Collects what a node's cluster code needs from the rest of the program, such as its disk, the network and the
     /// clocks. `tables` are the states of all tables that the disk holds.
@@ -29,6 +30,7 @@ package struct MemberDependencies {
         self.tracer = tracer
         self.tables = DurableCatalog(
             Catalog(tables, limits: settings.catalogLimits), store: store, observer: observer)
+        properties = KnownProperties(settings, store: store)
         time = ClusterTime(settings, clock: clock, store: store, observer: observer)
     }
 }

@@ -26,6 +26,8 @@ package struct MemberSettings: Sendable {
     /// Whether the store syncs every write to the disk before it acknowledges it. If not, this node takes no part in
     /// conditional writes.
     package var syncsEveryWrite = true
+    /// The feature level to which this node lets its cluster rise.
+    package var allowedLevel: FeatureLevel = .latest
     /// The most bytes per second at which this node copies the partitions that it gets by a change of the members, so
     /// that clients are not slowed down; 0 for no limit.
     package var copiedBytesPerSecond = 0

@@ -76,9 +76,10 @@ extension DurableCatalog {
     /// Advances the table catalog's coarse clock by one period (about 70 minutes) if that much uptime has passed. This
     /// clock measures how long ago tables were deleted. Only the first member of the cluster advances it; the other
     /// members receive it with the catalog.
-    package func advance(nowMilliseconds: UInt64) {
+    package func advance(nowMilliseconds: UInt64, startsAtOnce: Bool) {
         let next = catalog.nextPeriod(
-            nowMilliseconds: nowMilliseconds, uptime: store.uptimeMilliseconds, uptimeAtStart: uptimeAtStart)
+            nowMilliseconds: nowMilliseconds, uptime: store.uptimeMilliseconds, uptimeAtStart: uptimeAtStart,
+            startsAtOnce: startsAtOnce)
         if let next { adopt(next) { _ in } }
     }
 

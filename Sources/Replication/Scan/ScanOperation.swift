@@ -59,7 +59,7 @@ extension Roster {
     /// still copying. Such rows exist only after a membership change. [Otherwise: a former replica still has an item.
     /// The current replicas delete the item and purge its tombstone, and a scan lists the item again.]
     package func valid(_ page: Page, of member: MemberIndex) -> Page {
-        guard record.previousHash != 0, !PlantedFault.pageUnfiltered.isPlanted else { return page }
+        guard !record.hasFirstMembers, !PlantedFault.pageUnfiltered.isPlanted else { return page }
         let entries = page.entries.filter { entry in
             let place = KeyPlace(key: entry.key, partitions: record.partitions)
             return preferenceList(partition: place.partition).contains(member)

@@ -16,6 +16,9 @@ extension MetaRow {
         case .member(let id): memberPrefix + id.utf8
         case .recovery: Array("recovery".utf8)
         case .time: Array("time".utf8)
+        case .properties: Array("properties".utf8)
+        case .founding: Array("founding".utf8)
+        case .formerPort: Array("port-8080".utf8)
         }
     }
 

@@ -24,10 +24,9 @@ extension MetaReader {
 
     private func clusterRows() throws(StoreOpenError) -> [ClusterRow: [UInt8]] {
         var found: [ClusterRow: [UInt8]] = [:]
-        found[.record] = try bytes(MetaRow.key(.record))
-        found[.nextRecord] = try bytes(MetaRow.key(.nextRecord))
-        found[.recovery] = try bytes(MetaRow.key(.recovery))
-        found[.time] = try bytes(MetaRow.key(.time))
+        for row in [ClusterRow.record, .nextRecord, .recovery, .time, .properties, .founding, .formerPort] {
+            found[row] = try bytes(MetaRow.key(row))
+        }
         try forEachRow(.meta, MetaRow.members.lower, MetaRow.members.upper) { key, value throws(StoreOpenError) in
             guard let member = MetaRow.member(key: key) else {
                 throw .damaged(directory: directory, why: "the key of a member row has no valid node id")

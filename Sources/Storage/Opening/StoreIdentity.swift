@@ -34,6 +34,10 @@ extension StoreIdentity {
         let batch = WriteBatch()
         let family = database.handle(.meta)
         batch.put(family, key: MetaRow.format, value: MetaRow.number(supportedFormat))
+        // The programs that wrote formats 1 and 2 listened on port 8080 by default.
+        if let format: UInt32 = try meta.number(MetaRow.format), format <= 2 {
+            batch.put(family, key: MetaRow.key(.formerPort), value: [1])
+        }
         if known == nil {
             batch.put(family, key: MetaRow.node, value: Array(nodeID.utf8))
             batch.put(family, key: MetaRow.partitions, value: MetaRow.number(UInt32(partitions)))

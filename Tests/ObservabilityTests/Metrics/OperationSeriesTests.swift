@@ -49,7 +49,9 @@ import Testing
         #expect(counted("hedgehog_http_rejections_total") == [
             "malformed", "too_large", "length_required", "unsupported", "timed_out", "overloaded", "crowded",
         ].map { "{reason=\"\($0)\"} 1" })
-        #expect(counted("hedgehog_requests_shed_total") == ["queue_full", "crowded", "draining", "workers"].map {
+        #expect(counted("hedgehog_requests_shed_total") == [
+            "queue_full", "crowded", "draining", "workers", "late",
+        ].map {
             "{reason=\"\($0)\"} 1"
         })
     }

@@ -27,6 +27,8 @@ package struct Scenario: Sendable {
     var clockErrorMilliseconds = 500
     /// How many nodes join the simulated cluster during the run, while it serves its clients.
     var joiningNodes = 0
+    /// The node that holds the feature level back until it restarts.
+    var nodeBeforeUpgrade: Int?
     /// How many members leave the simulated cluster during the run, after new ones have joined.
     var removedNodes = 0
     /// Whether the members that the simulation removes from the cluster fail before their removal. These members are
@@ -145,6 +147,7 @@ package struct Scenario: Sendable {
         if overload.chance(6) { self = .overload(&overload) }
         chooseMemberChanges(seed)
         chooseReplicationChanges(seed)
+        if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
     }
 
     /// In a quarter of the simulated runs, nodes are added to the cluster or removed from it. A third of these runs

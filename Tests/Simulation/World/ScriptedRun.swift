@@ -65,6 +65,9 @@ final class ScriptedRun {
         case .otherMemberFailsDuringVote: failOtherMemberDuringVote()
         case .keptReplicaMissedWrite: keepReplicaThatMissedWrite()
         case .proposerRestartsDuringVote: restartProposerDuringVote()
+        case .lastMemberUpgraded: upgradeLastMember()
+        case .founderLosesDisk: foundSecondCluster()
+        case .memberFailsDuringJoin: replaceMemberByNewcomer()
         default: produceFailureOfOperations(situation)
         }
     }

@@ -17,7 +17,7 @@ final class SimulatedNode {
     private(set) var spanChecker: SpanChecker?
     private var address: String
     private let zone: Zone?
-    private var settings: MemberSettings
+    var settings: MemberSettings
     private let world: World
     private let network: SimulatedNetwork
     private let checker: InvariantChecker
@@ -123,6 +123,7 @@ final class SimulatedNode {
         store?.crash()
         network.stopListening(process)
         checker.processDied(process)
+        settings.allowedLevel = .latest
         self.process = nil
         store = nil
         member = nil
@@ -213,6 +214,7 @@ extension Scenario {
         settings.failureTimeoutMilliseconds = timing.failureMilliseconds
         settings.antiEntropyIntervalMilliseconds = antiEntropyIntervalMilliseconds
         settings.recentWriteSlots = 1 << 10
+        if index == nodeBeforeUpgrade { settings.allowedLevel = .first }
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         return settings

@@ -234,6 +234,12 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: the member that proposes restarts during a vote and is asked for another change. The
     /// requests of its earlier process arrive late.
     case proposerRestartsDuringVote = "proposer-restarts-during-vote"
+    /// Simulated situation: the last member allows the next feature level. Later it dies with an empty disk.
+    case lastMemberUpgraded = "last-member-upgraded"
+    /// Simulated situation: the node that has founded the cluster alone starts on an empty disk with the same flags.
+    case founderLosesDisk = "founder-loses-disk"
+    /// Simulated situation: a member fails for good while a node joins, which then takes its place.
+    case memberFailsDuringJoin = "member-fails-during-join"
 }
 
 extension Scenario {
@@ -346,8 +352,16 @@ extension Scenario {
         case .readDuringPurge:
             (readQuorum, writeQuorum, gcGraceMilliseconds) = (1, 3, 1_000)
             antiEntropyIntervalMilliseconds = 60_000
+        default: configureMembers(situation)
+        }
+    }
+
+    private mutating func configureMembers(_ situation: Situation) {
+        switch situation {
+        case .lastMemberUpgraded: (nodeBeforeUpgrade, faults.losesDisks) = (2, true)
+        case .founderLosesDisk: (members, joiningNodes, readQuorum, writeQuorum, faults.losesDisks) = (1, 2, 1, 1, true)
         case .readByOutdatedMember: (members, networkConditions.delayMicroseconds) = (4, 5_000...8_000)
-        case .diskLostAfterRemoval, .diskLostAfterJoin, .newestItemOnLeavingMember,
+        case .diskLostAfterRemoval, .diskLostAfterJoin, .newestItemOnLeavingMember, .memberFailsDuringJoin,
             .sourceHasOldRecord, .putWaitsBehindRecord, .stayingMemberGivesUpItem, .leavingMemberIsFrozen,
             .changeRepeatedAfterCancel, .diskLostWhenReady, .writeAtLeavingReplica, .writeAtFutureReplica,
             .readAtFutureReplica, .partitionReturns, .longChange, .acceptanceLostWithDisk, .acceptorsLoseDisksInTurn:
@@ -380,7 +394,10 @@ extension Scenario {
     /// Configures a scripted test in which one of four members leaves, or a fourth one joins. Hints, and in most tests
     /// anti-entropy, are kept from repairing the differences between replicas that the script makes.
     private mutating func configureMove(_ situation: Situation) {
-        let joins: [Situation] = [.diskLostAfterJoin, .stayingMemberGivesUpItem, .diskLostWhenReady, .partitionReturns]
+        let joins: [Situation] = [
+            .diskLostAfterJoin, .stayingMemberGivesUpItem, .diskLostWhenReady, .partitionReturns,
+            .memberFailsDuringJoin,
+        ]
         (members, joiningNodes) = joins.contains(situation) ? (3, 1) : (4, 0)
         hintBudgetBytes = 0
         let needsRepair: [Situation] = [.putWaitsBehindRecord, .partitionReturns, .longChange]

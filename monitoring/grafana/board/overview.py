@@ -325,7 +325,7 @@ def client_errors(board):
         series(
             "Requests rejected under overload",
             "Requests per second answered 503 without being processed, because the node is overloaded or, with the "
-            "reason draining, shuts down.",
+            "reason draining, shuts down. With the reason late, it was stalled.",
             "reqps",
             per("reason", rate("hedgehog_requests_shed_total")),
             stack=True,

@@ -300,7 +300,10 @@ def records(board):
             "Epoch",
             "The number of each node's cluster record. A change raises it by two; all members must have the same.",
             "none",
-            per("node_id", "hedgehog_cluster_epoch{@}", function="max"),
+            [
+                per("node_id", "hedgehog_cluster_epoch{@}", function="max"),
+                per("job", "hedgehog_cluster_feature_level{@}", "feature level", "max"),
+            ],
         ),
         series(
             "Members behind or joining",

@@ -1,0 +1,46 @@
+/// The rules and formats that all members of a cluster support. The cluster record holds the level, so it rises only
+/// when all members have accepted that, and a program that does not know the level cannot read the record.
+package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
+    /// The level of release 0.1.0. Each member announces what it supports in the table catalog.
+    package static let first: FeatureLevel = FeatureLevel(1)
+    /// All members know conditional writes and row pages, and report their properties in heartbeats.
+    package static let memberProperties: FeatureLevel = FeatureLevel(2)
+    /// The highest level that this program knows.
+    package static let latest: FeatureLevel = memberProperties
+
+    package let number: UInt8
+
+    package init(_ number: UInt8) { self.number = number }
+
+    package static func < (left: FeatureLevel, right: FeatureLevel) -> Bool { left.number < right.number }
+
+    package var description: String { "\(number)" }
+}
+
+// A record above the first level has format 5: format (1), level (1), flags (1; bit 0: it has the first members), and
+// then the record in the format that it would have at the first level.
+extension ClusterRecord {
+    private static let formatWithLevel: UInt8 = 5
+
+    /// Returns the next record, which differs in nothing but its level. Requires: no change is under way.
+    package func raising(to level: FeatureLevel) -> ClusterRecord {
+        var record = following(
+            members: members, current: current, next: nil, replicas: wantedReplicas, stores: \.storeID)
+        (record.level, record.hasFirstMembers) = (level, hasFirstMembers)
+        return record
+    }
+
+    package var encoded: [UInt8] {
+        guard level > .first else { return encodedWithoutLevel }
+        return [Self.formatWithLevel, level.number, hasFirstMembers ? 1 : 0] + encodedWithoutLevel
+    }
+
+    /// Returns nil for an unknown format or level, and for impossible values.
+    package init?(decoding bytes: [UInt8]) {
+        let hasLevel = bytes.first == Self.formatWithLevel
+        self.init(decodingWithoutLevel: hasLevel ? Array(bytes.dropFirst(3)) : bytes)
+        guard hasLevel else { return }
+        (level, hasFirstMembers) = (FeatureLevel(bytes[1]), bytes[2] == 1)
+        guard level > .first, level <= .latest, bytes[2] <= 1, hasFirstMembers || previousHash != 0 else { return nil }
+    }
+}
