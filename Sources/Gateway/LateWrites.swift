@@ -9,18 +9,15 @@ package final class LateWrites {
     /// A request of this size fits the receive window of a new connection.
     private static let windowBytes: Int = 16_384
 
-    private let loop: EventLoop
-    private var tickedAt: UInt64
+    private var tickedAt: UInt64 = EventLoop.monotonicNanoseconds() / 1_000_000
     private var resumedAt: UInt64?
 
-    package init(loop: EventLoop) {
-        self.loop = loop
-        tickedAt = loop.nowMilliseconds
-    }
+    package init() {}
 
     /// Must be called several times a second.
     package func tick() {
-        let now = loop.nowMilliseconds
+        // The loop's cached time would hide a stall within the present iteration.
+        let now = EventLoop.monotonicNanoseconds() / 1_000_000
         if now - tickedAt >= Self.lateMilliseconds { resumedAt = now }
         if let resumed = resumedAt, now - resumed > Self.backlogMilliseconds { resumedAt = nil }
         tickedAt = now

@@ -34,7 +34,7 @@ final class NodeServices {
     let member: ClusterNode
     let items: ItemService
     let replacement: StoreReplacement
-    let lateWrites: LateWrites
+    let lateWrites: LateWrites = LateWrites()
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
@@ -55,7 +55,6 @@ final class NodeServices {
         self.loop = loop
         self.store = store
         registry = metrics.registry
-        lateWrites = LateWrites(loop: loop)
         workers = WorkQueue(loop: loop)
         scrubber = Scrubber(store: store, workers: workers, bytesPerSecond: configuration.scrubBytesPerSecond)
         let listeners = try Self.listen(on: configuration.bind, loop)
@@ -103,7 +102,9 @@ final class NodeServices {
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         if let secret = configuration.compatibility.plainSecret {
-            transport.plainSecret = { [weak member] in member?.record?.level ?? .first == .first ? secret : nil }
+            transport.plainSecret = { [weak member] in
+                member?.hasLeft == false && member?.record?.level ?? .first == .first ? secret : nil
+            }
         }
         if let refusal = startRefusal {
             close()

@@ -111,6 +111,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case levelNeedsReports = "level-needs-reports"
     case propertiesNotPassedOn = "properties-not-passed-on"
     case secondClusterServes = "second-cluster-serves"
+    case candidateEndsLearning = "candidate-ends-learning"
     case successorStaysReady = "successor-stays-ready"
     case restoreIgnoresTombstone = "restore-ignores-tombstone"
     case restoreWritesBlindly = "restore-writes-blindly"

@@ -37,7 +37,7 @@ final class Founding {
         if !isStored { store() }
         guard reason == nil, own.hasFirstMembers, own.member(sender.nodeID) == nil, message.bootstrap.isBootstrapped,
             let other = message.bootstrap.record, other.clusterID != own.clusterID, other.member(nodeID) != nil,
-            !PlantedFault.secondClusterServes.isPlanted
+            message.target == nodeID, other.member(sender.nodeID) != nil, !PlantedFault.secondClusterServes.isPlanted
         else { return reason }
         let text =
             "\(nodeID) has founded cluster \(founded) on an empty disk, but \(sender.nodeID) lists it as a member of "

@@ -31,6 +31,8 @@ package enum CandidateCheck {
         guard batch.calls.count == 1, case .change(.prepare(let next)) = batch.calls[0].operation,
             next.change?.joining == [own.nodeID], batch.envelope.target == own.nodeID
         else { return nil }
+        // [Otherwise: the node has not learned of its join, agrees to the joint record, and counts with an empty disk.]
+        guard next == next.inFirstPhase || PlantedFault.candidateEndsLearning.isPlanted else { return nil }
         let envelope = Envelope(
             clusterID: batch.envelope.clusterID, recordHash: batch.envelope.recordHash, sender: own.nodeID,
             target: batch.envelope.sender, storeID: own.storeID, bootNonce: own.bootNonce)

@@ -287,6 +287,10 @@ extension ChangeAgreement {
                 // good, and the vote waits for it for ever.]
                 if absent == nil || !PlantedFault.firstAbsentMemberKept.isPlanted { absent = failed }
             }
+            if let level = pending?.level, level > record.level {
+                return completion(
+                    .refused("the feature level is rising to \(level): start or upgrade all members, and try again"))
+            }
             let running = (pending?.change ?? record.change).map { " (\($0.summary))" } ?? ""
             return completion(.refused("another step of a change of the members is under way\(running); try again"))
         }

@@ -40,6 +40,8 @@ final class TableOperation: Operation {
     private var waitsForAll = false
     /// The live members for which the first round has waited in vain. The second round does not wait for them again.
     private var silent: [MemberIndex] = []
+    /// The number of grace periods that are running. Only the last one belongs to the present round.
+    private var graces: Int = 0
 
     init(
         _ kind: Kind, _ name: TableName, _ context: OperationContext,
@@ -83,10 +85,17 @@ final class TableOperation: Operation {
 
     /// Goes on with the answers of a quorum, without waiting any longer for the remaining live members.
     func endGrace() {
+        graces -= 1
+        guard graces == 0 else { return }
         if state == .writing, isStored { return answer(.done) }
         guard state == .reading, isRead else { return }
         silent = pendingReads
         decide()
+    }
+
+    private func startGrace() {
+        graces += 1
+        context.scheduler.startGrace(of: self)
     }
 
     private var tables: DurableCatalog { context.services.tables }
@@ -160,7 +169,7 @@ extension TableOperation {
         }
         guard isRead else { return failReadIfQuorumImpossible() }
         if pendingReads.allSatisfy(silent.contains) || !waitsForAll || newest?.isDeleted == false { return decide() }
-        if !wasRead { context.scheduler.startGrace(of: self) }
+        if !wasRead { startGrace() }
     }
 
     private var isRead: Bool { record.isQuorum(.majority, where: answered.contains) }
@@ -232,7 +241,7 @@ extension TableOperation {
         guard state == .writing else { return }
         guard isStored else { return failIfQuorumImpossible() }
         if pendingWrites.allSatisfy(silent.contains) { return answer(.done) }
-        if !wasStored { context.scheduler.startGrace(of: self) }
+        if !wasStored { startGrace() }
     }
 
     private var isWritePossible: Bool {

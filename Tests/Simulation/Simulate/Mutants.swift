@@ -21,7 +21,7 @@ struct Mutants {
         .arrivingTableUnreported: .creationsInTwoPeriods,
         .levelOfOneMember: .lastMemberUpgraded, .levelNeedsReports: .lastMemberUpgraded,
         .propertiesNotPassedOn: .frozenCoordinatorWithLongTimeout, .secondClusterServes: .founderLosesDisk,
-        .successorStaysReady: .memberFailsDuringJoin,
+        .successorStaysReady: .memberFailsDuringJoin, .candidateEndsLearning: .memberFailsDuringJoin,
         .emptyDiskTakesOldTable: .forgottenTableReachesEmptyDisk,
         .renamedDiskKeepsTable: .forgottenTableUnderNewStoreID, .unawareSenderTrusted: .forgottenTableOnCutOffMember,
         .lastIntactDiskWaits: .lastIntactMemberRestarts, .emptyDiskConfirms: .rollbackSeenOnlyByEmptyDisk,

@@ -8,7 +8,8 @@ extension ScriptedRun {
         let name = tableName("fresh")
         waitForNextPeriod()
         run(milliseconds: 3_700)
-        network.holds = { $0.created != nil || !$0.involves(a) && $0.calls.contains(.readTable(name)) }
+        let read = PeerCall.Operation.readTable(name)
+        network.holds = { $0.created != nil || $0.isHeartbeat || !$0.involves(a) && $0.calls.contains(read) }
         b.process?.enqueue { b.member?.createTable(name, trace: .none) { _ in } }
         b.disk.syncMicroseconds = 250_000...250_000
         waitForNextPeriod()
@@ -16,7 +17,7 @@ extension ScriptedRun {
         a.process?.enqueue { a.member?.createTable(name, trace: .none) { _ in } }
         run(milliseconds: 2)
         // B chooses a generation of the old period, because the new one is still on its way to B's disk.
-        network.release { $0.created == nil }
+        network.release { $0.calls.contains(read) }
         var chosen: TableState?
         wait(until: "a member has chosen a generation") {
             chosen = network.held.filter { $0.message.from == b.index }.compactMap(\.message.created).first

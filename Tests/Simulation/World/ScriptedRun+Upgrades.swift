@@ -65,10 +65,13 @@ extension ScriptedRun {
         network.holds = { $0.involves(new) && $0.isHeartbeat && a.member?.record?.next != nil }
         begin(.add(new.id), at: a)
         run(milliseconds: 300)
+        if a.member?.record?.isLearning != true { return checker.fail("a node counts before it knows of its join") }
         network.release()
         network.holds = { $0.to == b.index && $0.calls.contains(where: Self.asksForReadiness) }
         wait(until: "all members are ready") { nodes.allSatisfy { $0.member?.changeStatus?.isReady == true } }
         wait(until: "the progress of the newcomer is shown") { a.member?.changeStatus?.copies.isEmpty == false }
+        // Anti-entropy with the newcomer ends first.
+        run(milliseconds: 3_000)
         cut(b, from: a, new)
         wait(for: item.put("new", at: b))
         b.kill()

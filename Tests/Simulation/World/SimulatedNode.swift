@@ -208,7 +208,7 @@ extension Scenario {
             gcGraceMilliseconds: gcGraceMilliseconds, hintWindowMilliseconds: gcGraceMilliseconds / 2)
         settings.operationTimeoutMilliseconds =
             (index == Self.nodeWithLongTimeout ? nil : shortOperationMilliseconds) ?? timing.operationMilliseconds
-        settings.usualOperationTimeoutMilliseconds = timing.operationMilliseconds
+        settings.usualOperationTimeoutMilliseconds = shortOperationMilliseconds ?? timing.operationMilliseconds
         settings.replicaTimeoutMilliseconds = timing.replicaMilliseconds
         settings.heartbeatIntervalMilliseconds = timing.heartbeatMilliseconds
         settings.failureTimeoutMilliseconds = timing.failureMilliseconds
