@@ -57,11 +57,15 @@ def tokens(shell, port):
 
 
 def forgotten_member(shell, port):
-    """The script has not seen the end of a join, and the only node that it can ask has lost its store."""
+    """The script has not seen the end of a join, and the only node that it can ask has lost its store. Then it
+    finds a join whose node is no member."""
     shell.require(f"make reset-cluster run-cluster add-node stop-cluster NODES=1 FIRST_PORT={port}")
     shell.require("echo 2 0 >$DATA/change; echo 1 >$DATA/nodes; rm -r $DATA/node-1/store")
+    shell.require("make run-cluster")
+    shell.require(f"hedgehogctl ready --all --url 127.0.0.1:{port}", "node-2")
+    shell.require("mkdir $DATA/node-3; touch $DATA/node-3/joined; echo 3 0 >$DATA/change")
     shell.require("make run-cluster", "its data is kept")
-    shell.require("ls $DATA/former/*/node-2/store", "CURRENT")
+    shell.require("ls $DATA/former/*/node-3/store", "CURRENT")
 
 
 def run(test):
