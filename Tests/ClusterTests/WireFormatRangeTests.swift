@@ -74,15 +74,9 @@ import Testing
         func leaveOwnNode(at address: String) -> Bool { false }
     }
 
-    @Test(
-        "A heartbeat is repeated at once in format 2 for a node of an earlier release",
-        arguments: [
-            Result<[UInt8], PeerFailure>.success(WireFormatRange(2...2).encoded),
-            .failure(.rejected("it is of wire format 3, and this node speaks 2")),
-        ])
-    func earlierPeer(refusal: Result<[UInt8], PeerFailure>) throws {
+    private func sendFirstHeartbeat(to seed: String) throws -> (ClusterNode, LaterRelease) {
         let group = MemberGroup()
-        let node = group.add(MemberGroup.settings("node-1", expect: 2, seeds: ["earlier:8081"]), store: 1)
+        let node = group.add(MemberGroup.settings("node-1", expect: 2, seeds: [seed]), store: 1)
         let transport = LaterRelease()
         let member = try ClusterNode(
             MemberDependencies(
@@ -90,6 +84,17 @@ import Testing
                 random: SplitMix(state: 1), observer: node.observer),
             description: node.description, rows: [:])
         member.tick()
+        return (member, transport)
+    }
+
+    @Test(
+        "A heartbeat is repeated at once in format 2 for a node of an earlier release",
+        arguments: [
+            Result<[UInt8], PeerFailure>.success(WireFormatRange(2...2).encoded),
+            .failure(.rejected("it is of wire format 3, and this node speaks 2")),
+        ])
+    func earlierPeer(refusal: Result<[UInt8], PeerFailure>) throws {
+        let (member, transport) = try sendFirstHeartbeat(to: "earlier:8081")
         transport.pending.removeFirst()(refusal)
         #expect(transport.formats == [3, 2] && member.rejections.isEmpty)
         transport.pending.removeFirst()(refusal)
@@ -98,15 +103,7 @@ import Testing
 
     @Test("A node that has no format in common with a peer names the formats of both")
     func nothingInCommon() throws {
-        let group = MemberGroup()
-        let node = group.add(MemberGroup.settings("node-1", expect: 2, seeds: ["later:8081"]), store: 1)
-        let transport = LaterRelease()
-        let member = try ClusterNode(
-            MemberDependencies(
-                node.settings, store: node.store, tables: [], transport: transport, clock: node.clock,
-                random: SplitMix(state: 1), observer: node.observer),
-            description: node.description, rows: [:])
-        member.tick()
+        let (member, transport) = try sendFirstHeartbeat(to: "later:8081")
         for completion in transport.pending { completion(.success(WireFormatRange(4...5).encoded)) }
         let sentence = "the seed at later:8081 supports wire formats 4 to 5, and this node wire formats 2 to 3: "
             + "upgrade this node, and skip no release"
