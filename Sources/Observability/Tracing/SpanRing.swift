@@ -1,7 +1,9 @@
 /// A ring buffer of ended spans with a fixed capacity. Spans are stored inline, so appending one allocates nothing.
 struct SpanRing {
-    private var slots: [SpanRecord?]
-    private var byteCounts: [Int]
+    let capacity: Int
+    /// These grow to `capacity` as spans arrive, so that an idle node has no memory in them.
+    private var slots: [SpanRecord?] = []
+    private var byteCounts: [Int] = []
     private var first = 0
     private(set) var count = 0
     /// The approximate memory, in bytes, of all spans in this ring buffer. When it reaches a limit, the oldest spans
@@ -10,19 +12,23 @@ struct SpanRing {
 
     init(capacity: Int) {
         precondition(capacity > 0, "a ring needs a capacity")
-        slots = Array(repeating: nil, count: capacity)
-        byteCounts = Array(repeating: 0, count: capacity)
+        self.capacity = capacity
+        slots.reserveCapacity(capacity)
+        byteCounts.reserveCapacity(capacity)
     }
 
-    var capacity: Int { slots.count }
-    var isFull: Bool { count == slots.count }
+    var isFull: Bool { count == capacity }
 
     /// Appends an ended span to the ring buffer, which must not be full. `byteCount` is the approximate memory of the
     /// span in bytes.
     mutating func append(_ span: consuming SpanRecord, byteCount: Int) {
         precondition(!isFull, "a span was appended to a full ring")
         var slot = first + count
-        if slot >= slots.count { slot -= slots.count }
+        if slot >= capacity { slot -= capacity }
+        if slot == slots.count {
+            slots.append(nil)
+            byteCounts.append(0)
+        }
         slots[slot] = span
         byteCounts[slot] = byteCount
         count += 1
@@ -34,7 +40,7 @@ struct SpanRing {
         guard count > 0 else { return nil }
         let span = slots[first].take()
         byteCount -= byteCounts[first]
-        first = first + 1 == slots.count ? 0 : first + 1
+        first = first + 1 == capacity ? 0 : first + 1
         count -= 1
         return span
     }
@@ -42,14 +48,14 @@ struct SpanRing {
     /// Calls `body` with each span in the ring buffer, from the oldest to the newest.
     func forEach(_ body: (SpanRecord) -> Void) {
         for offset in 0..<count {
-            guard let span = slots[(first + offset) % slots.count] else {
+            guard let span = slots[(first + offset) % capacity] else {
                 preconditionFailure("the ring has an empty slot between spans")
             }
             body(span)
         }
     }
 
-    var oldest: SpanRecord? { slots[first] }
+    var oldest: SpanRecord? { count > 0 ? slots[first] : nil }
 }
 
 extension SpanRecord {

@@ -37,8 +37,10 @@ struct VersionTable {
         precondition(sets > 0, "a version table needs at least one set")
         self.sets = sets
         tags = Array(repeating: Tag(), count: sets * Self.ways)
-        slots = Array(repeating: Slot(), count: tags.count)
-        keys = Array(repeating: 0, count: tags.count * StorageLimits.versionTableKeyBytes)
+        // A slot and its key are read only after they were written. Until then their pages take no memory.
+        let (count, keyBytes) = (tags.count, tags.count * StorageLimits.versionTableKeyBytes)
+        slots = Array(unsafeUninitializedCapacity: count) { $1 = count }
+        keys = Array(unsafeUninitializedCapacity: keyBytes) { $1 = keyBytes }
     }
 
     func header(of address: ItemAddress, hash: UInt64) -> EntryHeader? {
