@@ -5,10 +5,10 @@ package struct JSONNumber: Hashable, Comparable, Sendable {
     private static let maximumExponent: Int = 1 << 56
 
     /// -1, 0 or 1. The value is `sign` × 0.`digits` × 10^`exponent`.
-    private let sign: Int
+    let sign: Int
     /// The significant digits in ASCII, without zeros at either end.
-    private let digits: [UInt8]
-    private let exponent: Int
+    let digits: [UInt8]
+    let exponent: Int
 
     /// Returns nil unless `text` is a decimal number.
     package init?(_ text: ArraySlice<UInt8>) {

@@ -56,17 +56,18 @@ package struct Catalog: Sendable {
         return known.deleted(atMilliseconds: periodStartMilliseconds ?? nowMilliseconds)
     }
 
-    private func latestState(of name: TableName, _ reported: TableState?) -> TableState? {
-        guard let known = states[name] else { return reported }
-        return reported.map { $0.supersedes(known) ? $0 : known } ?? known
+    package func latestState(of name: TableName, _ reported: TableState?) -> TableState? {
+        reported?.merged(with: states[name]) ?? states[name]
     }
 
     /// Stores the creation or deletion of a table in the catalog of tables, unless the catalog already has it or a
     /// later one for that table name. Returns whether the catalog changed.
     @discardableResult
     package mutating func merge(_ state: TableState) -> Bool {
+        var state = state
         if let known = states[state.name] {
             guard state.supersedes(known) else { return false }
+            state = state.merged(with: known)
             liveByID[known.id] = nil
             uncount(known)
         } else if state.name.isReserved {

@@ -25,6 +25,8 @@ package struct CatalogLimits: Sendable {
     /// node's. Successive heartbeats carry successive parts of the catalog. Recently changed tables are sent in
     /// addition.
     package var statesPerPage = 1_024
+    /// The size at which the latest changes, and the page, of a heartbeat end early. Only options make them so large.
+    package var bytesPerPage: Int = 1 << 20
     /// The tick interval of the coarse clock that measures how long ago a table was deleted. The default is about 70
     /// minutes.
     package var periodMilliseconds: UInt64 = 1 << 22
@@ -154,6 +156,24 @@ package enum ScanLimits {
     /// The factor by which a scan increases the number of rows that it fetches, after a fetch in which most rows were
     /// deleted.
     package static let growth = 4
+    /// The most strong reads that one page of a strong scan or a query runs at the same time.
+    package static let concurrentReads: Int = 64
+    /// The number of rows at the start of a page whose strong reads have spans.
+    package static let tracedRows: Int = 4
+}
+
+package enum ExpiryLimits {
+    /// How often a replica looks for items that are due.
+    package static let sweepMilliseconds: UInt64 = 250
+    /// The lag from which a sweep no longer pauses for clients, whose writes would otherwise outrun it.
+    package static let urgentMilliseconds: UInt64 = 5_000
+}
+
+package enum ReceiptLimits {
+    /// How long an idempotency key is recognised: ten minutes, and a margin for clocks that differ.
+    package static let lifetimeMilliseconds: UInt64 = 630_000
+    /// By how many steps a lineage grows before their receipts are stored together.
+    package static let storedAtOnce: Int = 16
 }
 
 /// Limits of the pages in which a backup is transferred.
@@ -308,9 +328,6 @@ package enum PurgeLimits {
     package static let againMilliseconds: UInt64 = 10_000
     package static let minimumIntervalMilliseconds: UInt64 = 200
     package static let rowsPerList = 1024
-    /// The maximum number of rows of one Merkle leaf that are read from one replica in an attempt to purge old
-    /// tombstones. The attempt fails if the leaf has more rows.
-    package static let rowsPerLeaf = 1 << 16
 }
 
 /// Limits of the recovery of a node whose disk was lost or rolled back, and of the repair of damaged rows.

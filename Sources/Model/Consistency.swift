@@ -35,6 +35,8 @@ package struct Unavailable: Error, Equatable, Sendable {
         /// The operation failed because not all members are known to support conditional writes yet. The text gives the
         /// details.
         case notReady(String)
+        /// Too few replicas have the whole index that a query reads.
+        case indexBuilding
     }
 
     package let reason: Reason

@@ -21,7 +21,7 @@ package struct KeyPlace: Hashable, Sendable {
         let hash = xxh3(key.bytes)
         // The upper half of the key's hash selects the partition and the lowest bits select the leaf of the Merkle
         // tree, so that neither influences the other.
-        partition = PartitionID(rawValue: UInt16(((hash >> 32) * UInt64(partitions)) >> 32))
+        partition = PartitionID(rawValue: UInt16((((key.partitionHash ?? hash) >> 32) * UInt64(partitions)) >> 32))
         leaf = UInt8(hash & UInt64(Self.leavesPerPartition - 1))
     }
 }

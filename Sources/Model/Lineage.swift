@@ -15,6 +15,9 @@ package struct OperationIdentity: Hashable, Sendable {
     package static let none = OperationIdentity(hash: 0, fingerprint: 0)
     /// Marks a write that no client asked for: the cluster has stored an item's unchanged value under a new version.
     package static let rewrite = OperationIdentity(hash: 0, fingerprint: 1)
+
+    /// Whether a client may repeat the request. One without an idempotency key has the fingerprint 0.
+    package var isRepeatable: Bool { hash != 0 && fingerprint != 0 }
 }
 
 /// The recent write history that is stored with an item: its last unconditional write, and up to 32 of the latest
@@ -37,6 +40,8 @@ package struct Lineage: Equatable, Sendable {
     /// this list, so it must be long enough for the changes that other clients make meanwhile. Storage formats 1 and 2
     /// kept at most eight.
     package static let maximumSteps = 32
+    /// The length up to which the list grows while its oldest steps wait for their receipts.
+    package static let capacity: Int = 255
 
     /// The item's write history, oldest first: its latest unconditional write, then the most recent conditional writes
     /// after it. One array takes less memory per item than a separate field for the unconditional write would.
@@ -50,13 +55,13 @@ package struct Lineage: Equatable, Sendable {
     package var steps: ArraySlice<Step> { versions.dropFirst() }
 
     /// Whether the item's list of recent conditional writes is full, so that older ones may have been dropped from it.
-    package var isCut: Bool { steps.count == Self.maximumSteps }
+    package var isCut: Bool { steps.count >= Self.maximumSteps }
 
     /// Creates an item's write history, which shows a coordinator whether a conditional write took effect.
     /// `plainVersion` is the version of the last unconditional write, and `steps` are the conditional writes since.
-    /// Returns nil unless there are 1 to 32 steps and all versions ascend.
+    /// Returns nil unless there are 1 to 255 steps and all versions ascend.
     package init?(plainVersion: Version, steps: [Step]) {
-        guard (1...Self.maximumSteps).contains(steps.count) else { return nil }
+        guard (1...Self.capacity).contains(steps.count) else { return nil }
         var last = plainVersion
         for step in steps {
             guard step.version > last else { return nil }
@@ -67,9 +72,11 @@ package struct Lineage: Equatable, Sendable {
 
     /// Creates the list of recent writes for the result of a conditional write: appends that write, `step`, to the list
     /// of `base`, the replaced item (nil if there was none). Requires: `step` has a higher version than `base`.
-    package init(adding step: Step, to base: StoredItem?) {
+    /// The list exceeds `maximumSteps` rather than drop a step that `isNeeded`.
+    package init(adding step: Step, to base: StoredItem?, keeping isNeeded: (Step) -> Bool = { _ in false }) {
         precondition(step.version > base?.version ?? .zero, "a conditional write is older than the item it replaces")
-        let kept = base?.lineage?.steps.suffix(Self.maximumSteps - 1) ?? []
+        var kept = base?.lineage?.steps.suffix(Self.capacity - 1) ?? []
+        while kept.count >= Self.maximumSteps, let oldest = kept.first, !isNeeded(oldest) { kept.removeFirst() }
         versions = [Step(version: base?.plainVersion ?? .zero, identity: .none)] + kept + [step]
     }
 }

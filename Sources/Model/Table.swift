@@ -76,8 +76,14 @@ package struct TableState: Hashable, Sendable {
     /// The table's id, derived from `name` and `generation`. A table that is deleted and created again has a higher
     /// generation, and so a new id.
     package let id: TableID
+    /// A deleted table has none.
+    package var options: TableOptions
 
-    package init(name: TableName, generation: UInt64, isDeleted: Bool, createdAtMilliseconds: UInt64) {
+    package init(
+        name: TableName, generation: UInt64, isDeleted: Bool, createdAtMilliseconds: UInt64,
+        options: TableOptions = TableOptions()
+    ) {
+        self.options = options
         self.name = name
         self.generation = generation
         self.isDeleted = isDeleted
@@ -90,7 +96,7 @@ package struct TableState: Hashable, Sendable {
         bytes.appendBigEndian(generation)
         bytes.append(isDeleted ? 1 : 0)
         bytes.appendBigEndian(createdAtMilliseconds)
-        return xxh3(bytes)
+        return xxh3(bytes + options.encoded)
     }
 
     /// Returns the state that marks this table as deleted. It keeps `generation`, the number that tells this table from
@@ -99,9 +105,29 @@ package struct TableState: Hashable, Sendable {
         TableState(name: name, generation: generation, isDeleted: true, createdAtMilliseconds: time)
     }
 
+    /// Whether this state has something that `other` lacks. Both may, if their options differ.
     package func supersedes(_ other: TableState) -> Bool {
         if generation != other.generation { return generation > other.generation }
         if isDeleted != other.isDeleted { return isDeleted }
         return createdAtMilliseconds < other.createdAtMilliseconds
+            || other.options.merged(with: options) != other.options
+    }
+
+    /// Returns the state that contains this one and `other`. Requires: both have the same name.
+    package func merged(with other: TableState?) -> TableState {
+        guard let other else { return self }
+        guard generation == other.generation, !isDeleted, !other.isDeleted else {
+            return supersedes(other) ? self : other
+        }
+        var merged = createdAtMilliseconds < other.createdAtMilliseconds ? self : other
+        merged.options = other.options.merged(with: options)
+        return merged
+    }
+
+    /// The state with only those options that calls for items carry.
+    package var brief: TableState {
+        var brief = self
+        if !options.isEmpty { brief.options = options.defaults }
+        return brief
     }
 }

@@ -1,5 +1,6 @@
 /// Generates write ids, which tell apart two versions with the same timestamp. An id consists of 32 random bits, drawn
 /// when the process starts, and a 32-bit counter. The random half is drawn again when the counter overflows.
+/// Ids are even and below 2^64 - 2: the odd id after each is for the expiry of its item.
 package struct WriteIDs<Generator: RandomNumberGenerator> {
     private var random: Generator
     private var high: UInt32
@@ -12,8 +13,8 @@ package struct WriteIDs<Generator: RandomNumberGenerator> {
 
     package mutating func next() -> UInt64 {
         let id = UInt64(high) << 32 | UInt64(counter)
-        counter &+= 1
-        if counter == 0 { high = random.next() }
+        counter += 2
+        if counter == .max - 1 { (high, counter) = (random.next(), 0) }
         return id
     }
 }

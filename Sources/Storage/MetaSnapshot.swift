@@ -17,6 +17,14 @@ struct MetaSnapshot: Sendable {
     /// For each key, the version below which this replica has promised to refuse writes, to protect a conditional write
     /// of that key. In a snapshot that lists only changes, version zero means that the promise is removed.
     var fences: [RowPlace: Version] = [:]
+    /// The backfills that are under way. As a change, a complete one stands for its removal.
+    var backfills: [IndexPlace: Backfill] = [:]
+    /// For each table with items that expire, a time that is not after the first expiry.
+    var expiries: [TableID: Expiry] = [:]
+
+    mutating func noteExpiry(_ expiry: Expiry, in table: TableID) {
+        if expiry < expiries[table] ?? .never { expiries[table] = expiry }
+    }
 
     mutating func merge(_ changes: MetaSnapshot) {
         storeID = changes.storeID ?? storeID
@@ -24,6 +32,8 @@ struct MetaSnapshot: Sendable {
         purgeMarks.merge(changes.purgeMarks) { $1 }
         hintTotals.merge(changes.hintTotals) { $1 }
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
+        for (place, backfill) in changes.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
+        for (table, expiry) in changes.expiries { noteExpiry(expiry, in: table) }
     }
 
     /// Returns two timestamps for each partition: the one up to which its tombstones are purged, and the one up to

@@ -30,6 +30,12 @@ enum StorageLimits {
     // The cache saves most RocksDB lookups that check whether a write is newer than the stored item.
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128
+    /// The most rows and bytes that one step of a backfill reads. Writes wait for the step.
+    static let backfillRows: Int = 256
+    static let backfillBytes: Int = 1 << 20
+    /// The most rows and bytes that are read at once to find the items that are due.
+    static let dueRows: Int = 512
+    static let dueBytes: Int = 4 << 20
     /// The search for the greatest key of a table gives up after this many deleted or replaced rows, because writes
     /// wait for it.
     static let rowsAboveCeiling: UInt64 = 1_024

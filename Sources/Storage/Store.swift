@@ -18,7 +18,7 @@ package final class Store {
     package private(set) var tables: [TableState]
     /// An in-memory copy of the store's metadata, such as the data directory's id, the member list and the hint counts.
     /// The event loop reads it without disk access, and updates it when it receives the result of a commit.
-    private(set) var meta: MetaSnapshot
+    var meta: MetaSnapshot
     /// The timestamp that this node's new versions must exceed. No stored or queued version has a higher timestamp. It
     /// is also at least the cutoff of every tombstone purge, because writes up to such a cutoff are rejected.
     package private(set) var highestClock: HybridTimestamp

@@ -16,7 +16,7 @@ package struct BackupPage: Equatable, Sendable {
             return table.generation > other.table.generation ? self : other
         }
         let (entries, next) = PageMerge.newestRows(of: [rows, other.rows], WalkOrder(reverse: false))
-        return BackupPage(table: table, rows: Page(entries: entries, next: next))
+        return BackupPage(table: table.merged(with: other.table), rows: Page(entries: entries, next: next))
     }
 }
 

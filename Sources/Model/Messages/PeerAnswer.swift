@@ -28,9 +28,13 @@ package enum PeerAnswer: Equatable, Sendable {
     /// The answer to a `fence` call, which prepares a conditional write: from now on the replica refuses all writes of
     /// the key that are older than that write.
     indirect case granted(FenceGrant)
-    /// Answers `readTable`.
+    /// Answers `readTable`. It also answers `version` and `fence` if their table has an outdated default TTL.
     indirect case table(TableState?)
     indirect case page(Page)
+    /// A page of an index. Its keys are positions.
+    indirect case positions(Page)
+    /// The replica lacks the index, or has examined only `rows` of the table's `total` rows for it.
+    case building(rows: UInt64, total: UInt64)
     /// The answer to a `sums` call: for each partition, in ascending order, the number of items, tombstones and bytes
     /// of one table, and the digest of its rows.
     case sums([PartitionSums])
@@ -86,7 +90,7 @@ extension PeerAnswer {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
             .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
-            .rowPage, .failed:
+            .rowPage, .positions, .building, .failed:
             true
         }
     }
@@ -98,6 +102,7 @@ extension PeerAnswer {
         case .recovering: "recovering from the loss of its disk"
         case .expired: "the call expired"
         case .overloaded: "overloaded"
+        case .building: "the index is being built"
         case .refused(let why), .failed(let why): why
         case .accepted(let record): "it has accepted another record for epoch \(record.epoch)"
         case .outbid: "another member is changing the members, too; try again"
@@ -105,7 +110,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress, .planned, .acceptorState, .rowPage:
+            .progress, .planned, .acceptorState, .rowPage, .positions:
             "unexpected answer"
         }
     }
@@ -114,9 +119,9 @@ extension PeerAnswer {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
             .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
-            .acceptorState, .rowPage:
+            .acceptorState, .rowPage, .positions:
             true
-        case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed: false
+        case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed, .building: false
         }
     }
 }
@@ -129,8 +134,12 @@ package struct HeldVersion: Equatable, Sendable {
     /// Whether a conditional write stored the item, so that it has a list of the writes that led to it (a lineage).
     package let isConditional: Bool
     package let checksum: UInt64
+    package let expiry: Expiry
 
-    package init(version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64) {
+    package init(
+        version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, expiry: Expiry = .never
+    ) {
+        self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
         self.isConditional = isConditional

@@ -93,7 +93,9 @@ package enum ChangeCall: Equatable, Sendable {
 
 /// Requests one page of a table from one member. A scan merges the pages of all members.
 package struct PageRequest: Equatable, Sendable {
-    package let table: TableState
+    package var table: TableState
+    /// The index that is read instead of the table. The bounds and the keys of the page are then positions.
+    package var index: IndexID?
     /// The keys that a scan may return: from `start`, inclusive, to `end`, exclusive, and only those that follow
     /// `after` in the direction of the scan.
     package var start: [UInt8]?

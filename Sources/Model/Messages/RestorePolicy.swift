@@ -8,7 +8,7 @@ package enum RestorePolicy: UInt8, Sendable {
     package func replaces(_ present: StoredItem, with row: StoredItem) -> Bool {
         switch self {
         case .keep: false
-        case .replace: present.value != row.value
+        case .replace: present.value != row.value || present.expiry != row.expiry
         case .replaceOlder: present.version < row.version
         }
     }

@@ -5,8 +5,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let first: FeatureLevel = FeatureLevel(1)
     /// All members know conditional writes and row pages, and report their properties in heartbeats.
     package static let memberProperties: FeatureLevel = FeatureLevel(2)
+    /// All members know table options, expiry, indexes, receipts and composite keys.
+    package static let tableOptions: FeatureLevel = FeatureLevel(3)
     /// The highest level that this program knows.
-    package static let latest: FeatureLevel = memberProperties
+    package static let latest: FeatureLevel = tableOptions
 
     package let number: UInt8
 

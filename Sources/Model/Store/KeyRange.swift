@@ -10,9 +10,7 @@ package struct KeyRange: Equatable, Sendable {
     package init(of request: PageRequest) {
         if !request.prefix.isEmpty {
             lower = request.prefix
-            // Keys are UTF-8, which never contains the byte FF, so the prefix followed by FF sorts above all keys with
-            // the prefix.
-            upper = request.prefix + [0xFF]
+            upper = request.prefix.prefixSuccessor
         }
         if let start = request.start { raise(to: start) }
         if let end = request.end { cut(at: end) }
@@ -37,4 +35,9 @@ package struct KeyRange: Equatable, Sendable {
     private mutating func cut(at bound: [UInt8]) {
         if upper.map(bound.lexicographicallyPrecedes) ?? true { upper = bound }
     }
+}
+
+extension [UInt8] {
+    /// The lowest bytes above all that begin with these; nil if there are none.
+    package var prefixSuccessor: [UInt8]? { lastIndex { $0 < 0xFF }.map { self[..<$0] + [self[$0] + 1] } }
 }

@@ -17,7 +17,7 @@ package enum PageMerge {
     }
 
     /// Returns the newest row of each key, tombstones included, up to the first key at which one of the pages ends.
-    static func newestRows(of pages: [Page], _ order: WalkOrder) -> (rows: [Page.Entry], next: ItemKey?) {
+    package static func newestRows(of pages: [Page], _ order: WalkOrder) -> (rows: [Page.Entry], next: ItemKey?) {
         let fence = pages.compactMap(\.next).min(by: order.precedes)
         var rows = allEntries(pages, order)
         if let fence, let beyond = firstIndex(behind: fence, in: rows, order) { rows.removeSubrange(beyond...) }
@@ -70,8 +70,10 @@ package enum PageMerge {
 }
 
 /// The direction of a scan: ascending or descending keys.
-struct WalkOrder {
+package struct WalkOrder {
     let reverse: Bool
+
+    package init(reverse: Bool) { self.reverse = reverse }
 
     func precedes(_ left: ItemKey, _ right: ItemKey) -> Bool {
         reverse ? right < left : left < right

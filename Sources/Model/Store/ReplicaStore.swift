@@ -6,8 +6,13 @@ package struct StoredItem: Equatable, Sendable {
     package let value: [UInt8]
     /// The conditional writes from which the value of the item was computed; nil if a plain write stored it.
     package let lineage: Lineage?
+    /// A tombstone has an expiry only if it is that of an item which has expired.
+    package let expiry: Expiry
 
-    package init(version: Version, isTombstone: Bool, value: [UInt8], lineage: Lineage? = nil) {
+    package init(
+        version: Version, isTombstone: Bool, value: [UInt8], lineage: Lineage? = nil, expiry: Expiry = .never
+    ) {
+        self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
         self.value = value
@@ -69,6 +74,8 @@ package enum StoreError: Error, Equatable, Sendable {
     /// The item was not read, because its table was deleted meanwhile.
     case tableDeleted
     case closed
+    /// The store does not have the whole index that was asked for.
+    case indexIncomplete
 }
 
 extension StoreError {
@@ -87,6 +94,7 @@ extension StoreError: CustomStringConvertible {
         case .overloaded: "the disk read queue is full"
         case .tableDeleted: "the table was deleted"
         case .closed: "the store is closed"
+        case .indexIncomplete: "the index is being built"
         }
     }
 }
@@ -218,6 +226,21 @@ package protocol ReplicaStore: AnyObject {
     /// Reads one page of rows with their items, on a worker thread. The page begins at `start`, and continues through
     /// the following leaves of the partition.
     func rowPage(from start: LeafRequest, completion: @escaping (Result<RowPage, StoreError>) -> Void)
+
+    // Indexes and expiry.
+
+    /// The backfills that are not complete, as of the last commit.
+    var backfills: [IndexPlace: Backfill] { get }
+
+    /// Indexes the next items, in one batch with the backfill's cursor and with no write in between. [Otherwise: the
+    /// backfill reads x, a write stores y, and the backfill adds a row for x.]
+    func backfill(_ place: IndexPlace, completion: @escaping (WriteResult) -> Void)
+
+    /// For each table with items that expire, a time that is not after the first expiry.
+    var expiries: [TableID: Expiry] { get }
+
+    /// Returns the writes that replace the next items of a table which are due at `now`, the earliest first.
+    func due(in table: TableID, at now: Expiry, completion: @escaping (Result<[ReplicaWrite], StoreError>) -> Void)
 
     // Damage.
 

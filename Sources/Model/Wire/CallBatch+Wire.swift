@@ -50,7 +50,7 @@ package struct CallBatchWriter {
             if index < 2 {
                 head.removeAll(keepingCapacity: true)
                 PeerCall.appendHead(.put, remainingMilliseconds, index == 0 ? trace : .none, to: &head)
-                head.appendBigEndian(tables.index(of: table))
+                head.appendBigEndian(tables.index(of: table.brief))
             }
             calls.append(head.span)
             calls.appendKey(all[index].key)

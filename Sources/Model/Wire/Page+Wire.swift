@@ -26,15 +26,16 @@ extension Page {
         }
     }
 
-    init(reading reader: inout WireReader) throws(WireError) {
+    init(reading reader: inout WireReader, hasPositions: Bool = false) throws(WireError) {
+        func key() throws(WireError) -> ItemKey { try hasPositions ? reader.position() : reader.key() }
         let hasMore = try reader.flags(known: Self.moreFlag) != 0
-        let next = hasMore ? try reader.key() : nil
+        let next = hasMore ? try key() : nil
         let count = try reader.count(
             UInt32.self, .entries, limit: WireLimits.pageEntries, eachBytes: Self.minimumEntryBytes)
         var entries: [Entry] = []
         entries.reserveCapacity(count)
         for _ in 0..<count {
-            entries.append(Entry(key: try reader.key(), item: try StoredItem(reading: &reader)))
+            entries.append(Entry(key: try key(), item: try StoredItem(reading: &reader)))
         }
         self.init(entries: entries, next: next)
     }

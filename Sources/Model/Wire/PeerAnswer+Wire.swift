@@ -27,6 +27,8 @@ enum AnswerCode: UInt8 {
     case planned = 26
     case rowPage = 27
     case acceptorState = 28
+    case positions = 29
+    case building = 30
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -42,12 +44,13 @@ extension PeerAnswer {
     /// that no message exceeds its size limit.
     package var weightBytes: Int {
         switch self {
-        case .version: 1 + 8 + Version.byteCount + 1 + 8
+        case .version(let held, _): 1 + 8 + Version.byteCount + 1 + 8 + (held?.expiry.encodedBytes ?? 0)
         case .item(let item): 1 + (item?.wireBytes ?? StoredItem.minimumWireBytes)
         case .superseded, .storedByNonvoter, .overtaken, .fenced: 1 + Version.byteCount
         case .granted(let grant): 1 + grant.wireBytes
         case .table(let state): 3 + (state?.wireBytes ?? 0)
-        case .page(let page): 1 + page.wireBytes
+        case .page(let page), .positions(let page): 1 + page.wireBytes
+        case .building: 17
         case .sums(let sums): 5 + PartitionSums.wireBytes * sums.count
         case .catalog(let states): 5 + states.reduce(0) { $0 + $1.wireBytes }
         case .roots(let roots): 5 + 8 * (roots?.count ?? 0)
@@ -81,6 +84,8 @@ extension PeerAnswer {
         case .overtaken: .overtaken
         case .table(let state): state == nil ? .noTable : .table
         case .page: .page
+        case .positions: .positions
+        case .building: .building
         case .sums: .sums
         case .catalog: .catalog
         case .roots(let roots): roots == nil ? .equal : .roots
@@ -114,7 +119,8 @@ extension PeerAnswer {
         case .granted(let grant): grant.append(to: &bytes)
         case .table(let state):
             if let state { bytes.appendBigEndian(tables.index(of: state)) }
-        case .page(let page): page.append(to: &bytes)
+        case .page(let page), .positions(let page): page.append(to: &bytes)
+        case .building(let rows, let total): for count in [rows, total] { bytes.appendBigEndian(count) }
         case .sums(let sums): Self.append(sums, to: &bytes)
         case .catalog(let states): bytes.appendCatalog(states)
         case .roots(let roots): if let roots { bytes.appendRoots(roots) }
@@ -174,6 +180,10 @@ extension PeerAnswer {
         case .noTable: self = .table(nil)
         case .table: self = .table(try tables.table(reading: &reader))
         case .page: self = .page(try Page(reading: &reader))
+        case .positions: self = .positions(try Page(reading: &reader, hasPositions: true))
+        case .building:
+            let rows = try reader.integer(UInt64.self, .number)
+            self = .building(rows: rows, total: try reader.integer(UInt64.self, .number))
         case .sums: self = .sums(try Self.sums(reading: &reader))
         case .catalog: self = .catalog(try reader.catalog())
         case .equal: self = .roots(nil)

@@ -36,7 +36,7 @@ extension PeerCall {
 
     /// The bytes that the puts of several items in one table count towards the size limits of send queues and messages.
     package static func weightBytes(ofPuts writes: [ReplicaWrite], in table: TableState, trace: RequestTrace) -> Int {
-        var bytes = trace.requestID.count + table.wireBytes + writes.count * (minimumWireBytes + 4)
+        var bytes = trace.requestID.count + table.brief.wireBytes + writes.count * (minimumWireBytes + 4)
         let all = writes.span
         for index in all.indices { bytes += all[index].key.bytes.count + all[index].item.wireBytes }
         return bytes
@@ -120,9 +120,10 @@ extension PeerCall.Operation {
     package var table: TableState? {
         switch self {
         case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
-            .writeTable(let table), .sums(let table), .fence(let table, _, _):
-            table
-        case .page(let request): request.table
+            .sums(let table), .fence(let table, _, _):
+            table.brief
+        case .writeTable(let table): table
+        case .page(let request): request.table.brief
         case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change: nil
         }
     }

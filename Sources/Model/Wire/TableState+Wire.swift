@@ -1,16 +1,18 @@
 // Wire layout of the state of one table (`TableState`), field sizes in bytes: length of the name (1), name, generation
-// (8), flags (1, bit 0: deleted), creation time (8).
+// (8), flags (1, bit 0: deleted, bit 1: options follow), creation time (8), options.
 extension TableState {
     static let minimumWireBytes = 1 + 1 + 8 + 1 + 8
     private static let deletedFlag: UInt8 = 1
+    private static let optionsFlag: UInt8 = 2
 
-    var wireBytes: Int { Self.minimumWireBytes + name.description.utf8.count }
+    package var wireBytes: Int { Self.minimumWireBytes + name.description.utf8.count + options.encodedBytes }
 
     func append(to bytes: inout [UInt8]) {
         bytes.appendTableName(name)
         bytes.appendBigEndian(generation)
-        bytes.append(isDeleted ? Self.deletedFlag : 0)
+        bytes.append((isDeleted ? Self.deletedFlag : 0) | (options.isEmpty ? 0 : Self.optionsFlag))
         bytes.appendBigEndian(createdAtMilliseconds)
+        if !options.isEmpty { bytes += options.encoded }
     }
 
     init(reading reader: inout WireReader) throws(WireError) {
@@ -20,8 +22,11 @@ extension TableState {
         guard (1...WireLimits.generation).contains(generation) else {
             throw .invalid(.generation, offset: start)
         }
+        let flags = try reader.flags(known: Self.deletedFlag | Self.optionsFlag)
+        guard flags != Self.deletedFlag | Self.optionsFlag else { throw .invalid(.flags, offset: reader.offset - 1) }
         self.init(
-            name: name, generation: generation, isDeleted: try reader.flags(known: Self.deletedFlag) != 0,
-            createdAtMilliseconds: try reader.wallMilliseconds())
+            name: name, generation: generation, isDeleted: flags == Self.deletedFlag,
+            createdAtMilliseconds: try reader.wallMilliseconds(),
+            options: flags == Self.optionsFlag ? try TableOptions(reading: &reader) : TableOptions())
     }
 }

@@ -87,13 +87,15 @@ extension PartitionLeaves {
 // Wire layout of one page of a leaf's rows (`LeafList`), field sizes in bytes: flags (1, bit 0: more rows follow after
 // this page), number of rows (2), rows in ascending order. Each row: flags (1, bit 0: tombstone, bit 1: same table as
 // the previous row, bit 3: stored by a conditional write), table id (8, only if bit 1 is not set), length of the key
-// (2), key, version (16), checksum of the value (8).
+// (2), key, version (16), checksum of the value (8), expiry (8, only if bit 2 is set).
 extension LeafList {
     private static let moreFlag: UInt8 = 1
     private static let sameTableFlag: UInt8 = 2
     private static let rowOverheadBytes = 1 + 8 + 2 + Version.byteCount + 8
 
-    var wireBytes: Int { rows.reduce(3) { $0 + Self.rowOverheadBytes + $1.place.key.bytes.count } }
+    var wireBytes: Int {
+        rows.reduce(3) { $0 + Self.rowOverheadBytes + $1.place.key.bytes.count + $1.held.expiry.encodedBytes }
+    }
 
     func append(to bytes: inout [UInt8]) {
         precondition(rows.count <= WireLimits.leafRows, "a leaf list has more rows than the wire format allows")
@@ -107,6 +109,7 @@ extension LeafList {
             bytes.appendKey(row.place.key)
             row.held.version.append(to: &bytes)
             bytes.appendBigEndian(row.held.checksum)
+            row.held.expiry.append(to: &bytes)
             last = row.place.table
         }
     }
@@ -135,9 +138,7 @@ extension LeafList {
         let place = RowPlace(table: table, key: try reader.key())
         if let last, last.place >= place { throw .invalid(.rows, offset: start) }
         let version = try reader.version()
-        return Row(
-            place: place,
-            held: HeldVersion(version, flags: flags, checksum: try reader.integer(UInt64.self, .number)))
+        return Row(place: place, held: try HeldVersion(version, flags: flags, reading: &reader))
     }
 }
 

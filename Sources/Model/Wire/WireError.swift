@@ -48,6 +48,7 @@ package enum WireField: String, Sendable {
     case version
     case value
     case lineage
+    case options
     case bound = "bound of a page"
     case pageLimit = "limit of a page"
     case entries = "entries of a page"

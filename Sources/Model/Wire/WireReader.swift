@@ -12,6 +12,7 @@ struct WireReader {
     }
 
     private var remaining: Int { end - offset }
+    var nextByte: UInt8? { remaining > 0 ? bytes[offset] : nil }
 
     mutating func integer<Integer: FixedWidthInteger & UnsignedInteger>(
         _ type: Integer.Type, _ field: WireField
@@ -115,15 +116,25 @@ extension WireReader {
     mutating func key() throws(WireError) -> ItemKey {
         let start = offset
         let length = Int(try integer(UInt16.self, .key))
-        guard length <= ItemKey.maximumBytes else {
-            throw .tooMany(.key, count: length, limit: ItemKey.maximumBytes, offset: start)
-        }
-        let bytes = try bytes(length, .key)
-        do {
-            return try ItemKey(validating: bytes)
-        } catch {
-            throw .invalid(.key, offset: start)
-        }
+        let limit = nextByte == ItemKey.compositeTag ? ItemKey.maximumStoredBytes : ItemKey.maximumBytes
+        guard length <= limit else { throw .tooMany(.key, count: length, limit: limit, offset: start) }
+        guard let key = ItemKey(ofAnyForm: try bytes(length, .key)) else { throw .invalid(.key, offset: start) }
+        return key
+    }
+
+    /// Reads the position of an item in an index.
+    mutating func position() throws(WireError) -> ItemKey {
+        let start = offset
+        let position = try bytes(Int(try integer(UInt16.self, .key)), .key)
+        guard IndexDefinition.key(at: position) != nil else { throw .invalid(.key, offset: start) }
+        return ItemKey(stored: position)
+    }
+
+    /// Reads the expiry of a row with these flags.
+    mutating func expiry(_ flags: UInt8, of version: Version) throws(WireError) -> Expiry {
+        guard flags & StoredItem.expiryFlag != 0 else { return .never }
+        guard version.writeID & 1 == flags & StoredItem.tombstoneFlag else { throw .invalid(.version, offset: offset) }
+        return Expiry(milliseconds: try wallMilliseconds())
     }
 
     /// Decodes, from a peer's message, the timestamp up to which tombstones are or will be purged. Throws if it is the

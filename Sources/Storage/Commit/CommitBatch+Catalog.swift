@@ -11,12 +11,18 @@ extension CommitBatch {
     mutating func stage(_ table: TableState, against state: CommitState, in database: Database) -> WriteResult {
         let known = state.catalog.state(of: table.name)
         if let known, !table.supersedes(known) { return .committed }
+        let table = table.merged(with: known)
+        if !table.options.isEmpty {
+            if let refusal = raiseFormat(of: database) { return refusal }
+            stageIndexes(of: table, against: state, in: database)
+        }
         let dropped = known.flatMap { $0.isDeleted || (!table.isDeleted && table.id == $0.id) ? nil : $0.id }
         rows.put(
             database.handle(.meta), key: MetaRow.tableKey(table.name), value: MetaRow.tableValue(table))
         if let dropped {
             DroppedTableCleanup.stage(dropped, in: rows, of: database)
             for place in state.fences.keys where place.table == dropped { removeFence(at: place, in: database) }
+            for place in known?.indexPlaces ?? [] { staged.setBackfill(Backfill(isComplete: true), of: place) }
         }
         staged.setTable(table, dropping: dropped)
         report.applied += 1

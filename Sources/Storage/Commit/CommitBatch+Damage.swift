@@ -14,6 +14,7 @@ extension CommitBatch {
         guard state.liveTables.contains(place.table) else { return .tableDeleted }
         let address = ItemAddress(table: place.table, key: place.key)
         if (try? database.item(address, tier: .disk)) != nil { return .committed }
+        if restoration.item?.needsTableOptionsLevel == true, let refusal = raiseFormat(of: database) { return refusal }
         let leaf = LeafAddress(
             table: place.table, place: KeyPlace(key: place.key, partitions: options.partitions))
         // While a conditional write of the key is pending, this replica refuses all versions below that write's
@@ -36,7 +37,8 @@ extension CommitBatch {
         }
         let hash = encodeItemKey(of: address)
         if header != nil { _ = ceilings.raise(to: itemKey, of: place.table, in: database) }
-        setRow(to: restoration.item.map { ($0, EntryHeader(of: $0)) }, at: address, leaf, hash: hash, in: database)
+        let row = restoration.item.map { ($0, EntryHeader(of: $0)) }
+        setRow(to: row, at: address, leaf, hash: hash, replacing: nil, state, in: database)
         if fence != nil { removeFence(at: place, in: database) }
         staged.restore(header, sums: sums, of: leaf)
         report.applied += 1

@@ -7,6 +7,7 @@ internal import Model
 extension CommitBatch {
     mutating func judge(_ write: ReplicaWrite, against state: CommitState, in database: Database) -> WriteResult {
         if let refusal = refusal(of: write.place, against: state) { return refusal }
+        if write.item.needsTableOptionsLevel, let refusal = raiseFormat(of: database) { return refusal }
         let address = ItemAddress(table: write.table, key: write.key)
         let hash = encodeItemKey(of: address)
         let held: EntryHeader?
@@ -35,7 +36,7 @@ extension CommitBatch {
         }
         let leaf = LeafAddress(table: write.table, place: place)
         staged.replace(held, by: header, at: address, leaf: leaf, stored: state.leaves.sums)
-        setRow(to: (write.item, header), at: address, leaf, hash: hash, isIndexed: held != nil, in: database)
+        setRow(to: (write.item, header), at: address, leaf, hash: hash, replacing: held, state, in: database)
         report.applied += 1
         if write.item.isTombstone { deletedBytes += held?.valueBytes ?? 0 }
         report.bytes += write.key.bytes.count + write.item.value.count
@@ -46,8 +47,14 @@ extension CommitBatch {
     /// Requires: `encodeItemKey` has just returned `hash` for `address`.
     mutating func setRow(
         to row: (item: StoredItem, header: EntryHeader)?, at address: ItemAddress, _ leaf: LeafAddress, hash: UInt64,
-        isIndexed: Bool = false, in database: Database
+        replacing held: EntryHeader?, _ state: CommitState, in database: Database
     ) {
+        if database.hasSecondary {
+            moveExpiry(from: held, to: row?.header, of: address, in: database)
+            if let indexes = state.indexes[address.table] {
+                movePositions(in: indexes, from: held, to: row?.item.value ?? [], of: address, in: database)
+            }
+        }
         guard let (item, header) = row else {
             rows.delete(database.handle(.items), key: itemKey)
             rows.delete(database.handle(.index), key: RowKey.index(leaf, address.key.bytes))
@@ -57,7 +64,7 @@ extension CommitBatch {
         record.removeAll(keepingCapacity: true)
         ItemRecord.append(item, header: header, to: &record)
         rows.put(database.handle(.items), key: itemKey, value: record)
-        if isIndexed { return }
+        if held != nil { return }
         indexKey.removeAll(keepingCapacity: true)
         RowKey.appendIndex(leaf, address.key.bytes, to: &indexKey)
         rows.put(database.handle(.index), key: indexKey, value: [])

@@ -56,7 +56,7 @@ extension CommitBatch {
             guard let held = try heldHeader(of: address, hash: hash, in: database), held.version == row.version
             else { continue }
             let leaf = LeafAddress(table: row.table, place: place)
-            setRow(to: nil, at: address, leaf, hash: hash, in: database)
+            setRow(to: nil, at: address, leaf, hash: hash, replacing: held, state, in: database)
             staged.remove(held, at: address, leaf: leaf, stored: state.leaves.sums)
             removed.insert(address)
         }

@@ -87,6 +87,7 @@ struct CommitBatch {
         case .storeID(let id): results.append(stage(id, in: database))
         case .promise(let clock, let partition):
             results.append(stage(promise: clock, of: partition, against: state, in: database))
+        case .backfill(let place): results.append(stage(backfillOf: place, against: state, in: database))
         case .purge(let purge): results.append(stage(purge, against: state, in: database))
         case .restoration(let restoration): results.append(stage(restoration, against: state, in: database))
         }

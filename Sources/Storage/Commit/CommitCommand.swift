@@ -26,6 +26,7 @@ enum CommitCommand: Sendable {
         case storeID(StoreID)
         case promise(HybridTimestamp, partition: PartitionID)
         case purge(Purge)
+        case backfill(IndexPlace)
         indirect case restoration(Restoration)
     }
 
@@ -90,14 +91,18 @@ extension CommitCommand.Exclusive {
             deletions.reduce(StorageLimits.operationOverheadBytes) { sum, table in
                 sum + table.name.description.utf8.count + StorageLimits.rowOverheadBytes
             }
-        case .table, .storeID, .promise: StorageLimits.operationOverheadBytes
+        case .table(let state): state.options.encodedBytes + StorageLimits.operationOverheadBytes
+        case .storeID, .promise, .backfill: StorageLimits.operationOverheadBytes
         }
     }
 
     /// See `CommitCommand.reserveQuarters`.
     var reserveQuarters: UInt64 {
         switch self {
+        // The removal of an index frees space.
+        case .table(let state) where state.options.all.contains { $0.value == nil }: 1
         case .table(let state): state.isDeleted ? 0 : CommitCommand.allQuarters
+        case .backfill: CommitCommand.allQuarters
         case .purge, .forget: 0
         case .clusterRow, .storeID, .promise, .restoration: 1
         }
@@ -110,7 +115,7 @@ extension CommitCommand.Exclusive {
     var raisesDurableSequence: Bool {
         switch self {
         case .table, .forget, .purge, .restoration: true
-        case .clusterRow, .storeID, .promise: false
+        case .clusterRow, .storeID, .promise, .backfill: false
         }
     }
 }

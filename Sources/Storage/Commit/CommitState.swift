@@ -23,6 +23,9 @@ final class CommitState {
     /// timestamp, it does not count as acknowledged, because a conditional write may have checked its condition without
     /// seeing it.
     private(set) var fencedClock: HybridTimestamp
+    /// The indexes of the tables that have some.
+    private(set) var indexes: [TableID: [IndexDefinition]] = [:]
+    private(set) var backfills: [IndexPlace: Backfill] = [:]
     let leaves: SharedLeaves
 
     /// Creates the commit thread's state in memory from `loaded`, the contents of the database. Requires: `leaves`
@@ -36,12 +39,22 @@ final class CommitState {
         fences = loaded.meta.fences
         fencedClock = loaded.fencedClock
         self.leaves = leaves
+        loadIndexes(loaded)
+    }
+
+    private func loadIndexes(_ loaded: LoadedState) {
+        (indexes, backfills) = ([:], loaded.meta.backfills)
+        for table in loaded.tables where !table.options.indexes.isEmpty { indexes[table.id] = table.options.indexes }
     }
 
     /// Applies the changes of one batch to the state in memory. Called when the batch is durable.
     func apply(_ changes: StagedChanges) {
         for (name, table) in changes.tables {
-            if let before = catalog.live(name) { liveTables.remove(before.id) }
+            if let before = catalog.live(name) {
+                liveTables.remove(before.id)
+                indexes[before.id] = nil
+            }
+            if !table.options.indexes.isEmpty { indexes[table.id] = table.options.indexes }
             catalog.merge(table)
             if let after = catalog.live(name) { liveTables.insert(after.id) }
         }
@@ -52,6 +65,7 @@ final class CommitState {
         for (partition, mark) in changes.meta.purgeMarks { purgeMarks[partition] = mark }
         if !changes.meta.hintTotals.isEmpty { hintTotals.merge(changes.meta.hintTotals) { $1 } }
         for (place, version) in changes.meta.fences { fences[place] = version == .zero ? nil : version }
+        for (place, backfill) in changes.meta.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         if !changes.leaves.isEmpty { leaves.apply(changes.leaves) }
     }
 
@@ -65,6 +79,7 @@ final class CommitState {
         hintTotals = loaded.meta.hintTotals
         fences = loaded.meta.fences
         fencedClock = max(fencedClock, loaded.fencedClock)
+        loadIndexes(loaded)
         leaves.replaceAll(by: loaded.leaves)
     }
 }

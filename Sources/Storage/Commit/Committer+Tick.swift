@@ -232,11 +232,12 @@ extension Committer {
 
     private func beginCopy(_ database: Database) throws(RocksFailure) {
         guard let family = damagedFamilies.nextToCopy,
-            health.disk.hasRoom(forCopyOf: database.tableFileBytes(of: family))
+            family == .secondary || health.disk.hasRoom(forCopyOf: database.tableFileBytes(of: family))
         else { return }
         let begun = try FamilyCopy(of: family, in: database, partitions: options.partitions, damage: engine.damage)
         batch.rows.copied = (database.handle(family), begun.handle)
         copy = begun
+        if family == .secondary { try begun.resetBackfills(of: state.catalog.liveTables, database) }
     }
 
     private func endCopy() {

@@ -16,8 +16,8 @@ struct FamilyCopy {
     }
 
     /// The column families that can be rebuilt when one of their table files is damaged. Both have a row for each item,
-    /// so the keys of unreadable rows in one can be found in the other.
-    static let possibleFamilies: Set<Family> = [.items, .index]
+    /// so the keys of unreadable rows in one can be found in the other. `secondary` begins empty, and backfills fill it.
+    static let possibleFamilies: Set<Family> = [.items, .index, .secondary]
 
     let family: Family
     let handle: OpaquePointer
@@ -36,9 +36,20 @@ struct FamilyCopy {
         handle = try database.beginCopy(of: family)
     }
 
+    /// Marks all indexes of `tables` as not built in the copy of `secondary`, which is then complete. [Otherwise: half
+    /// an index passes for a whole one.]
+    func resetBackfills(of tables: [TableState], _ database: Database) throws(RocksFailure) {
+        defer { rows.clear() }
+        for place in tables.flatMap(\.indexPlaces) {
+            rows.put(handle, key: SecondaryRow.key(place), value: SecondaryRow.value(Backfill()))
+        }
+        try database.write(rows, synced: true)
+    }
+
     /// Copies about `maximumBytes` of further rows into the column family that will replace the damaged one, and syncs
     /// them to disk.
     mutating func copyRows(_ database: Database, maximumBytes: Int) throws(RocksFailure) -> Progress {
+        if family == .secondary { return .complete }
         defer { rows.clear() }
         let items = database.rows(.items, lower: last.isEmpty ? [] : last + [0], upper: RowKey.end)
         var bytes = 0

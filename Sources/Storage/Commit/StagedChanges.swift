@@ -25,7 +25,12 @@ struct StagedChanges {
     /// name; nil if there is none.
     private(set) var droppedTable: TableID?
 
+    /// The values that this batch has written to tables with indexes. [Otherwise: of two writes of a key in one batch,
+    /// the first leaves its index rows behind.]
+    var indexedValues: [ItemAddress: [UInt8]] = [:]
+
     mutating func removeAll() {
+        if !indexedValues.isEmpty { indexedValues.removeAll(keepingCapacity: true) }
         if !headers.isEmpty { headers.removeAll(keepingCapacity: true) }
         leaves.removeAll(keepingCapacity: true)
         highestClock = HybridTimestamp(rawValue: 0)
@@ -127,6 +132,10 @@ extension StagedChanges {
     }
 
     mutating func setClusterRow(_ row: ClusterRow, _ bytes: [UInt8]) { meta.cluster[row] = bytes }
+
+    mutating func setBackfill(_ backfill: Backfill, of place: IndexPlace) { meta.backfills[place] = backfill }
+
+    mutating func noteExpiry(_ expiry: Expiry, in table: TableID) { meta.noteExpiry(expiry, in: table) }
 
     mutating func setStoreID(_ id: StoreID) { meta.storeID = id }
 

@@ -12,8 +12,13 @@ struct EntryHeader: Equatable {
     /// The XXH3 hash of the item's value. For a tombstone, it is the hash of an empty value.
     let checksum: UInt64
     let valueBytes: Int
+    let expiry: Expiry
 
-    init(version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, valueBytes: Int) {
+    init(
+        version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, valueBytes: Int,
+        expiry: Expiry = .never
+    ) {
+        self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
         self.isConditional = isConditional
@@ -24,7 +29,7 @@ struct EntryHeader: Equatable {
     init(of item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: xxh3(item.value), valueBytes: item.value.count)
+            checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry)
     }
 
     func replaces(_ held: EntryHeader) -> Bool { heldVersion.replaces(held.heldVersion) }
@@ -35,7 +40,8 @@ struct EntryHeader: Equatable {
 
     var heldVersion: HeldVersion {
         HeldVersion(
-            version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum)
+            version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
+            expiry: expiry)
     }
 
     /// Returns what this item or tombstone adds to the counts and the digest of its Merkle tree leaf. Its digest is the

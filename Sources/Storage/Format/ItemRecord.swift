@@ -5,12 +5,13 @@ internal import Model
 // (8), the item's value. Flag bit 0 means tombstone, bit 3 conditional write, and bit 7 placeholder for an item lost to
 // disk damage. Only a conditional write has a lineage: the versions from which it was computed. The checksum is XXH3 of
 // the item's value. It saves hashing the value again when replicas are compared, and it detects damage that RocksDB's
-// own block checksums missed.
+// own block checksums missed. If flag bit 2 is set, the expiry (8) comes before the lineage.
 
 enum ItemRecord {
     static let headerBytes = Version.byteCount + 1 + 8
-    private static let lineageStart = Version.byteCount + 1
+    private static let expiryStart = Version.byteCount + 1
     private static let tombstoneFlag: UInt8 = 1
+    private static let expiryFlag: UInt8 = 4
     private static let conditionalFlag: UInt8 = 8
     private static let lostFlag: UInt8 = 0x80
 
@@ -24,6 +25,7 @@ enum ItemRecord {
         case tooShort(bytes: Int)
         case unknownFlags(UInt8)
         case invalidLineage
+        case invalidExpiry
         case tombstoneWithValue(bytes: Int)
         case checksum(stored: UInt64, computed: UInt64)
     }
@@ -31,7 +33,9 @@ enum ItemRecord {
     static func append(_ item: StoredItem, header: EntryHeader, to bytes: inout [UInt8]) {
         bytes.reserveCapacity(bytes.count + headerBytes + item.value.count)
         header.version.append(to: &bytes)
-        bytes.append((header.isTombstone ? tombstoneFlag : 0) | (header.isConditional ? conditionalFlag : 0))
+        let kind = (header.isTombstone ? tombstoneFlag : 0) | (header.isConditional ? conditionalFlag : 0)
+        bytes.append(kind | (header.expiry == .never ? 0 : expiryFlag))
+        header.expiry.append(to: &bytes)
         item.lineage?.append(to: &bytes)
         bytes.appendBigEndian(header.checksum)
         bytes.append(contentsOf: item.value)
@@ -54,26 +58,35 @@ enum ItemRecord {
             throw .tooShort(bytes: record.count)
         }
         let flags = record[Version.byteCount]
-        guard flags & ~(tombstoneFlag | conditionalFlag) == 0 else {
+        guard flags & ~(tombstoneFlag | expiryFlag | conditionalFlag) == 0 else {
             throw flags == lostFlag ? .lost : .unknownFlags(flags)
         }
         let isConditional = flags & conditionalFlag != 0
+        let expiry = flags & expiryFlag == 0 ? .never : try expiry(record, version, flags)
+        let lineageStart = expiryStart + expiry.encodedBytes
         let lineageBytes = isConditional ? Lineage.encodedBytes(in: record, at: lineageStart) : 0
         guard let lineageBytes, let checksum = record.bigEndian(at: lineageStart + lineageBytes, as: UInt64.self) else {
             throw .tooShort(bytes: record.count)
         }
-        let valueBytes = record.count - headerBytes - lineageBytes
+        let valueBytes = record.count - headerBytes - expiry.encodedBytes - lineageBytes
         let isTombstone = flags & tombstoneFlag != 0
         guard !isTombstone || valueBytes == 0 else { throw .tombstoneWithValue(bytes: valueBytes) }
         return EntryHeader(
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
-            valueBytes: valueBytes)
+            valueBytes: valueBytes, expiry: expiry)
+    }
+
+    private static func expiry(_ record: Span<UInt8>, _ version: Version, _ flags: UInt8) throws(Damage) -> Expiry {
+        guard let time = record.bigEndian(at: expiryStart, as: UInt64.self), time <= WireLimits.wallMilliseconds,
+            version.writeID & 1 == flags & tombstoneFlag
+        else { throw .invalidExpiry }
+        return Expiry(milliseconds: time)
     }
 
     private static func lineage(_ record: Span<UInt8>, of header: EntryHeader) throws(Damage) -> Lineage? {
         guard header.isConditional else { return nil }
         let end = record.count - header.valueBytes - 8
-        let lineage = Lineage(decoding: record.extracting(lineageStart..<end))
+        let lineage = Lineage(decoding: record.extracting((expiryStart + header.expiry.encodedBytes)..<end))
         guard let lineage, lineage.steps.last?.version == header.version else { throw .invalidLineage }
         return lineage
     }
@@ -85,7 +98,7 @@ enum ItemRecord {
         guard computed == header.checksum else { throw .checksum(stored: header.checksum, computed: computed) }
         return StoredItem(
             version: header.version, isTombstone: header.isTombstone, value: Array(copying: value),
-            lineage: try lineage(record, of: header))
+            lineage: try lineage(record, of: header), expiry: header.expiry)
     }
 }
 
@@ -95,6 +108,7 @@ extension ItemRecord.Damage: CustomStringConvertible {
         case .lost: "its contents were lost with a damaged table file"
         case .tooShort(let bytes): "it has \(bytes) bytes, fewer than its header"
         case .unknownFlags(let flags): "its flags are \(flags), which has unknown bits"
+        case .invalidExpiry: "its expiry is not possible"
         case .invalidLineage: "its list of conditional writes cannot be decoded"
         case .tombstoneWithValue(let bytes): "it is a tombstone with a value of \(bytes) bytes"
         case .checksum(let stored, let computed):

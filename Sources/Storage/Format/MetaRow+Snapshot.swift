@@ -86,7 +86,7 @@ extension MetaRow {
     static func fence(key: Span<UInt8>, value: Span<UInt8>) -> (place: RowPlace, version: Version)? {
         let keyStart = fencePrefix.count + 9
         guard value.count == Version.byteCount, let version = Version(bytes: value), version > .zero,
-            key.count > keyStart, key.count - keyStart <= ItemKey.maximumBytes, key[keyStart - 1] == slash,
+            key.count > keyStart, key.count - keyStart <= ItemKey.maximumStoredBytes, key[keyStart - 1] == slash,
             let table = key.bigEndian(at: fencePrefix.count, as: UInt64.self)
         else { return nil }
         let item = ItemKey(stored: Array(copying: key.extracting(keyStart..<key.count)))

@@ -25,7 +25,8 @@ internal import Model
 //   leaves/N    bytes     entry N (8 bytes) of the journal of Merkle tree changes that may not be in `leaves`
 //                         yet; see LeafJournal
 //   table/NAME  17 bytes  the latest state of the table NAME, deleted ones included: generation (8), flags (1,
-//                         bit 0: deleted), time of its creation or deletion in milliseconds since 1970 (8)
+//                         bit 0: deleted), time of its creation or deletion in milliseconds since 1970 (8);
+//                         then its options, if it has any
 
 enum MetaRow {
     static let format = Array("format".utf8)
@@ -59,19 +60,20 @@ enum MetaRow {
         bytes.appendBigEndian(state.generation)
         bytes.append(state.isDeleted ? deletedFlag : 0)
         bytes.appendBigEndian(state.createdAtMilliseconds)
-        return bytes
+        return bytes + state.options.encoded
     }
 
     static func table(key: Span<UInt8>, value: Span<UInt8>) -> TableState? {
-        guard key.count > tablePrefix.count, value.count == 17,
+        guard key.count > tablePrefix.count, value.count >= 17,
+            let options = TableOptions(decoding: Array(copying: value.extracting(17..<value.count))),
             let name = try? TableName(validating: Array(Array(copying: key).dropFirst(tablePrefix.count))),
             let generation = value.bigEndian(at: 0, as: UInt64.self),
             let createdAt = value.bigEndian(at: 9, as: UInt64.self),
-            value[8] & ~deletedFlag == 0
+            value[8] == 0 || value[8] == deletedFlag && options.isEmpty
         else { return nil }
         return TableState(
             name: name, generation: generation, isDeleted: value[8] & deletedFlag != 0,
-            createdAtMilliseconds: createdAt)
+            createdAtMilliseconds: createdAt, options: options)
     }
 
     static func number<Integer: FixedWidthInteger & UnsignedInteger>(_ value: Integer) -> [UInt8] {

@@ -100,13 +100,13 @@ enum RowKey {
 
     /// Decodes the item key from a row key of the column family `items`.
     static func itemKey(of row: Span<UInt8>) -> ItemKey? {
-        guard row.count > tableBytes, row.count - tableBytes <= ItemKey.maximumBytes else { return nil }
+        guard row.count > tableBytes, row.count - tableBytes <= ItemKey.maximumStoredBytes else { return nil }
         return ItemKey(stored: Array(copying: row.extracting(tableBytes..<row.count)))
     }
 
     /// Decodes the item key from a row key of the column family `index`.
     static func indexKey(of row: Span<UInt8>) -> ItemKey? {
-        guard row.count > indexPrefixBytes, row.count - indexPrefixBytes <= ItemKey.maximumBytes else { return nil }
+        guard (1...ItemKey.maximumStoredBytes).contains(row.count - indexPrefixBytes) else { return nil }
         return ItemKey(stored: Array(copying: row.extracting(indexPrefixBytes..<row.count)))
     }
 

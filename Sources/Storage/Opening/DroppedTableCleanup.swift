@@ -4,11 +4,13 @@ internal import Model
 /// ranges of its rows; then the files that held only such rows are unlinked. If a crash comes in between, the next
 /// opening removes what remains.
 enum DroppedTableCleanup {
-    static let families: [Family] = [.leaves, .index, .items]
+    private static func families(of database: Database) -> [Family] {
+        [.leaves, .index, .items] + (database.hasSecondary ? [.secondary] : [])
+    }
 
     static func stage(_ table: TableID, in batch: WriteBatch, of database: Database) {
         let range = RowKey.range(of: table)
-        for family in families {
+        for family in families(of: database) {
             batch.deleteRange(database.handle(family), start: range.lower, end: range.upper)
         }
     }
@@ -17,7 +19,7 @@ enum DroppedTableCleanup {
     /// the table's rows are deleted already.
     static func unlinkFiles(_ table: TableID, _ database: Database) throws(RocksFailure) {
         let range = RowKey.range(of: table)
-        for family in [Family.index, .items] {
+        for family in families(of: database) where family != .leaves {
             try database.deleteFiles(family, lower: range.lower, upper: range.upper)
         }
     }
@@ -26,7 +28,7 @@ enum DroppedTableCleanup {
     /// whatever the number of rows.
     static func removeRows(_ database: Database, live: Set<TableID>) throws(RocksFailure) {
         var dropped: Set<TableID> = []
-        for family in families {
+        for family in families(of: database) {
             dropped.formUnion(try tables(in: family, database).subtracting(live))
         }
         guard !dropped.isEmpty else { return }

@@ -28,7 +28,9 @@ struct LoadedState: Sendable {
         } catch {
             throw StoreOpenError(error, directory: directory)
         }
-        meta = try reader.snapshot(partitions: partitions)
+        var meta = try reader.snapshot(partitions: partitions)
+        for table in tables where database.hasSecondary && !table.isDeleted { meta.loadIndexes(of: table, database) }
+        self.meta = meta
         fencedClock = try reader.fencedClock()
         let promised = meta.purgeMarks.values.map(\.promised).max()
         let committed = try reader.highestClock()
@@ -36,5 +38,22 @@ struct LoadedState: Sendable {
         var leaves = try reader.leaves(partitions: partitions)
         journal = try reader.replayJournal(onto: &leaves, live: live)
         self.leaves = leaves
+    }
+}
+
+extension MetaSnapshot {
+    /// A state that cannot be read does not keep the store from opening: its backfill begins again.
+    fileprivate mutating func loadIndexes(of table: TableState, _ database: Database) {
+        for place in table.indexPlaces {
+            let stored = Result { () throws(RocksFailure) in
+                try database.get(.secondary, SecondaryRow.key(place), tier: .scan, failed: { $0 }) {
+                    (value: Span<UInt8>) throws(RocksFailure) in SecondaryRow.backfill(value)
+                } ?? Backfill(isComplete: place.index == .expiry)
+            }
+            let backfill = (try? stored.get()) ?? Backfill()
+            if !backfill.isComplete { backfills[place] = backfill }
+        }
+        let start = Expiry(milliseconds: 0)
+        noteExpiry((try? database.due(in: table.id, from: start, to: start, DamageRegister()).first) ?? start, in: table.id)
     }
 }

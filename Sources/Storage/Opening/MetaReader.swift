@@ -74,7 +74,7 @@ struct MetaReader {
 
     /// Throws unless the database is empty. A database with rows but without a `format` row belongs to another program.
     func requireEmpty() throws(StoreOpenError) {
-        for family in Family.allCases {
+        for family in database.families {
             try forEachRow(family, [], [UInt8](repeating: 0xFF, count: 12)) { _, _ throws(StoreOpenError) in
                 throw .notAStore(
                     directory: directory, why: "column family \(family.name) has rows, but there is no format row")

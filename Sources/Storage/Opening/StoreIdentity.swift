@@ -14,7 +14,9 @@ extension StoreIdentity {
     /// conditional writes, and format 2, which stores a shorter write history with each item. Neither stores a
     /// replica's promise to refuse writes older than a pending conditional write. Opening a data directory of format 1
     /// or 2 sets its format version to 3 and changes nothing else.
-    static let supportedFormat: UInt32 = 3
+    static let initialFormat: UInt32 = 3
+    /// A store gets this format with its first table option, expiry or receipt. Until then release 0.1.0 can open it.
+    static let supportedFormat: UInt32 = 4
     static let readableFormats: ClosedRange<UInt32> = 1...supportedFormat
 
     /// Checks that the data directory belongs to this node and has the given number of partitions; in a new directory,
@@ -33,7 +35,7 @@ extension StoreIdentity {
             storeID: storeID ?? StoreID(using: &random), bootCounter: (known?.bootCounter ?? 0) + 1)
         let batch = WriteBatch()
         let family = database.handle(.meta)
-        batch.put(family, key: MetaRow.format, value: MetaRow.number(supportedFormat))
+        batch.put(family, key: MetaRow.format, value: MetaRow.number(database.format))
         // The programs that wrote formats 1 and 2 listened on port 8080 by default.
         if let format: UInt32 = try meta.number(MetaRow.format), format <= 2 {
             batch.put(family, key: MetaRow.key(.formerPort), value: [1])
@@ -77,5 +79,18 @@ extension StoreIdentity {
             throw .otherPartitions(directory: directory, stored: Int(stored), given: partitions)
         }
         return StoreIdentity(storeID: id, bootCounter: boot)
+    }
+}
+
+extension Database {
+    var format: UInt32 { hasSecondary ? StoreIdentity.supportedFormat : StoreIdentity.initialFormat }
+
+    /// Gives the store format 4. Only the thread that writes may call it.
+    func raiseFormat() throws(RocksFailure) {
+        guard !hasSecondary else { return }
+        let batch = WriteBatch()
+        batch.put(handle(.meta), key: MetaRow.format, value: MetaRow.number(StoreIdentity.supportedFormat))
+        try write(batch, synced: true)
+        try createSecondary()
     }
 }

@@ -55,7 +55,7 @@ package final class SurvivingStore {
         let database = meta.database
         let rows = try hintsAsItems(partitions: rescue.partitions)
         let family = database.handle(.meta)
-        rows.put(family, key: MetaRow.format, value: MetaRow.number(StoreIdentity.supportedFormat))
+        rows.put(family, key: MetaRow.format, value: MetaRow.number(database.format))
         rows.put(family, key: MetaRow.store, value: MetaRow.storeID(own.storeID))
         rows.put(family, key: MetaRow.key(.record), value: rescue.stored)
         for row in [ClusterRow.nextRecord, .recovery] { rows.delete(family, key: MetaRow.key(row)) }

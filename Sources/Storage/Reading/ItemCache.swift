@@ -93,7 +93,7 @@ final class ItemCache {
             lastChangeOfAll = queuedCount
             removeAll()
         case .shared(.hint), .shared(.settlements), .shared(.fence), .exclusive(.forget), .exclusive(.clusterRow),
-            .exclusive(.storeID), .exclusive(.promise):
+            .exclusive(.storeID), .exclusive(.promise), .exclusive(.backfill):
             break
         }
     }

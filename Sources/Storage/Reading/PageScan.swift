@@ -55,13 +55,12 @@ struct PageScan {
         bytesLeftToRead -= record.count
         // An item from a conditional write has a lineage: the versions from which it was computed. A scan does not need
         // it, so it is left out to make the page smaller.
-        let plain = StoredItem(version: item.version, isTombstone: item.isTombstone, value: item.value)
-        entries.append(Page.Entry(key: key, item: item.lineage == nil ? item : plain))
+        entries.append(Page.Entry(key: key, item: item.lineage == nil ? item : item.listed(with: item.value)))
     }
 }
 
 extension EntryHeader {
     fileprivate var withoutValue: StoredItem {
-        StoredItem(version: version, isTombstone: isTombstone, value: [])
+        StoredItem(version: version, isTombstone: isTombstone, value: [], expiry: expiry)
     }
 }

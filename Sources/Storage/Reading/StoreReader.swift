@@ -23,11 +23,22 @@ package struct StoreReader: Sendable {
     /// the page may lack rows.
     package func page(_ request: PageRequest) throws(StoreError) -> Page {
         let page = try engine.read { database throws(StoreError) in
+            if let id = request.index {
+                guard let index = request.table.options.index(id) else { throw .indexIncomplete }
+                return try database.page(of: index, request, engine.damage)
+            }
             var scan = PageScan(request)
             return try scan.page(database)
         }
         try engine.requireNotDropped(request.table.id)
         return page
+    }
+
+    /// Requires: `start` comes from `Store.takeExpiry`.
+    package func due(in table: TableID, from start: Expiry, to now: Expiry) throws(StoreError) -> DueItems {
+        try engine.read { database throws(StoreError) in
+            try database.due(in: table, from: start, to: now, engine.damage)
+        }
     }
 
     /// Lists the items and tombstones of a Merkle tree leaf, except those of tables being dropped. Throws if a row is

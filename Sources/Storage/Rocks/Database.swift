@@ -28,6 +28,8 @@ final class Database {
 
     private let pointer: OpaquePointer
     private let handles: [OpaquePointer]
+    /// Only the thread that writes sets it, once. Other threads use it only for rows that this thread has reported.
+    private var secondary: OpaquePointer?
     private let names: FamilyNames
     private let cache: BlockCache
     private let sizes: DatabaseSizes
@@ -69,7 +71,8 @@ final class Database {
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
         filter = CompactionFilter(pacer)
         var families: [FamilyOptions] = []
-        for family in Family.allCases {
+        let present = names.complete.dropLast(names.hasSecondary ? 0 : 1)
+        for family in Family.allCases.prefix(present.count) {
             let isCompacted = !areCompactionsPaused && !damagedFamilies.contains(family)
             families.append(FamilyOptions(family, cache: cache, sizes: sizes, filter: filter, isCompacted: isCompacted))
         }
@@ -77,10 +80,11 @@ final class Database {
         let copies = mode == .readOnly ? [] : names.unfinishedCopies
         for _ in copies { families.append(FamilyOptions(.unused, cache: cache, sizes: sizes, filter: filter)) }
         let opened = try Self.open(
-            directory, options, names.complete + copies, families, isReadOnly: mode == .readOnly)
+            directory, options, present + copies, families, isReadOnly: mode == .readOnly)
         pointer = opened.database
-        handles = Array(opened.handles.prefix(names.complete.count))
-        for unfinished in opened.handles.dropFirst(names.complete.count) { Self.drop(unfinished, of: pointer) }
+        handles = Array(opened.handles.prefix(present.count))
+        secondary = names.hasSecondary ? handles.last : nil
+        for unfinished in opened.handles.dropFirst(present.count) { Self.drop(unfinished, of: pointer) }
         readMemory = rocksdb_readoptions_create()
         rocksdb_readoptions_set_read_tier(readMemory, 1)
         readDisk = rocksdb_readoptions_create()
@@ -125,7 +129,7 @@ final class Database {
         precondition(isOpen, "a database was closed twice")
         isOpen = false
         if let copy { rocksdb_column_family_handle_destroy(copy) }
-        for handle in handles { rocksdb_column_family_handle_destroy(handle) }
+        for family in families { rocksdb_column_family_handle_destroy(handle(family)) }
         rocksdb_close(pointer)
         rocksdb_readoptions_destroy(readMemory)
         rocksdb_readoptions_destroy(readDisk)
@@ -134,7 +138,27 @@ final class Database {
         rocksdb_writeoptions_destroy(writeUnsynced)
     }
 
-    func handle(_ family: Family) -> OpaquePointer { handles[family.rawValue] }
+    func handle(_ family: Family) -> OpaquePointer {
+        guard family == .secondary else { return handles[family.rawValue] }
+        guard let secondary else { preconditionFailure("a store of format 3 was asked for its secondary rows") }
+        return secondary
+    }
+
+    var hasSecondary: Bool { secondary != nil }
+
+    /// The column families that the database has.
+    var families: [Family] { Family.allCases.dropLast(hasSecondary ? 0 : 1) }
+
+    func createSecondary() throws(RocksFailure) {
+        secondary = try create(.secondary, named: Family.secondary.name)
+    }
+
+    private func create(_ family: Family, named name: String) throws(RocksFailure) -> OpaquePointer {
+        let options = FamilyOptions(family, cache: cache, sizes: sizes, filter: filter)
+        let created = try rocks { rocksdb_create_column_family(pointer, options.pointer, name, $0) }
+        guard let created else { throw RocksFailure(message: "RocksDB returned neither a column family nor an error") }
+        return created
+    }
 
     /// Looks a row up and passes its value to `body`; the bytes are valid only until `body` returns. Returns nil if
     /// there is no such row.
@@ -189,8 +213,8 @@ final class Database {
 
     /// Writes the rows of the given column families that are only in memory and in the log to table files, and blocks
     /// until the files are synced. Once all column families are flushed, the log files are no longer needed.
-    func flush(_ families: [Family] = Family.allCases) throws(RocksFailure) {
-        for family in families { try flush(handle(family)) }
+    func flush(_ families: [Family]? = nil) throws(RocksFailure) {
+        for family in families ?? self.families { try flush(handle(family)) }
     }
 
     private func flush(_ family: OpaquePointer) throws(RocksFailure) {
@@ -204,7 +228,7 @@ final class Database {
     func resumeCompactions() throws(RocksFailure) {
         guard areCompactionsPaused else { return }
         areCompactionsPaused = false
-        for family in Family.allCases where !damagedFamilies.contains(family) {
+        for family in families where !damagedFamilies.contains(family) {
             try rocks { error in
                 "disable_auto_compactions".withCString { key in
                     "false".withCString { rocksdb_set_options_cf(pointer, handle(family), 1, [key], [$0], error) }
@@ -218,7 +242,7 @@ final class Database {
     func paceCompactions(nowNanoseconds: UInt64) {
         defer { pacedSequence = sequence }
         guard let pacedSequence, sequence > pacedSequence, !sizes.isSmall else { return }
-        let files = Family.allCases.reduce(0) { max($0, countFiles(of: $1, atLevel: 0)) }
+        let files = families.reduce(0) { max($0, countFiles(of: $1, atLevel: 0)) }
         pacer.slowDown(levelZeroFiles: files, nowNanoseconds: nowNanoseconds)
     }
 
@@ -233,9 +257,9 @@ final class Database {
         // Flushes first, because a compaction frees the space of deleted rows only once the deletions are in table
         // files. Column families with many files in level 0 are not flushed: RocksDB would delay the flush until it has
         // compacted these files, which on a full disk may be never.
-        try flush(Family.allCases.filter { countFiles(of: $0, atLevel: 0) < StorageLimits.levelZeroFilesToMerge })
+        try flush(families.filter { countFiles(of: $0, atLevel: 0) < StorageLimits.levelZeroFilesToMerge })
         var isUnfinished = false
-        for family in Family.allCases where !damagedFamilies.contains(family) {
+        for family in families where !damagedFamilies.contains(family) {
             let files = (0..<StorageLimits.levels).map { countFiles(of: family, atLevel: $0) }
             if files.count(where: { $0 > 0 }) > 1 {
                 try rocks { rocksdb_suggest_compact_range_cf(pointer, handle(family), nil, 0, nil, 0, $0) }
@@ -262,13 +286,15 @@ final class Database {
     /// file are ignored, because RocksDB never begins them.
     var isCompacting: Bool {
         property("rocksdb.num-running-compactions") > 0
-            || Family.allCases.contains { family in
+            || families.contains { family in
                 !damagedFamilies.contains(family) && property("rocksdb.compaction-pending", of: family) > 0
             }
     }
 
     func rows(_ family: Family, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64? = nil) -> RowIterator {
-        RowIterator(database: pointer, family: handle(family), lower: lower, upper: upper, skippingAtMost: skipped)
+        RowIterator(
+            database: pointer, family: handle(family), lower: lower, upper: upper, skippingAtMost: skipped,
+            fillsCache: family == .secondary)
     }
 
     /// Deletes the table files whose rows all lie between two keys, which frees their disk space at once.
@@ -305,7 +331,7 @@ final class Database {
     func tableFileBytes(of family: Family) -> UInt64 { property("rocksdb.total-sst-files-size", of: family) }
 
     /// The sum of a RocksDB property, such as the size of the table files, over all column families.
-    func sum(_ name: String) -> UInt64 { Family.allCases.reduce(0) { $0 + property(name, of: $1) } }
+    func sum(_ name: String) -> UInt64 { families.reduce(0) { $0 + property(name, of: $1) } }
 }
 
 // These methods get rid of a damaged table file: its column family is copied into a new one, which then replaces it.
@@ -329,10 +355,7 @@ extension Database {
     /// Returns the new handle, which this `Database` owns and releases.
     func beginCopy(of family: Family) throws(RocksFailure) -> OpaquePointer {
         precondition(copy == nil, "a second column family was to be copied at the same time")
-        let options = FamilyOptions(family, cache: cache, sizes: sizes, filter: filter)
-        let name = names.nextName(of: family)
-        let created = try rocks { rocksdb_create_column_family(pointer, options.pointer, name, $0) }
-        guard let created else { throw RocksFailure(message: "RocksDB returned neither a column family nor an error") }
+        let created = try create(family, named: names.nextName(of: family))
         copy = created
         return created
     }

@@ -14,7 +14,7 @@ extension Database {
         gauges.memtableBytes = unflushedBytes
         gauges.tableReaderBytes = sum("rocksdb.estimate-table-readers-mem")
         gauges.tableFileBytes = sum("rocksdb.total-sst-files-size")
-        gauges.levelZeroFiles = Family.allCases.reduce(0) { $0 + countFiles(of: $1, atLevel: 0) }
+        gauges.levelZeroFiles = families.reduce(0) { $0 + countFiles(of: $1, atLevel: 0) }
         gauges.pendingCompactionBytes = sum("rocksdb.estimate-pending-compaction-bytes")
         gauges.compactionPauseNanoseconds = pacer.pausedNanoseconds
         gauges.backgroundErrors = backgroundErrors

@@ -7,15 +7,17 @@ enum Family: Int, CaseIterable {
     case index
     case leaves
     case hints
+    /// The rows of indexes and of expiry. Only a store of format 4 has this family.
+    case secondary
 
-    var name: String { ["default", "meta", "items", "index", "leaves", "hints"][rawValue] }
+    var name: String { ["default", "meta", "items", "index", "leaves", "hints", "secondary"][rawValue] }
 
     /// The memtable size at which RocksDB flushes a column family to a table file. It bounds the memory for unflushed
     /// rows, and so the log that is replayed at the next opening.
     var writeBufferBytes: Int {
         switch self {
         case .items: StorageLimits.itemsWriteBufferBytes
-        case .index, .meta: StorageLimits.sideWriteBufferBytes
+        case .index, .meta, .secondary: StorageLimits.sideWriteBufferBytes
         case .unused, .leaves, .hints: StorageLimits.smallWriteBufferBytes
         }
     }

@@ -1,4 +1,5 @@
 internal import CRocksDB
+internal import Model
 
 /// Iterates over the rows of one family between two bounds, forwards or backwards. It reads the database as it was when
 /// the iterator was created. Iterators should be short-lived, because RocksDB keeps every row that one may still read.
@@ -10,15 +11,16 @@ final class RowIterator {
     private let upper: UnsafeMutableBufferPointer<CChar>
 
     /// Iterates over the rows from `lower`, inclusive, to `upper`, exclusive. Blocks that an iterator reads do not
-    /// enter the block cache, which is for lookups. A move that passes more than `skipped` deleted or replaced rows
-    /// fails.
+    /// enter the block cache, which is for lookups, unless `fillsCache`. A move that passes more than `skipped`
+    /// deleted or replaced rows fails.
     init(
-        database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64?
+        database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64?,
+        fillsCache: Bool
     ) {
         self.lower = Self.copy(lower)
         self.upper = Self.copy(upper)
         options = rocksdb_readoptions_create()
-        rocksdb_readoptions_set_fill_cache(options, 0)
+        rocksdb_readoptions_set_fill_cache(options, fillsCache ? 1 : 0)
         rocksdb_readoptions_set_iterate_lower_bound(options, self.lower.baseAddress, lower.count)
         rocksdb_readoptions_set_iterate_upper_bound(options, self.upper.baseAddress, upper.count)
         if let skipped { rocksdb_readoptions_set_max_skippable_internal_keys(options, skipped) }
@@ -50,6 +52,11 @@ final class RowIterator {
     /// Throws if the iteration over the rows ended because of a failure.
     func check() throws(RocksFailure) {
         try rocks { rocksdb_iter_get_error(iterator, $0) }
+    }
+
+    /// Like `check`, for a read of the store.
+    func checkRead() throws(StoreError) {
+        do throws(RocksFailure) { try check() } catch { throw StoreError(error) }
     }
 
     /// Calls `body` with the current row, whose bytes are valid inside `body` only.

@@ -1,0 +1,123 @@
+/// A new value for one option of a table; nil removes the option.
+package struct TableOption: Hashable, Sendable {
+    fileprivate static let ttlName: String = "ttl"
+    fileprivate static let consistencyName: String = "consistency"
+    fileprivate static let indexPrefix: String = "index/"
+
+    package let name: String
+    package let value: [UInt8]?
+
+    package static func ttl(seconds: UInt32?) -> TableOption {
+        TableOption(name: ttlName, value: seconds.map { Array("\($0)".utf8) })
+    }
+
+    package static func consistency(_ level: Consistency?) -> TableOption {
+        TableOption(name: consistencyName, value: level.map { Array($0.rawValue.utf8) })
+    }
+
+    package static func index(_ index: IndexDefinition) -> TableOption {
+        TableOption(name: indexPrefix + index.name, value: index.encoded)
+    }
+
+    package static func noIndex(_ name: String) -> TableOption { TableOption(name: indexPrefix + name, value: nil) }
+
+    package var isTTL: Bool { name == Self.ttlName }
+
+    fileprivate var text: String { String(decoding: value ?? [], as: UTF8.self) }
+
+    fileprivate var index: IndexDefinition? {
+        guard let value, name.hasPrefix(Self.indexPrefix) else { return nil }
+        return IndexDefinition(name: String(name.dropFirst(Self.indexPrefix.count)), decoding: value)
+    }
+}
+
+/// The options of a table, each with the version of its last change. They merge name by name, so any subset is a valid,
+/// older state. [Otherwise: two indexes are added at once, and one vanishes.] Unknown names are kept and passed on.
+package struct TableOptions: Hashable, Sendable {
+    struct Entry: Hashable {
+        let option: TableOption
+        let version: Version
+    }
+
+    /// One reference keeps the state of a table small, which each request copies many times.
+    private final class Contents: Sendable {
+        let entries: [Entry]
+        let encoded: [UInt8]
+        let ttlSeconds: UInt32?
+        let ttlVersion: Version
+        let consistency: Consistency?
+        let indexes: [IndexDefinition]
+        /// Nil if all options are defaults.
+        let defaults: TableOptions?
+
+        init(_ entries: [Entry]) {
+            let ttl = entries.first(where: \.option.isTTL)
+            let level = entries.first { $0.option.name == TableOption.consistencyName }
+            (self.entries, encoded) = (entries, TableOptions.encode(entries))
+            (ttlSeconds, ttlVersion) = (ttl.flatMap { UInt32($0.option.text) }, ttl?.version ?? .zero)
+            consistency = level.flatMap { Consistency(rawValue: $0.option.text) }
+            indexes = entries.compactMap(\.option.index)
+            let kept = [level, ttl].compactMap(\.self)
+            defaults = kept.count == entries.count ? nil : TableOptions(sorted: kept)
+        }
+    }
+
+    /// Only coordinators check these limits. [A replica that refuses a merge keeps its catalog different, which stops
+    /// anti-entropy.]
+    package static let maximumIndexes: Int = 25
+    package static let maximumBytes: Int = 64 << 10
+
+    private let contents: Contents?
+
+    package init() { contents = nil }
+
+    /// Requires: the names differ.
+    package init(_ options: [TableOption], version: Version) {
+        self.init(sorted: options.map { Entry(option: $0, version: version) }.sorted(by: Self.precedes))
+    }
+
+    init(sorted entries: [Entry]) { contents = entries.isEmpty ? nil : Contents(entries) }
+
+    static func precedes(_ one: Entry, _ other: Entry) -> Bool {
+        one.option.name.utf8.lexicographicallyPrecedes(other.option.name.utf8)
+    }
+
+    private var entries: [Entry] { contents?.entries ?? [] }
+
+    package var isEmpty: Bool { contents == nil }
+    /// Empty if there are no options.
+    package var encoded: [UInt8] { contents?.encoded ?? [] }
+    package var encodedBytes: Int { contents?.encoded.count ?? 0 }
+    package var ttlSeconds: UInt32? { contents?.ttlSeconds }
+    package var ttlVersion: Version { contents?.ttlVersion ?? .zero }
+    package var consistency: Consistency? { contents?.consistency }
+    /// In the order of their names.
+    package var indexes: [IndexDefinition] { contents?.indexes ?? [] }
+    package var highestClock: HybridTimestamp? { entries.map(\.version.clock).max() }
+    /// The options with their values, and those that were removed.
+    package var all: [TableOption] { entries.map(\.option) }
+
+    /// The options that calls for items carry. [Without them: a node learns of a table from a put, and ignores its
+    /// TTL.]
+    package var defaults: TableOptions {
+        PlantedFault.callsWithoutDefaults.isPlanted ? TableOptions() : contents?.defaults ?? self
+    }
+
+    package func index(_ id: IndexID) -> IndexDefinition? { indexes.first { $0.id == id } }
+
+    package func merged(with other: TableOptions) -> TableOptions {
+        if other.isEmpty || self == other { return self }
+        if PlantedFault.optionsReplacedWhole.isPlanted {
+            return entries.map(\.version).max() ?? .zero < other.entries.map(\.version).max() ?? .zero ? other : self
+        }
+        let named = (entries + other.entries).map { (Array($0.option.name.utf8), $0) }
+        let newest = Dictionary(named) { $0.version < $1.version ? $1 : $0 }
+        return TableOptions(sorted: newest.values.sorted(by: Self.precedes))
+    }
+
+    package static func == (left: TableOptions, right: TableOptions) -> Bool {
+        left.contents === right.contents || left.encoded == right.encoded
+    }
+
+    package func hash(into hasher: inout Hasher) { if let contents { hasher.combine(xxh3(contents.encoded)) } }
+}
