@@ -22,6 +22,7 @@ package final class ClusterEventRecorder: ClusterObserver {
     package let log: NodeLog
     private let nodeID: NodeID
     private let records: RecordMetrics
+    private let indexes: IndexMetrics
     /// The cluster record that this node has, with which the log line of the next record compares that one.
     private var record: ClusterRecord?
     private var rateLimiter = LogRateLimiter<LineName>()
@@ -38,6 +39,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         coordinator = CoordinatorMetrics(registry: registry)
         repair = RepairMetrics(registry: registry)
         records = RecordMetrics(registry: registry)
+        indexes = IndexMetrics(registry: registry)
         self.log = log
         self.nodeID = nodeID
     }
@@ -75,6 +77,16 @@ package final class ClusterEventRecorder: ClusterObserver {
             LogField("table", .text(state.name.description)), LogField("generation", .integer(Int(state.generation))),
         ])
         onTableChange?(state)
+    }
+
+    private func optionsChanged(_ table: TableState) {
+        let options = table.options
+        log.info("table options changed", [
+            LogField("table", .text(table.name.description)), LogField("ttl", .integer(Int(options.ttlSeconds ?? 0))),
+            LogField("consistency", .text((options.consistency ?? .eventual).rawValue)),
+            LogField("indexes", .text(options.indexes.map(\.name).joined(separator: ","))),
+        ])
+        onTableChange?(table)
     }
 
     package func memberChanged(_ member: NodeID, to state: MemberState) {
@@ -131,6 +143,12 @@ package final class ClusterEventRecorder: ClusterObserver {
         switch event {
         case .wroteBack: coordinator.countWriteBack()
         case .fencing(let event): coordinator.fences.count(event)
+        case .optionsChanged(let table): optionsChanged(table)
+        case .expired(let items): indexes.countExpired(items)
+        case .backfilled(let rows): indexes.countBackfilled(rows)
+        case .indexBuilt(let table, let index):
+            log.info("index built", [LogField("table", .text(table.description)), LogField("index", .text(index))])
+        case .scanRead: indexes.countScanRead()
         case .hedged: coordinator.countHedge()
         case .quorumFailed: break
         case .versionConflict(let table):

@@ -17,15 +17,25 @@ struct CatalogPages {
             return Array(tables.catalog.allStates.prefix(limits.latestChanges + limits.statesPerPage))
         }
         let changes = tables.changes
-        let latest = max(changes.count - limits.latestChanges, 0)
+        let latest = start(of: limits.latestChanges, before: changes.count, tables)
         guard let position = positions[member] else {
             positions[member] = latest
             return Self.states(changes[latest...], of: tables)
         }
         let end = position > 0 ? min(position, latest) : latest
-        let start = max(end - limits.statesPerPage, 0)
+        let start = start(of: limits.statesPerPage, before: end, tables)
         positions[member] = start
         return Self.states(changes[start..<end] + changes[latest...], of: tables)
+    }
+
+    /// Returns where a page of at most `count` changes begins, so that it stays within the limit of bytes.
+    private func start(of count: Int, before end: Int, _ tables: DurableCatalog) -> Int {
+        var (start, bytes) = (end, 0)
+        while start > max(end - count, 0), bytes < limits.bytesPerPage {
+            start -= 1
+            bytes += tables.catalog.state(of: tables.changes[start])?.wireBytes ?? 0
+        }
+        return start
     }
 
     private static func states(_ names: ArraySlice<TableName>, of tables: DurableCatalog) -> [TableState] {

@@ -10,6 +10,8 @@ final class ActiveMember {
     let handoff: HintedHandoff
     let antiEntropy: AntiEntropy
     let purger: Purger
+    let sweep: ExpirySweep
+    private let backfiller: Backfiller
     private let announcements: Announcements
     private let rowRepair: RowRepair
     /// The task that copies this node's rows to the other replicas before it gives up its store; nil if it keeps it.
@@ -76,6 +78,8 @@ final class ActiveMember {
                 roster: roster, calls: router, scheduler: scheduler, handoff: handoff, dependencies: dependencies))
         antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
+        sweep = ExpirySweep(replica: replica, dependencies: dependencies, pacer: pacer)
+        backfiller = Backfiller(dependencies, pacer: pacer)
         announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
@@ -115,7 +119,7 @@ extension ActiveMember {
     private func listTasks() {
         let all: [(any BackgroundTask)?] = [
             handoff, announcements, rowRepair, handover, agreement,
-            progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger,
+            progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger, sweep, backfiller,
         ]
         tasks = all.compactMap(\.self)
     }

@@ -291,6 +291,8 @@ extension ClusterNode {
         record.map { dependencies.properties.obstacles(to: level, of: $0, in: membership) } ?? []
     }
 
+    package var expiryLagMilliseconds: UInt64 { active?.sweep.lagMilliseconds ?? 0 }
+
     package var catalog: Catalog { dependencies.tables.catalog }
 
     /// Merges `states`, the list of tables read from disk after RocksDB was reopened, into the in-memory table catalog.

@@ -88,6 +88,7 @@ final class LeafComparison {
             if PlantedFault.olderOverNewer.isPlanted {
                 return our.held == their.held ? nil : their.held.replaces(our.held) ? .push(our) : .pull(their)
             }
+            if our.held.writtenVersion == their.held.writtenVersion, isBeingSwept(our.held.expiry) { return nil }
             if their.held.replaces(our.held) { return .pull(their) }
             return our.held.replaces(their.held) ? .push(our) : nil
         case (let our?, nil):
@@ -107,6 +108,13 @@ final class LeafComparison {
         }
     }
 
+    /// Whether an item has expired so recently that each replica is about to replace it by itself.
+    private func isBeingSwept(_ expiry: Expiry) -> Bool {
+        guard expiry != .never, !session.takesAll else { return false }
+        let now = session.time.milliseconds
+        return max(now, expiry.milliseconds) - min(now, expiry.milliseconds) < AntiEntropyLimits.recentWriteMilliseconds
+    }
+
     /// Whether this replica will purge tombstones of the partition after anti-entropy has compared its rows with the
     /// peer's. It does so to catch up with a peer that has already purged newer tombstones.
     private var purgesLater: Bool {
@@ -123,7 +131,7 @@ final class LeafComparison {
         let maySkip = !session.takesAll && row.held.version.clock > theirs.purged
         if maySkip, session.replica.recentWrites?.contains(row.place) == true { return }
         result.differing += 1
-        let age = session.time.milliseconds.subtractingToZero(row.held.version.clock.milliseconds)
+        let age = session.time.milliseconds.subtractingToZero(row.held.changedAtMilliseconds)
         result.oldestMilliseconds = max(result.oldestMilliseconds, age)
         repairs.append(repair)
     }
@@ -167,7 +175,7 @@ extension LeafComparison.Repair {
 extension [LeafList.Row] {
     /// Returns the rows up to and including the key `fence`, or all rows if `fence` is nil. Anti-entropy compares one
     /// page of rows from each of two replicas, and uses this to cut both pages to the same key range.
-    fileprivate func before(_ fence: RowPlace?) -> ArraySlice<LeafList.Row> {
+    func before(_ fence: RowPlace?) -> ArraySlice<LeafList.Row> {
         guard let fence else { return self[...] }
         return self[..<(firstIndex { $0.place > fence } ?? endIndex)]
     }
@@ -185,9 +193,7 @@ extension LeafComparison {
     }
 
     private func pull(_ row: LeafList.Row, _ table: TableState) {
-        if row.held.isTombstone, !row.held.isConditional {
-            return keep(StoredItem(tombstone: row.held.version), row, table, attempt: 1)
-        }
+        if let tombstone = row.held.plainTombstone { return keep(tombstone, row, table, attempt: 1) }
         fetch(row, table, attempt: 1)
     }
 

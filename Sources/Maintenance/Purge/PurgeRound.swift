@@ -91,38 +91,23 @@ final class PurgeRound {
 
     private func compareNextLeaf() {
         guard let leaf = unequal.popLast() else { return raise() }
-        let place = KeyPlace(partition: partition, leaf: UInt8(leaf))
-        var lists: [[RowPlace: HeldVersion]] = Array(repeating: [:], count: members.count)
-        var left = members.count
-        for (index, member) in members.enumerated() {
-            list(place, of: member, behind: nil, into: [:]) { [self] rows in
-                if let rows { lists[index] = rows }
-                left -= 1
-                guard left == 0 else { return }
-                if problem == nil { problem = difference(lists) }
-                if let problem { finish(problem) } else { compareNextLeaf() }
-            }
-        }
+        compare(KeyPlace(partition: partition, leaf: UInt8(leaf)), after: nil)
     }
 
-    private func list(
-        _ place: KeyPlace, of member: MemberIndex, behind after: RowPlace?, into known: [RowPlace: HeldVersion],
-        completion: @escaping ([RowPlace: HeldVersion]?) -> Void
-    ) {
-        ask(member, .list(LeafRequest(place, after: after, limit: PurgeLimits.rowsPerList))) { [self] answer in
-            guard case .success(.rows(let list)) = answer else {
-                problem = problem ?? say(answer.failureText, of: member)
-                return completion(nil)
-            }
-            var rows = known
-            for row in list.rows { rows[row.place] = row.held }
-            guard list.hasMore, let last = list.rows.last else { return completion(rows) }
-            guard rows.count < PurgeLimits.rowsPerLeaf else {
-                problem = problem ?? say("a leaf has more than \(PurgeLimits.rowsPerLeaf) rows", of: member)
-                return completion(nil)
-            }
-            self.list(place, of: member, behind: last.place, into: rows, completion: completion)
-        }
+    /// Compares one page of each replica, up to the row at which the first of them ends.
+    private func compare(_ place: KeyPlace, after: RowPlace?) {
+        let request = LeafRequest(place, after: after, limit: PurgeLimits.rowsPerList)
+        askAll(.list(request), isRight: { Self.list(in: $0) != nil }, then: { [self] answers in
+            let pages = answers.compactMap(Self.list)
+            let end = pages.compactMap { $0.hasMore ? $0.rows.last?.place : nil }.min()
+            let lists = pages.map { Dictionary($0.rows.before(end).map { ($0.place, $0.held) }) { $1 } }
+            if let problem = difference(lists) { return finish(problem) }
+            if let end { compare(place, after: end) } else { compareNextLeaf() }
+        })
+    }
+
+    private static func list(in answer: PeerAnswer) -> LeafList? {
+        if case .rows(let list) = answer { list } else { nil }
     }
 
     /// Checks that tombstones with timestamps up to `mark` can be purged safely: no replica may lack a write with such
@@ -131,7 +116,10 @@ final class PurgeRound {
     private func difference(_ lists: [[RowPlace: HeldVersion]]) -> String? {
         var newest: [RowPlace: Version] = [:]
         for (place, held) in lists.joined() where held.version.clock <= mark {
-            newest[place] = max(newest[place] ?? held.version, held.version)
+            // The tombstone of an expiry counts as its item until it is purged. [Otherwise: items that outlive gc grace
+            // expire all the time, the sweep of one replica is always ahead, and no purge succeeds.]
+            let isNeeded = held.isPurged(at: mark) || PlantedFault.purgeAwaitsSweeps.isPlanted
+            newest[place] = max(newest[place] ?? .zero, isNeeded ? held.version : held.writtenVersion)
         }
         for (index, list) in lists.enumerated() {
             let purged = leaves[index].purged

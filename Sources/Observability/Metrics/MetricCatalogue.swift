@@ -5,7 +5,8 @@
 
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
-        requests + connections + replication + hints + repair + coordinator + records + members + eventLoop + storage
+        requests + connections + replication + hints + repair + coordinator + indexes + records + members
+            + eventLoop + storage
         + rocksDB + tracing + node + scrapes + process
 
     private static let requests = [

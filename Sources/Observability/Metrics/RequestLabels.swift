@@ -5,6 +5,7 @@
 package enum RequestOperation: String, LabelValue {
     case listTables = "list_tables"
     case createTable = "create_table"
+    case updateTable = "update_table"
     case deleteTable = "delete_table"
     case getItem = "get_item"
     case putItem = "put_item"
@@ -21,6 +22,9 @@ package enum RequestOperation: String, LabelValue {
     case importItems = "import"
     case exportItems = "export"
     case scanItems = "scan_items"
+    case queryIndex = "query_index"
+    /// The creation, description or deletion of an index.
+    case indexes
     case tableCount = "table_count"
     case health, metrics, cluster, debug
     case replicate, gossip
@@ -44,9 +48,9 @@ package enum RequestOperation: String, LabelValue {
     /// this method are registered in advance, so that the metrics page shows them before the first request.
     var usualMethod: RequestMethod {
         switch self {
-        case .createTable, .incrementItem, .batch, .importItems, .replicate, .gossip: .post
+        case .createTable, .incrementItem, .batch, .importItems, .queryIndex, .replicate, .gossip: .post
         case .putItem: .put
-        case .patchItem: .patch
+        case .patchItem, .updateTable: .patch
         case .deleteTable, .deleteItem, .deleteItems: .delete
         case .preflight: .options
         case .invalid: .other

@@ -66,11 +66,13 @@ final class RowRestore {
     }
 
     private func isWanted(over present: StoredItem?) -> Bool {
-        present.map { policy.replaces($0, with: row) } ?? !row.isTombstone
+        if !row.isTombstone, coordinator.services.time.hasPassed(row.expiry) { return false }
+        return present.map { policy.replaces($0, with: row) } ?? !row.isTombstone
     }
 
     private func outcome(leaving present: StoredItem?) -> RestoreOutcome {
-        present?.value ?? [] == row.value ? .identical : .different
+        // A row that is not wanted in place of no item is a tombstone or has expired.
+        present.map { $0.value == row.value && $0.expiry == row.expiry } ?? true ? .identical : .different
     }
 
     /// The write is conditional unless it may replace any item. [Otherwise: a client creates the item after the read,
@@ -79,7 +81,7 @@ final class RowRestore {
         guard policy != .replace, !PlantedFault.restoreWritesBlindly.isPlanted else { return writeUnconditionally() }
         // Each write id is issued once, so no earlier request has this identity.
         let identity = OperationIdentity(hash: coordinator.services.stamper.stamp(above: nil).writeID, fingerprint: 0)
-        let change = ItemChange(identity: identity) { [self] present in
+        let change = ItemChange(identity: identity, lifetime: .until(row.expiry)) { [self] present in
             !isWanted(over: present) ? .nothing : row.isTombstone ? .delete : .put(row.value)
         }
         coordinator.change(key, in: table, change, trace: trace) { [self] answer in
@@ -100,7 +102,8 @@ final class RowRestore {
         if row.isTombstone {
             coordinator.delete(key, in: table, .strong, trace: trace, completion: writeEnded)
         } else {
-            coordinator.put(row.value, key, in: table, .strong, trace: trace, completion: writeEnded)
+            coordinator.put(
+                row.value, key, in: table, .strong, lifetime: .until(row.expiry), trace: trace, completion: writeEnded)
         }
     }
 
@@ -111,41 +114,5 @@ final class RowRestore {
         case .noTable: completion(.failed(.noTable))
         case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
         }
-    }
-}
-
-/// Writes an item that has its version already, and reports whether a write quorum has acknowledged it in time.
-private final class VersionedWrite: Operation {
-    private let item: StoredItem
-    private let replicas: ReplicaSet
-    private let context: OperationContext
-    private var completion: ((Bool) -> Void)?
-
-    init(
-        _ item: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, completion: @escaping (Bool) -> Void
-    ) {
-        self.item = item
-        self.replicas = replicas
-        self.context = context
-        self.completion = completion
-    }
-
-    var isFinished: Bool { completion == nil }
-
-    func start() {
-        let deadline = context.scheduler.nextDeadline
-        let round = WriteRound(replicas, context, item: item, WriteRound.Options(quorum: .write)) { [self] outcome in
-            finish(isStored: outcome == .acknowledged && !context.scheduler.isPast(deadline))
-        }
-        round.start()
-    }
-
-    func expire(afterMilliseconds timeout: UInt64) { finish(isStored: false) }
-
-    func membersChanged() { finish(isStored: false) }
-
-    private func finish(isStored: Bool) {
-        guard let completion = completion.take() else { return }
-        context.scheduler.enqueue { completion(isStored) }
     }
 }

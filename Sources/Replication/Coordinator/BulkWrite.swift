@@ -20,7 +20,7 @@ final class BulkWrite: Operation {
     private let context: OperationContext
     /// The keys and values to be written. When this node assigns their versions, they move to `writes` and this array
     /// becomes empty.
-    private var items: [(key: ItemKey, value: [UInt8])]
+    private var items: [Coordinator.NewItem]
     private var writes: [ReplicaWrite] = []
     private var answers: [MemberAnswer] = []
     private var pending = 0
@@ -38,7 +38,7 @@ final class BulkWrite: Operation {
     /// Prepares the write of `items`, which all have the same `replicas`. `completion` receives an answer for each
     /// item. If the items cannot be written together, `otherwise` is called instead, and must write them separately.
     init(
-        _ items: [(key: ItemKey, value: [UInt8])], _ replicas: ReplicaSet, _ context: OperationContext,
+        _ items: [Coordinator.NewItem], _ replicas: ReplicaSet, _ context: OperationContext,
         completion: @escaping ([Coordinator.WriteAnswer]) -> Void, otherwise: @escaping () -> Void
     ) {
         self.items = items
@@ -88,9 +88,12 @@ final class BulkWrite: Operation {
         guard context.ownReplicaVotes(in: replicas), let floor = services.stamper.ownFloor else {
             return endBeforeWriting()
         }
+        let expiries = items.compactMap { services.time.expiry(after: $0.lifetime, in: replicas.table) }
+        guard expiries.count == items.count else { return endBeforeWriting() }
         writeSeparately = nil
-        writes = zip(items, services.stamper.stamp(items.count, above: floor)).map { item, version in
-            let stored = StoredItem(version: version, isTombstone: false, value: item.value)
+        writes = services.stamper.stamp(items.count, above: floor).enumerated().map { index, version in
+            let item = items[index]
+            let stored = StoredItem(version: version, isTombstone: false, value: item.value, expiry: expiries[index])
             return ReplicaWrite(table: replicas.tableID, key: item.key, item: stored)
         }
         items = []
@@ -277,7 +280,15 @@ extension Coordinator.WriteAnswer {
 }
 
 extension Coordinator {
-    package typealias NewItem = (key: ItemKey, value: [UInt8])
+    package struct NewItem: Sendable {
+        package let key: ItemKey
+        package let value: [UInt8]
+        package let lifetime: Lifetime
+
+        package init(_ key: ItemKey, _ value: [UInt8], lifetime: Lifetime = .standard) {
+            (self.key, self.value, self.lifetime) = (key, value, lifetime)
+        }
+    }
 
     /// Writes several items as independent puts. Calls `completion` once per item, with its index in `items` and its
     /// result. With eventual consistency, items that have the same replicas are sent to them in bulk, if this node is
@@ -291,7 +302,8 @@ extension Coordinator {
             let replicas = replicas(of: items[group[0]].key, in: table)
             let separately = { [self] (indexes: ArraySlice<Int>) in
                 for index in indexes {
-                    put(items[index].value, items[index].key, in: table, consistency, trace: trace) {
+                    let item = items[index]
+                    put(item.value, item.key, in: table, consistency, lifetime: item.lifetime, trace: trace) {
                         completion(index, $0)
                     }
                 }

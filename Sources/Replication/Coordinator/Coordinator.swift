@@ -15,6 +15,7 @@ package final class Coordinator {
         case done
         case noTable
         case refused(Catalog.CreateError)
+        case tooManyOptions
         case unavailable(Unavailable)
     }
 
@@ -50,12 +51,12 @@ package final class Coordinator {
 // Items.
 extension Coordinator {
     package func put(
-        _ value: [UInt8], _ key: ItemKey, in table: TableState, _ consistency: Consistency, trace: RequestTrace,
-        completion: @escaping (WriteAnswer) -> Void
+        _ value: [UInt8], _ key: ItemKey, in table: TableState, _ consistency: Consistency,
+        lifetime: Lifetime = .standard, trace: RequestTrace, completion: @escaping (WriteAnswer) -> Void
     ) {
         let replicas = replicas(of: key, in: table)
         let context = context(trace).coordinating(.put, on: replicas, consistency)
-        admit(WriteOperation(.put(value), replicas, consistency, context, completion: completion))
+        admit(WriteOperation(.put(value), replicas, consistency, context, lifetime: lifetime, completion: completion))
     }
 
     package func delete(
@@ -116,7 +117,7 @@ extension Coordinator {
         let found = services.store.peek(replicas.tableID, replicas.key)
         services.tracer.end(work, ClusterWorkEnd(found))
         return switch found {
-        case .found(let item): ReadAnswer(item)
+        case .found(let item): !item.isTombstone && services.time.isDue(item.expiry) ? nil : ReadAnswer(item)
         case .absent: .noItem
         case .failed, .needsDisk: nil
         }
@@ -177,13 +178,23 @@ extension Coordinator {
 
 // Tables.
 extension Coordinator {
-    package func createTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
+    package func createTable(
+        _ name: TableName, options: [TableOption] = [], trace: RequestTrace, completion: @escaping (TableAnswer) -> Void
+    ) {
         let kind = TableOperation.Kind.create(createdAtMilliseconds: services.time.milliseconds)
-        services.scheduler.start(TableOperation(kind, name, context(trace), completion: completion))
+        services.scheduler.start(TableOperation(kind, name, options, context(trace), completion: completion))
+    }
+
+    /// Sets options of a table. Without any, it only brings this node's options up to date with a majority.
+    package func configure(
+        _ table: TableState, _ options: [TableOption], trace: RequestTrace, completion: @escaping (TableAnswer) -> Void
+    ) {
+        services.scheduler.start(
+            TableOperation(.configure(table.id), table.name, options, context(trace), completion: completion))
     }
 
     package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
-        services.scheduler.start(TableOperation(.delete, name, context(trace), completion: completion))
+        services.scheduler.start(TableOperation(.delete, name, [], context(trace), completion: completion))
     }
 
     /// Deletes a table if it is empty. All replicas are asked twice whether they hold items of the table. The second

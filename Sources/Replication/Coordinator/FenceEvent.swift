@@ -19,6 +19,10 @@ package enum FenceEvent: Equatable, Sendable {
         case anew, unknown
     }
 
+    package enum ReceiptUse: String, CaseIterable, Sendable {
+        case stored, found, absent
+    }
+
     /// A conditional write has ended after so many rounds of messages to its replicas.
     case ended(rounds: Int)
     case refused(Refused)
@@ -26,4 +30,5 @@ package enum FenceEvent: Equatable, Sendable {
     case concluded(Conclusion)
     /// A write without a condition is made like a conditional one, because clients change its key conditionally, too.
     case plainWrite
+    case receipt(ReceiptUse)
 }

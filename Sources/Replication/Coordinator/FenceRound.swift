@@ -21,7 +21,7 @@ final class FenceRound {
         let isRecovering: Bool
     }
 
-    private let replicas: ReplicaSet
+    private(set) var replicas: ReplicaSet
     private let context: OperationContext
     private let request: FenceRequest
     /// The item that the coordinator read at the start of the conditional write; nil if it read none. It is used in
@@ -49,12 +49,14 @@ final class FenceRound {
         if let dead = replicas.members.first(where: { !pending.contains($0) }) {
             failures.add(silence: context.explain("dead", of: dead))
         }
-        for member in pending {
-            context.call(member, .fence(replicas.table, replicas.key, request), over: .writes) {
-                self.answered($0, by: member)
-            }
-        }
+        for member in pending { ask(member) }
         failIfQuorumImpossible()
+    }
+
+    private func ask(_ member: MemberIndex) {
+        context.call(member, .fence(replicas.table, replicas.key, request), over: .writes) {
+            self.answered($0, by: member)
+        }
     }
 
     /// Cancels the first phase of a conditional write, which asks the replicas to reject older writes of the key.
@@ -62,6 +64,7 @@ final class FenceRound {
     func cancel() { completion = nil }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        if !isFinished, replicas.adoptDefaults(from: answer, context.services.tables) { return ask(member) }
         pending.removeAll { $0 == member }
         switch answer {
         case .success(.granted(let grant)):

@@ -44,7 +44,9 @@ final class FencedWrite: QueuedChange {
         /// Describes an unconditional write: a put of the value of `item`, or a delete if `item` is a tombstone.
         init(plain item: StoredItem) {
             kind = .plain
-            change = ItemChange(identity: .none) { _ in item.isTombstone ? .delete : .put(item.value) }
+            change = ItemChange(identity: .none, lifetime: .until(item.expiry)) { _ in
+                item.isTombstone ? .delete : .put(item.value)
+            }
         }
 
         private init(_ kind: Kind) {
@@ -66,6 +68,7 @@ final class FencedWrite: QueuedChange {
 
     private let goal: Goal
     private let earlier: EarlierRequest
+    private let receipts: Receipts
     private let deadline: UInt64
     private var replicas: ReplicaSet
     private let context: OperationContext
@@ -105,6 +108,7 @@ final class FencedWrite: QueuedChange {
     ) {
         self.goal = goal
         earlier = EarlierRequest(goal.change, context.services.time)
+        receipts = Receipts(for: goal.change.identity, at: replicas.place, context)
         self.replicas = replicas
         self.context = context
         self.sent = sent.map { [Attempt(version: $0.version, result: $0)] } ?? []
@@ -153,6 +157,7 @@ final class FencedWrite: QueuedChange {
     private func cancelRounds() {
         isPausing = false
         read.take()?.cancel()
+        receipts.cancel()
         fenceRound.take()?.cancel()
         round?.cancel()
         room.take()?.leaveAll()
@@ -233,9 +238,18 @@ extension FencedWrite {
         // replicas hold it, so later writes build on it. The earlier attempts can therefore never take effect.
         case .ineffective: sent = []
         }
+        receipts.search(before: item) { [self] in if mayGoOn(after: $0) { evaluate(on: item) } }
+    }
+
+    private func evaluate(on item: StoredItem?) {
         if let answer = earlierRequest(in: item) { return finish(answer) }
         guard decide(on: item) != .nothing else { return finish(.unchanged(item?.live)) }
-        fence(knowing: item)
+        receipts.store(of: item) { [self] in if mayGoOn(after: $0) { fence(knowing: item) } }
+    }
+
+    private func mayGoOn(after failure: Unavailable.Reason?) -> Bool {
+        if let failure { fail(failure) }
+        return !isFinished && !endIfLate()
     }
 
     private func fate(in item: StoredItem?, isFenced: Bool) -> WriteFate {
@@ -266,7 +280,7 @@ extension FencedWrite {
     /// if the list does not reach back far enough to tell. Returns nil if the change is still to be made.
     private func earlierRequest(in item: StoredItem?) -> Coordinator.ChangeAnswer? {
         guard goal.kind == .change, !PlantedFault.repeatedRequestExecuted.isPlanted else { return nil }
-        return switch earlier.find(in: item) {
+        return switch earlier.find(in: item, or: receipts.found) {
         case .none: nil
         case .effective(let version): .repeated(version, current: item?.live)
         case .otherRequest: .otherRequest
@@ -311,7 +325,10 @@ extension FencedWrite {
     private func fenced(_ outcome: FenceRound.Outcome, under version: Version) {
         guard !isFinished, !endIfLate() else { return }
         switch outcome {
-        case .granted(let base): write(version, replacing: base)
+        case .granted(let found):
+            // An item that has become due counts as absent. What is written in its place reaches W replicas first.
+            let base = found.map { context.services.time.current($0) ?? $0 }
+            receipts.search(before: base) { [self] in if mayGoOn(after: $0) { write(version, replacing: base) } }
         case .fenced(let other):
             highest = max(highest, other)
             startOver(after: version)
@@ -372,10 +389,10 @@ extension FencedWrite {
         if let answer = earlierRequest(in: base) { return send(copy, answering: answer) }
         let decision = decide(on: base)
         guard decision != .nothing else { return send(copy, answering: .unchanged(copy.live)) }
-        let value = if case .put(let value) = decision { value } else { [] as [UInt8] }
-        let step = Lineage.Step(version: version, identity: goal.change.identity)
-        let item = StoredItem(
-            version: version, isTombstone: decision == .delete, value: value, lineage: Lineage(adding: step, to: base))
+        let (table, time) = ((fenceRound?.replicas ?? replicas).table, context.services.time)
+        guard let item = goal.change.result(of: decision, as: version, on: base, in: table, receipts, time) else {
+            return send(copy, answering: failure(.uncertainTime))
+        }
         sent.append(Attempt(version: version, result: item))
         send(item, answering: .written(item))
     }
@@ -386,7 +403,8 @@ extension FencedWrite {
         let step = Lineage.Step(version: version, identity: .rewrite)
         return StoredItem(
             version: version, isTombstone: base?.isTombstone ?? true, value: base?.value ?? [],
-            lineage: Lineage(adding: step, to: base))
+            lineage: Lineage(adding: step, to: base, keeping: receipts.isMissing),
+            expiry: PlantedFault.copyDropsExpiry.isPlanted ? .never : base?.live?.expiry ?? .never)
     }
 
     private func send(_ item: StoredItem, answering answer: Coordinator.ChangeAnswer) {

@@ -16,13 +16,31 @@ package struct ItemChange {
     /// has perhaps repeated it at another node. Nil if the request has no idempotency key, because then its client
     /// never repeats it.
     let millisecondsUnread: UInt64?
+    let lifetime: Lifetime
 
     package init(
-        identity: OperationIdentity, millisecondsUnread: UInt64? = nil, decide: @escaping (StoredItem?) -> Decision
+        identity: OperationIdentity, millisecondsUnread: UInt64? = nil, lifetime: Lifetime = .kept,
+        decide: @escaping (StoredItem?) -> Decision
     ) {
+        self.lifetime = lifetime
         self.identity = identity
         self.millisecondsUnread = millisecondsUnread
         self.decide = decide
+    }
+
+    /// Returns the row that a decision stores in place of `base`; nil if its expiry cannot be told.
+    func result(
+        of decision: Decision, as version: Version, on base: StoredItem?, in table: TableState, _ receipts: Receipts,
+        _ time: ClusterTime
+    ) -> StoredItem? {
+        let step = Lineage.Step(version: version, identity: identity)
+        let lineage = Lineage(adding: step, to: base, keeping: receipts.isMissing)
+        guard case .put(let value) = decision else {
+            return StoredItem(version: version, isTombstone: true, value: [], lineage: lineage)
+        }
+        return time.expiry(after: lifetime, in: table, replacing: base).map {
+            StoredItem(version: version, isTombstone: false, value: value, lineage: lineage, expiry: $0)
+        }
     }
 }
 
@@ -61,8 +79,8 @@ struct EarlierRequest {
     /// dropped from that list. The request must then be refused. [Otherwise: a client sends an increment to a frozen
     /// node, gets no answer, and retries at another node. 32 further changes push the increment out of the list. The
     /// frozen node resumes, reads the request, and increments the item once more.]
-    func find(in item: StoredItem?) -> Finding {
-        if let step = item?.lineage?.steps.last(where: { $0.identity.hash == change.identity.hash }) {
+    func find(in item: StoredItem?, or receipt: Lineage.Step? = nil) -> Finding {
+        if let step = item?.lineage?.steps.last(where: { $0.identity.hash == change.identity.hash }) ?? receipt {
             return step.identity == change.identity ? .effective(step.version) : .otherRequest
         }
         guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }

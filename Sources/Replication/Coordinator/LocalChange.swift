@@ -3,6 +3,7 @@
 final class LocalChange: Operation, QueuedChange {
     private let change: ItemChange
     private let earlier: EarlierRequest
+    private let receipts: Receipts
     private let replicas: ReplicaSet
     private let context: OperationContext
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
@@ -19,6 +20,7 @@ final class LocalChange: Operation, QueuedChange {
     ) {
         self.change = change
         earlier = EarlierRequest(change, context.services.time)
+        receipts = Receipts(for: change.identity, at: replicas.place, context)
         self.replicas = replicas
         self.context = context
         self.completion = completion
@@ -45,23 +47,39 @@ final class LocalChange: Operation, QueuedChange {
     private func read() {
         let store = context.services.store
         switch store.peek(replicas.tableID, replicas.key) {
-        case .found(let item): compute(from: item)
+        case .found(let item): consider(item)
         case .absent: compute(from: nil)
         case .failed(let error): fail(after: PeerAnswer(error))
         case .needsDisk:
             store.fetch(replicas.tableID, replicas.key) { [self] result in
                 guard !isFinished else { return }
                 switch result {
-                case .success(let item): compute(from: item)
+                case .success(let item): consider(item)
                 case .failure(let error): fail(after: PeerAnswer(error))
                 }
             }
         }
     }
 
+    private func consider(_ base: StoredItem?) {
+        guard let due = base?.live, context.services.time.hasPassed(due.expiry) else {
+            return receipts.search(before: base) { [self] failure in
+                if let failure { fail(failure) } else { compute(from: base) }
+            }
+        }
+        // The tombstone is stored first, so that the item does not return if the clock is set back.
+        context.services.store.submit(ReplicaWrite(expiring: due, at: replicas.place)) { [self] result in
+            guard !isFinished else { return }
+            switch result {
+            case .committed, .superseded: read()
+            default: fail(after: PeerAnswer(result))
+            }
+        }
+    }
+
     private func compute(from base: StoredItem?) {
         let item = base.flatMap { $0.isTombstone ? nil : $0 }
-        switch earlier.find(in: base) {
+        switch earlier.find(in: base, or: receipts.found) {
         case .none: break
         case .effective(let version): return finish(.repeated(version, current: item))
         case .otherRequest: return finish(.otherRequest)
@@ -69,12 +87,12 @@ final class LocalChange: Operation, QueuedChange {
         }
         let decision = change.decide(item)
         guard decision != .nothing else { return finish(.unchanged(item)) }
-        let version = version(above: base)
-        let value = if case .put(let value) = decision { value } else { [] as [UInt8] }
-        let step = Lineage.Step(version: version, identity: change.identity)
-        let result = StoredItem(
-            version: version, isTombstone: decision == .delete, value: value, lineage: Lineage(adding: step, to: base))
-        write(result, replacing: base?.version ?? .zero)
+        receipts.store(of: base) { [self] failure in
+            if let failure { return fail(failure) }
+            let result = change.result(
+                of: decision, as: version(above: base), on: base, in: replicas.table, receipts, context.services.time)
+            if let result { write(result, replacing: base?.version ?? .zero) } else { fail(.uncertainTime) }
+        }
     }
 
     private func version(above base: StoredItem?) -> Version {
@@ -119,6 +137,7 @@ final class LocalChange: Operation, QueuedChange {
 
     private func finish(_ answer: Coordinator.ChangeAnswer) {
         guard let completion = completion.take() else { preconditionFailure("a change was answered twice") }
+        receipts.cancel()
         if holdsKey { context.services.keyQueue.leave(replicas.place) }
         context.end(ClusterWorkEnd(answer))
         context.scheduler.complete { completion(answer) }

@@ -50,9 +50,9 @@ package final class OperationScheduler {
     package func start(_ operation: any Operation) {
         running.dropFirst(while: \.isFinished)
         running.add(operation, nowMilliseconds: deadlineClock)
-        isStarting = true
+        let wasStarting = exchange(&isStarting, with: true)
         operation.start()
-        isStarting = false
+        isStarting = wasStarting
     }
 
     /// Notifies all running operations that the cluster's membership has changed, so that they can switch to the new

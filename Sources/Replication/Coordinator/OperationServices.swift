@@ -26,6 +26,8 @@ package final class OperationServices {
     /// consistent operations ask them last. A delay of 10 ms is enough to get on this list, so it has no influence on
     /// eventually consistent operations: clients read their own writes only while those keep using the same replica.
     let outrunReaders: SlowReaders
+    /// The members for which a page of a scan has given up waiting.
+    let slowScanners: SlowReaders
     /// The keys of the eventually consistent writes that this node has acknowledged in the last two seconds. Eventually
     /// consistent reads of these keys are not hedged to a second replica, which might not have the write yet.
     let acknowledgedWrites: RecentWrites
@@ -45,6 +47,7 @@ package final class OperationServices {
         fenceSupport = FenceSupport(roster, dependencies)
         slowReaders = SlowReaders(clock: dependencies.clock)
         outrunReaders = SlowReaders(clock: dependencies.clock)
+        slowScanners = SlowReaders(clock: dependencies.clock)
         acknowledgedWrites = RecentWrites(
             clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         tracer = dependencies.tracer

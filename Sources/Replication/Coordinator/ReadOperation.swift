@@ -39,6 +39,8 @@ final class StrongRead: Operation {
     /// The replicas that reported the newest version but then failed to return its value. They are not asked for it
     /// again.
     private var unable: Set<MemberIndex> = []
+    /// A replica that is known to hold the newest version, and is asked first.
+    var preferred: MemberIndex?
 
     init(
         _ replicas: ReplicaSet, _ context: OperationContext, settles: Bool = true, deadline: UInt64? = nil,
@@ -75,7 +77,9 @@ final class StrongRead: Operation {
 
     private func askVersions() {
         unable = []
-        askVersions(of: context.strongReaders(of: replicas))
+        var readers = context.strongReaders(of: replicas)
+        if let index = preferred.flatMap(readers.firstIndex) { readers.insert(readers.remove(at: index), at: 0) }
+        askVersions(of: readers)
     }
 
     /// Reads again without the replicas that have reported the newest version but not returned its value, if the others
@@ -123,7 +127,7 @@ final class StrongRead: Operation {
         // The newest version that R replicas report is at least that of the last acknowledged write, because any R
         // replicas and any W replicas have one in common.
         guard let newest = versions.newest else { return answerNothing(versions) }
-        if newest.isTombstone, !newest.isConditional { return conclude(StoredItem(tombstone: newest.version)) }
+        if let tombstone = newest.plainTombstone { return conclude(tombstone) }
         guard let item = versions.item, HeldVersion(item) == newest else { return fetch(newest) }
         conclude(item)
     }
@@ -157,8 +161,12 @@ final class StrongRead: Operation {
         }
     }
 
-    private func conclude(_ item: StoredItem) {
+    private func conclude(_ found: StoredItem) {
         guard let versions else { return }
+        // An item that is due is absent only when W replicas hold its tombstone. [Otherwise: 404, and then 200 through
+        // a node whose clock is slower.]
+        guard let item = context.services.time.current(found) else { return fail(.uncertainTime) }
+        if PlantedFault.dueTakenForAbsent.isPlanted, item.version != found.version { return answer(.item(item)) }
         // If the key's tombstones were purged, the read has no replica to repair: a purge happens only after all
         // replicas have stored the delete.
         if item.version.isPurgeMark { return answerNothing(versions) }
@@ -306,7 +314,10 @@ final class EventualRead: Operation {
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
         guard !isFinished else { return }
         switch answer {
-        case .success(.item(let item)): finish(Coordinator.ReadAnswer(item))
+        case .success(.item(nil)): finish(.noItem)
+        case .success(.item(let found?)):
+            guard let item = context.services.time.current(found) else { return fail(.uncertainTime) }
+            finish(Coordinator.ReadAnswer(item))
         case .success(.tableDeleted): finish(.noTable)
         default:
             failures.add(answer) { context.explain($0, of: member) }

@@ -1,9 +1,10 @@
-/// The creation or deletion of one table: reads the table's state from a majority of the members and makes its next
-/// state durable at a quorum of them. Then it waits a little longer for the other live members, so that a client that
+/// The creation, configuration or deletion of a table: reads its state from a majority of the members and makes the
+/// next one durable at a quorum of them. Then it waits a little longer for the other live members, so that a client that
 /// next uses another node does not find the old state there.
 final class TableOperation: Operation {
     enum Kind {
         case create(createdAtMilliseconds: UInt64)
+        case configure(TableID)
         case delete
     }
 
@@ -13,6 +14,7 @@ final class TableOperation: Operation {
 
     private let kind: Kind
     private let name: TableName
+    private let options: [TableOption]
     private let context: OperationContext
     private var completion: ((Coordinator.TableAnswer) -> Void)?
     private var state = State.reading
@@ -44,11 +46,12 @@ final class TableOperation: Operation {
     private var graces: Int = 0
 
     init(
-        _ kind: Kind, _ name: TableName, _ context: OperationContext,
+        _ kind: Kind, _ name: TableName, _ options: [TableOption], _ context: OperationContext,
         completion: @escaping (Coordinator.TableAnswer) -> Void
     ) {
         self.kind = kind
         self.name = name
+        self.options = options
         self.context = context
         self.completion = completion
     }
@@ -104,7 +107,12 @@ final class TableOperation: Operation {
 
     /// The members that must store that the table was created or deleted, before the client is told.
     private var quorum: CatalogQuorum {
-        if case .delete = kind { .deletion } else { .majority }
+        switch kind {
+        case .create: .majority
+        // Each strong write must meet a replica that has the new default TTL.
+        case .configure: options.contains(where: \.isTTL) ? .deletion : .majority
+        case .delete: .deletion
+        }
     }
 
     private var isStored: Bool { record.isQuorum(quorum, where: holders.contains) }
@@ -163,7 +171,7 @@ extension TableOperation {
         switch answer {
         case .success(.table(let known)):
             answered.append(member)
-            if let known, newest.map(known.supersedes) ?? true { newest = known }
+            if let known { newest = known.merged(with: newest) }
         case .success(let other): lastFailure = explain(other.explanation, of: member)
         case .failure(let failure): lastFailure = explain(failure.description, of: member)
         }
@@ -189,12 +197,17 @@ extension TableOperation {
         case .create(let now):
             guard floor == tables.catalog.lowestNewGeneration else { return restart() }
             do throws(Catalog.CreateError) {
-                write(
+                writeWithOptions(
                     try services.tables.catalog.creating(
                         name, after: newest, maximumNames: services.maximumTableNames, nowMilliseconds: now))
             } catch {
                 refuse(.refused(error))
             }
+        case .configure(let id):
+            guard let table = tables.catalog.latestState(of: name, newest), table.id == id, !table.isDeleted else {
+                return refuse(.noTable)
+            }
+            if options.isEmpty { refuse(.done) } else { writeWithOptions(table) }
         case .delete:
             let now = services.time.milliseconds
             guard let deleted = services.tables.catalog.deleting(name, after: newest, nowMilliseconds: now) else {
@@ -202,6 +215,19 @@ extension TableOperation {
             }
             write(deleted)
         }
+    }
+
+    private func writeWithOptions(_ table: TableState) {
+        guard !options.isEmpty else { return write(table) }
+        if let problem = context.roster.clockProblem { return fail(.clock(problem)) }
+        let version = context.services.stamper.stamp(above: table.options.highestClock)
+        var next = table
+        next.options = table.options.merged(with: TableOptions(options, version: version))
+        // A merge can exceed the limits. Changes that make nothing worse must still work then.
+        guard next.options.indexes.count <= max(TableOptions.maximumIndexes, table.options.indexes.count),
+            next.options.encodedBytes <= max(TableOptions.maximumBytes, table.options.encodedBytes)
+        else { return answer(.tooManyOptions) }
+        write(next)
     }
 
     /// Answers that there is nothing to change, once this node has stored the state that shows it. [Otherwise: a peer

@@ -32,7 +32,7 @@ final class VersionRound {
     /// The timestamp that a new write's version must exceed. Each replica rejects writes up to a cutoff time, so that
     /// it can safely purge older tombstones. This is the highest cutoff among the replicas that answered.
     private(set) var floor = HybridTimestamp(rawValue: 0)
-    private let replicas: ReplicaSet
+    private(set) var replicas: ReplicaSet
     private let context: OperationContext
     private(set) var quorum: Quorum
     private let exempt: MemberIndex?
@@ -155,6 +155,10 @@ final class VersionRound {
         let member = members[askedCount]
         askedCount += 1
         pending.insert(member)
+        ask(member)
+    }
+
+    private func ask(_ member: MemberIndex) {
         if asksForItem {
             asksForItem = false
             context.call(member, .get(replicas.table, replicas.key), over: .reads) { self.answered($0, by: member) }
@@ -164,6 +168,7 @@ final class VersionRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        if !isFinished, replicas.adoptDefaults(from: answer, context.services.tables) { return ask(member) }
         pending.remove(member)
         switch answer {
         case .success(.version(let version, let floor)):
@@ -205,6 +210,6 @@ extension HeldVersion {
     package init(_ item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: item.checksum)
+            checksum: item.checksum, expiry: item.expiry)
     }
 }

@@ -20,6 +20,7 @@ final class WriteOperation: Operation {
     /// The requested change: a put with the item's value, or a delete. The value is freed once it has been sent to the
     /// replicas, because this object may stay in memory for a while after the write has finished.
     private var kind: Kind
+    private let lifetime: Lifetime
     private let consistency: Consistency
     private var replicas: ReplicaSet
     private let context: OperationContext
@@ -52,8 +53,9 @@ final class WriteOperation: Operation {
 
     init(
         _ kind: Kind, _ replicas: ReplicaSet, _ consistency: Consistency, _ context: OperationContext,
-        completion: @escaping (Coordinator.WriteAnswer) -> Void
+        lifetime: Lifetime = .standard, completion: @escaping (Coordinator.WriteAnswer) -> Void
     ) {
+        self.lifetime = lifetime
         self.kind = kind
         self.replicas = replicas
         self.consistency = consistency
@@ -191,8 +193,12 @@ extension WriteOperation {
         case .tableDeleted: return answer(.noTable)
         case .answered: break
         }
+        if case .delete = kind, let newest = versions.newest, context.services.time.hasPassed(newest.expiry) {
+            return consistency == .strong ? confirmAbsence() : answerNothingToDelete(versions)
+        }
         if let newest = versions.newest, isContended(newest) {
-            return fence(takeItem(newest.version), isSent: false, above: newest.version)
+            guard let item = takeItem(newest.version) else { return fail(.uncertainTime) }
+            return fence(item, isSent: false, above: newest.version)
         }
         guard case .delete = kind else { return write(above: versions.newest?.version) }
         if let newest = versions.newest, !newest.isTombstone { return write(above: newest.version) }
@@ -240,7 +246,7 @@ extension WriteOperation {
     private func write(above found: Version?) {
         let floor = higher(found?.clock, higher(ownFloor, versions?.floor))
         let version = context.services.stamper.stamp(above: floor)
-        send(takeItem(version))
+        if let item = takeItem(version) { send(item) } else { fail(.uncertainTime) }
     }
 
     /// Whether an unconditional strong write must use the protocol of conditional writes, because the item has had a
@@ -280,10 +286,12 @@ extension WriteOperation {
         write.start()
     }
 
-    private func takeItem(_ version: Version) -> StoredItem {
+    /// Returns nil if the expiry of the item cannot be told.
+    private func takeItem(_ version: Version) -> StoredItem? {
         guard case .put(let value) = kind else { return StoredItem(tombstone: version) }
         kind = .put([])
-        return StoredItem(version: version, isTombstone: false, value: value)
+        let expiry = context.services.time.expiry(after: lifetime, in: versions?.replicas.table ?? replicas.table)
+        return expiry.map { StoredItem(version: version, isTombstone: false, value: value, expiry: $0) }
     }
 
     private func send(_ item: StoredItem) {

@@ -121,6 +121,8 @@ final class HintReplay {
                 if item.isTombstone { deletes += 1 } else { puts += 1 }
                 settle(hint, .delivered)
             case .success(.tableDeleted): settle(hint, .superseded)
+            // Each replica lets its own items expire.
+            case .success(.expired) where HeldVersion(item).hasExpired: settle(hint, .superseded)
             // The replica rejected the hinted write: either the request's deadline had passed, or the write is so old
             // that a newer tombstone of its key may have been purged. The hint stays stored until it expires, and the
             // replay continues with the next hint.

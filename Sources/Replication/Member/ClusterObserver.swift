@@ -97,6 +97,14 @@ package enum ClusterEvent: Equatable, Sendable {
     /// Reports that an operation asked further replicas because those asked first were slow.
     case hedged
     case fencing(FenceEvent)
+    case optionsChanged(TableState)
+    /// Reports that this replica has replaced so many items that were due by tombstones.
+    case expired(items: Int)
+    /// Reports that a backfill has examined further rows.
+    case backfilled(rows: UInt64)
+    case indexBuilt(TableName, index: String)
+    /// Reports that a strong scan or a query reads a key on whose row the replicas differ.
+    case scanRead
     case quorumFailed(Consistency, isWrite: Bool)
     /// Reports that two replicas hold different values under one version, which only a defect of the program or of a
     /// disk can cause.

@@ -3,7 +3,7 @@
 package final class Pacer {
     package enum Work: Hashable {
         case hints(MemberIndex)
-        case antiEntropy, copy, release
+        case antiEntropy, copy, release, backfill, expiry
     }
 
     /// For how long after its pause a task still counts as being at work.

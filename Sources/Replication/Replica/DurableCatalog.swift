@@ -8,6 +8,8 @@ package final class DurableCatalog {
     package private(set) var changes: [TableName]
     private let store: any ReplicaStore
     private let observer: any ClusterObserver
+    /// Whether any table has had a default TTL. If none has, replicas need not compare it with the coordinator's.
+    private(set) var hasDefaultTTLs: Bool
     private var isForgetting = false
     /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
     /// measures the age of table deletions ticks at fixed intervals of uptime. If a crash or a new disk has set the
@@ -22,6 +24,7 @@ package final class DurableCatalog {
     init(_ catalog: Catalog, store: any ReplicaStore, observer: any ClusterObserver) {
         self.catalog = catalog
         changes = catalog.allStates.map(\.name)
+        hasDefaultTTLs = catalog.liveTables.contains { $0.options.ttlVersion > .zero }
         self.store = store
         self.observer = observer
         uptimeAtStart = store.uptimeMilliseconds
@@ -56,13 +59,19 @@ package final class DurableCatalog {
     /// Applies the creation or deletion of a table to the table catalog in memory. Writes nothing to the disk, so
     /// `state` must already be stored there.
     package func merge(_ state: TableState) {
+        let before = catalog.state(of: state.name)
         guard catalog.merge(state) else { return }
+        if state.options.ttlVersion > .zero { hasDefaultTTLs = true }
         changes.append(state.name)
         // `changes` lists the names of changed tables, so that heartbeats can report the latest changes. A name is
         // appended at every change, so duplicates pile up. Removing them takes a pass over the whole list, so it is
         // done only when the list has about twice as many names as the catalog.
         if changes.count > 2 * catalog.nameCount + 64 { removeRepeatedChanges() }
-        observer.tableChanged(state)
+        let merged = state.merged(with: before)
+        guard !merged.isDeleted, before?.id == merged.id, before?.options != merged.options else {
+            return observer.tableChanged(merged)
+        }
+        observer.noted(.optionsChanged(merged))
     }
 
     private func removeRepeatedChanges() {
@@ -147,7 +156,7 @@ extension PeerAnswer {
         // The client learns only that the data is damaged. The text log of the replica names the damaged file, for
         // operators.
         case .damaged: self = .failed("what it stores of this is damaged; its log names the file")
-        case .inputOutput, .closed: self = .failed(error.description)
+        case .inputOutput, .closed, .indexIncomplete: self = .failed(error.description)
         }
     }
 }

@@ -32,7 +32,7 @@ package final class LocalPurge {
             switch result {
             case .failure(let error): finish(PeerAnswer(error))
             case .success(let list):
-                let old = list.rows.filter { $0.held.isTombstone && $0.held.version.clock <= mark }
+                let old = list.rows.filter { $0.held.isPurged(at: mark) }
                 let isFirst = place.leaf == 0 && after == nil
                 guard !old.isEmpty || isFirst else { return next(behind: list) }
                 remove(old.map { Purge.Row(table: $0.place.table, key: $0.place.key, version: $0.held.version) }) {

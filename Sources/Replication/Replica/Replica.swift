@@ -62,6 +62,7 @@ package final class Replica {
             guard let agreement else { return completion(.refused("the members of this node's cluster are fixed")) }
             agreement.answer(change, of: sender, completion: completion)
         case .fence(let table, let key, let request):
+            if let newer = newerDefaults(than: table) { return completion(newer) }
             let place = RowPlace(table: table.id, key: key)
             fences.holdOff.admit(request.version, at: place, from: sender) { [self] in
                 fence(request, of: key, in: table, call.trace) { [self] answer in
@@ -79,15 +80,27 @@ package final class Replica {
         guard count <= WireLimits.tablesInCatalog else {
             return .refused("the catalog has \(count) table names, more than a message can hold")
         }
-        return .catalog(catalog.catalog.allStates)
+        let states = catalog.catalog.allStates
+        // Heartbeats bring the options that do not fit.
+        return .catalog(states.reduce(0) { $0 + $1.wireBytes } > WireLimits.pageBytes ? states.map(\.brief) : states)
     }
 
     private func version(
         _ table: TableState, _ key: ItemKey, _ trace: RequestTrace, completion: @escaping (PeerAnswer) -> Void
     ) {
+        if let newer = newerDefaults(than: table) { return completion(newer) }
         read(table, key, trace, otherwise: completion) { [self] item in
             completion(.version(item.map(HeldVersion.init), floor: mark(of: key).promised))
         }
+    }
+
+    /// [Otherwise: the default TTL is removed while a node is away. It returns and gives the old one to a strong write,
+    /// whose item is then deleted.]
+    private func newerDefaults(than table: TableState) -> PeerAnswer? {
+        guard catalog.hasDefaultTTLs, let own = catalog.catalog.live(table.id),
+            own.options.ttlVersion > table.options.ttlVersion, !PlantedFault.outdatedDefaultUsed.isPlanted
+        else { return nil }
+        return .table(own)
     }
 
     package func mark(of key: ItemKey) -> PurgeMark {
@@ -227,12 +240,30 @@ package final class Replica {
         guard policy.votes else { return completion(.recovering) }
         switch catalog.catalog.status(of: request.table) {
         case .deleted: return completion(.tableDeleted)
-        case .unknown: return completion(.page(Page(entries: [], next: nil)))
-        case .live: break
+        case .unknown where request.index == nil: return completion(.page(Page(entries: [], next: nil)))
+        case .unknown, .live: break
         }
+        if let index = request.index { return positions(in: index, request, completion: completion) }
         store.page(request) { result in
             switch result {
             case .success(let page): completion(.page(page))
+            case .failure(let error): completion(PeerAnswer(error))
+            }
+        }
+    }
+
+    private func positions(in index: IndexID, _ request: PageRequest, completion: @escaping (PeerAnswer) -> Void) {
+        var request = request
+        let building = { [store, table = request.table.id] in
+            let total = store.sums(table).reduce(0) { $0 + $1.live + $1.tombstones }
+            completion(.building(rows: min(store.backfills[IndexPlace(table, index)]?.rows ?? 0, total), total: total))
+        }
+        guard let own = catalog.catalog.live(request.table.id) else { return building() }
+        request.table = own
+        store.page(request) { result in
+            switch result {
+            case .success(let page): completion(.positions(page))
+            case .failure(.indexIncomplete): building()
             case .failure(let error): completion(PeerAnswer(error))
             }
         }

@@ -1,4 +1,4 @@
-// Client operations on a whole table. Scans and counts have eventual consistency.
+// Client operations on a whole table. Counts have eventual consistency.
 
 extension Coordinator {
     package enum PageAnswer: Equatable, Sendable {
@@ -32,7 +32,13 @@ extension Coordinator {
 
     /// Reads one page of a table with at most `request.limit` entries and about `request.maximumBytes` bytes. Together,
     /// the members send up to about N times as many bytes, because each item is on N replicas.
-    package func page(_ request: PageRequest, trace: RequestTrace, completion: @escaping (PageAnswer) -> Void) {
+    package func page(
+        _ request: PageRequest, _ consistency: Consistency = .eventual, trace: RequestTrace,
+        completion: @escaping (PageAnswer) -> Void
+    ) {
+        guard consistency == .eventual, request.index == nil else {
+            return services.scheduler.start(QuorumScan(request, context(trace), completion: completion))
+        }
         services.scheduler.start(ScanOperation(request, context(trace), completion: completion))
     }
 

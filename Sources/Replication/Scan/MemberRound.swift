@@ -1,6 +1,6 @@
 /// Sends a request about a whole table, such as a scan, to every member that serves reads, and collects the answers.
 /// Members suspected of having failed are asked too, but are not waited for once at least one replica of every
-/// partition has answered.
+/// partition has answered, or as many as `quorum` asks for.
 final class MemberRound<Value> {
     enum Outcome: Equatable {
         /// At least one replica of every partition has answered, so the answers cover the whole table.
@@ -13,7 +13,12 @@ final class MemberRound<Value> {
     /// all replicas of one partition have failed. If false, it waits for the remaining members and returns a partial
     /// result.
     private let isAllOrNothing: Bool
+    private let quorum: Quorum
     private var answers: [Value?]
+    private var holders: [Holder] = []
+    /// The live members that are waited for only until a strong quorum of each partition has answered.
+    private var slow: Set<MemberIndex> = []
+    private var isBuilding: Bool = false
     private let context: OperationContext
     private let operation: PeerCall.Operation
     private let value: (PeerAnswer) -> Value?
@@ -27,10 +32,11 @@ final class MemberRound<Value> {
     /// result from a member's answer, or returns nil if the answer is unexpected or invalid. `completion` receives the
     /// results in the order of the cluster's member list, with nil for a member that gave none.
     init(
-        _ operation: PeerCall.Operation, _ context: OperationContext, isAllOrNothing: Bool,
+        _ operation: PeerCall.Operation, _ context: OperationContext, isAllOrNothing: Bool, quorum: Quorum = .anyReader,
         value: @escaping (PeerAnswer) -> Value?, completion: @escaping (Outcome, [Value?]) -> Void
     ) {
         self.isAllOrNothing = isAllOrNothing
+        self.quorum = quorum
         self.operation = operation
         self.context = context
         self.value = value
@@ -46,6 +52,7 @@ final class MemberRound<Value> {
             let liveness = roster.liveness(of: member)
             if liveness.answersReads { pending.insert(member) }
             if liveness == .alive { awaited.insert(member) }
+            if isAllOrNothing, context.services.slowScanners.contains(member) { slow.insert(member) }
         }
         // If all members are dead or still recovering their data, the operation fails here, before it sends any
         // request.
@@ -54,6 +61,15 @@ final class MemberRound<Value> {
         for member in pending.sorted() {
             context.call(member, operation, over: .bulk) { self.answered($0, by: member) }
         }
+    }
+
+    /// [Otherwise: a frozen member delays each page by the whole timeout of a call.]
+    func endWaitForSlow() {
+        guard completion != nil else { return }
+        for member in awaited.sorted() where member != context.roster.selfIndex && slow.insert(member).inserted {
+            context.services.slowScanners.note(member)
+        }
+        finishIfDecided()
     }
 
     /// Stops waiting for responses to the request that was sent to all members, because the timeout has passed. The
@@ -78,6 +94,8 @@ final class MemberRound<Value> {
         case .success(let answer):
             answers[member] = value(answer)
             if answers[member] == nil { failures.add(answer: say(answer.explanation, of: member)) }
+            if quorum != .anyReader { holders.append(context.holder(member)) }
+            if case .building = answer { isBuilding = true }
             if answer == .overloaded { isOverloaded = true }
         case .failure(let failure): failures.add(silence: say(failure.description, of: member))
         }
@@ -89,29 +107,33 @@ final class MemberRound<Value> {
     }
 
     private func finishIfDecided() {
+        for holder in holders where !context.isCurrent(holder) { answers[holder.member] = nil }
         guard pending.isEmpty || isAllOrNothing || awaited.isEmpty else { return }
         if pending.isEmpty || isAllOrNothing, let lost {
             finish(.uncovered(reason(lost)))
         } else if awaited.isEmpty, unanswered == nil {
             finish(.covered)
+        } else if !slow.isEmpty, awaited.isSubset(of: slow), firstPartition(lacking: .fence, hasAnswered) == nil {
+            finish(.covered)
         }
     }
 
-    /// `unanswered` is the first partition for which no replica has answered the table-wide request yet. `lost` is the
-    /// first partition whose replicas have all failed to answer, so that the result cannot cover the whole table.
-    private var unanswered: PartitionID? { firstPartition { self.answers[$0] == nil } }
-    private var lost: PartitionID? { firstPartition { self.answers[$0] == nil && !self.pending.contains($0) } }
+    /// `unanswered` is the first partition for which too few replicas have answered the table-wide request yet. `lost`
+    /// is the first for which too many have failed to answer, so that the result cannot cover the whole table.
+    private var unanswered: PartitionID? { firstPartition(lacking: quorum, hasAnswered) }
+    private var lost: PartitionID? { firstPartition(lacking: quorum) { hasAnswered($0) || pending.contains($0) } }
 
-    /// Returns the first partition all of whose replicas satisfy `isTrue`, for example because none of them has
-    /// answered, so that the items of the partition are missing. Nil if there is no such partition.
-    private func firstPartition(where isTrue: (MemberIndex) -> Bool) -> PartitionID? {
-        let roster = context.roster
-        return roster.record.partitionIDs.first { roster.preferenceList(partition: $0).allSatisfy(isTrue) }
+    private func hasAnswered(_ member: MemberIndex) -> Bool { answers[member] != nil }
+
+    private func firstPartition(lacking quorum: Quorum, _ isCounted: (MemberIndex) -> Bool) -> PartitionID? {
+        context.roster.firstPartition(lacking: quorum, among: isCounted)
     }
 
     private func reason(_ partition: PartitionID) -> Unavailable.Reason {
         if isOverloaded { return .overloaded }
+        if isBuilding { return .indexBuilding }
         if context.roster.record.memberIndexes.count == 1, let failure = failures.text { return .storage(failure) }
+        if quorum != .anyReader { return .tooFewReplicas(last: failures.text) }
         return .partitionUnavailable(partition, last: failures.text)
     }
 
@@ -122,5 +144,14 @@ final class MemberRound<Value> {
         // the slower members have ended too.
         self.answers = []
         completion(outcome, answers)
+    }
+}
+
+extension Roster {
+    /// Returns the first partition whose counted replicas are no such quorum; nil if there is none.
+    func firstPartition(lacking quorum: Quorum, among isCounted: (MemberIndex) -> Bool) -> PartitionID? {
+        let record = record
+        if record.memberIndexes.allSatisfy(isCounted) { return nil }
+        return record.partitionIDs.first { !replicas(of: $0).isQuorum(quorum, where: isCounted) }
     }
 }

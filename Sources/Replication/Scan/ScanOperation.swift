@@ -19,14 +19,13 @@ final class ScanOperation: Operation {
     func start() {
         let share = request.share(of: context.roster.record)
         let round = MemberRound(
-            .page(share), context, isAllOrNothing: true,
-            value: { answer in
-                guard case .page(let page) = answer, page.isProper(for: share) else { return nil }
-                return page
-            }, completion: { [self] in finish($0, $1) })
+            .page(share), context, isAllOrNothing: true, value: share.page, completion: { [self] in finish($0, $1) })
         self.round = round
         round.start()
+        context.scheduler.limitReaderWait(of: self)
     }
+
+    func endReaderWait() { round?.endWaitForSlow() }
 
     func expire(afterMilliseconds timeout: UInt64) { round?.expire(afterMilliseconds: timeout) }
 
@@ -42,7 +41,12 @@ final class ScanOperation: Operation {
             let valid = pages.enumerated().compactMap { index, page in
                 page.map { context.roster.valid($0, of: MemberIndex(index)) }
             }
-            answer(.page(PageMerge.merge(valid, for: request)))
+            let (page, time) = (PageMerge.merge(valid, for: request), context.services.time)
+            guard page.entries.contains(where: { time.isDue($0.item.expiry) }) else { return answer(.page(page)) }
+            guard let now = time.passedExpiry else {
+                return answer(.unavailable(context.services.readUnavailable(.uncertainTime)))
+            }
+            answer(.page(Page(entries: page.entries.filter { $0.item.expiry > now }, next: page.next)))
         case .tableDeleted: answer(.noTable)
         case .uncovered(let reason): answer(.unavailable(context.services.readUnavailable(reason)))
         }
@@ -72,7 +76,7 @@ extension PageRequest {
     /// The request for a scan page as it is sent to each member. With 10 members and N = 3, a member holds about 3/10
     /// of all keys. So it is asked for that share of the page, plus a quarter because keys are not spread evenly. If
     /// that is not enough, the merged page is shorter than the limit.
-    fileprivate func share(of record: ClusterRecord) -> PageRequest {
+    func share(of record: ClusterRecord) -> PageRequest {
         var share = self
         share.limit = Self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
         share.maximumBytes = Self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)

@@ -54,7 +54,7 @@ package final class ClusterTime {
     }
 
     private var members: Int { others.count + 1 }
-    private var isAgreed: Bool { agreeing * 2 > members }
+    var isAgreed: Bool { agreeing * 2 > members }
 }
 
 // Measurements.

@@ -19,12 +19,18 @@ package protocol ClusterTracer: AnyObject {
     func decided(_ decision: RecordDecision)
     /// Records that this node has finished a session in which it copied rows for a change of the members.
     func copied(_ session: CopySession)
+    /// Records that this replica has replaced items that were due.
+    func swept(_ table: TableName, items: Int, startNanoseconds: UInt64)
+    /// Records that this replica has finished the backfill of an index.
+    func built(index: String, of table: TableName, startNanoseconds: UInt64)
 }
 
 extension ClusterTracer {
     package func repaired(_ rows: [RepairedRow], with peer: MemberIndex, startNanoseconds: UInt64) {}
     package func decided(_ decision: RecordDecision) {}
     package func copied(_ session: CopySession) {}
+    package func swept(_ table: TableName, items: Int, startNanoseconds: UInt64) {}
+    package func built(index: String, of table: TableName, startNanoseconds: UInt64) {}
 }
 
 /// One session in which this node has copied rows from one member for a change of the members.

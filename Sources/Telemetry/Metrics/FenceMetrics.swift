@@ -1,6 +1,7 @@
 extension FenceEvent.Refused: LabelValue {}
 extension FenceEvent.Occasion: LabelValue {}
 extension FenceEvent.Conclusion: LabelValue {}
+extension FenceEvent.ReceiptUse: LabelValue {}
 
 /// The metrics that show how much conditional writes of the same item disturb each other.
 package struct FenceMetrics {
@@ -10,6 +11,7 @@ package struct FenceMetrics {
     private let settled: LabelTable<FenceEvent.Occasion, Counter>
     private let concluded: LabelTable<FenceEvent.Conclusion, Counter>
     private let plainWrites: Counter
+    private let receipts: LabelTable<FenceEvent.ReceiptUse, Counter>
 
     init(registry: MetricRegistry) {
         self.registry = registry
@@ -18,6 +20,7 @@ package struct FenceMetrics {
         settled = LabelTable { registry.counter(.settled, $0.rawValue) }
         concluded = LabelTable { registry.counter(.concluded, $0.rawValue) }
         plainWrites = registry.counter(.writesThroughFence)
+        receipts = LabelTable { registry.counter(.receipts, $0.rawValue) }
     }
 
     package func count(_ event: FenceEvent) {
@@ -27,6 +30,7 @@ package struct FenceMetrics {
         case .settled(let occasion): registry.increment(settled[occasion])
         case .concluded(let result): registry.increment(concluded[result])
         case .plainWrite: registry.increment(plainWrites)
+        case .receipt(let use): registry.increment(receipts[use])
         }
     }
 }

@@ -229,3 +229,23 @@ extension SpanLink {
         self.init(traceID: traceID, spanID: spanID, flags: TraceFlags(rawValue: trace.traceFlags))
     }
 }
+
+// Work on this node's own rows. Each is a trace of one span.
+extension ClusterSpans {
+    package func swept(_ table: TableName, items: Int, startNanoseconds: UInt64) {
+        guard !isDisabled,
+            let span = tracer.enter(tracer.makeTrace(), "expiry.sweep", .internal, startNanoseconds: startNanoseconds)
+        else { return }
+        span.set("db.collection.name", .text(table.description))
+        span.set("hedgehog.items", .integer(items))
+        tracer.end(span)
+    }
+
+    package func built(index: String, of table: TableName, startNanoseconds: UInt64) {
+        guard !isDisabled, let span = tracer.beginUncapped("index.backfill", startNanoseconds: startNanoseconds)
+        else { return }
+        span.set("db.collection.name", .text(table.description))
+        span.set("hedgehog.index", .text(index))
+        tracer.end(span)
+    }
+}

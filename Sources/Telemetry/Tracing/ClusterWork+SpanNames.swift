@@ -43,7 +43,7 @@ extension PeerCall.Operation {
         case .repair: "repair"
         case .readTable: "read_table"
         case .writeTable: "write_table"
-        case .page: "page"
+        case .page(let request): request.index == nil ? "page" : "index_page"
         case .sums: "sums"
         case .readCatalog: "read_catalog"
         case .compare: "compare"
@@ -72,13 +72,14 @@ extension PeerAnswer {
     package var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress, .planned, .acceptorState, .rowPage:
+            .progress, .planned, .acceptorState, .rowPage, .positions:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"
         case .superseded: "superseded"
         case .overtaken: "overtaken"
         case .fenced: "fenced"
+        case .building: "building"
         case .outbid: "outbid"
         case .granted: "granted"
         case .tableDeleted: "table_deleted"
@@ -125,6 +126,7 @@ extension Unavailable.Reason {
         case .contended: "contended"
         case .clock: "clock"
         case .notReady: "not_ready"
+        case .indexBuilding: "index_building"
         }
     }
 }

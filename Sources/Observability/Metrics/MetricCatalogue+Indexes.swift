@@ -1,0 +1,23 @@
+// The metrics of indexes, expiry and receipts.
+
+extension MetricFamily {
+    static let indexes: [MetricFamily] = [expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts]
+
+    package static let expiredItems: MetricFamily = counter(
+        "hedgehog_expired_items_total", "Items and receipts that the sweep of this replica has replaced by tombstones.")
+    package static let expiryLag: MetricFamily = gauge(
+        "hedgehog_expiry_lag_seconds",
+        "How long the oldest item that waits for the sweep of this replica has been due.",
+        unit: .seconds)
+    package static let backfills: MetricFamily = gauge(
+        "hedgehog_index_backfills", "Indexes that this replica is still building.")
+    package static let backfillRows: MetricFamily = counter(
+        "hedgehog_index_backfill_rows_total", "Items and tombstones that this replica has examined to build indexes.")
+    package static let scanReads: MetricFamily = counter(
+        "hedgehog_scan_strong_reads_total",
+        "Keys that strong scans and queries have read one by one, because replicas differed or the item was due.")
+    package static let receipts: MetricFamily = counter(
+        "hedgehog_idempotency_receipts_total",
+        "Receipts of idempotency keys that this node has stored, found, or looked for in vain (absent).",
+        labels: ["result"])
+}

@@ -1,0 +1,173 @@
+/// Reads one page of a strong scan or of an index. A quorum of each partition lists its rows. A row on which these
+/// replicas agree counts as it is, and any other key gets a strong read. Listed rows are never written back, because
+/// they lack their lineage.
+final class QuorumScan: Operation {
+    private enum Row {
+        case item(Page.Entry)
+        case absent
+        /// The key needs a strong read. `holder` has listed its newest version.
+        case open(ItemKey, holder: MemberIndex)
+    }
+
+    private let request: PageRequest
+    private let context: OperationContext
+    private let deadline: UInt64
+    private var round: MemberRound<Page>?
+    private var rows: [(position: ItemKey, row: Row)] = []
+    private var next: ItemKey?
+    private var unvisited: Range<Int> = 0..<0
+    private var reading: Int = 0
+    private var failure: Unavailable?
+    private var completion: ((Coordinator.PageAnswer) -> Void)?
+
+    init(_ request: PageRequest, _ context: OperationContext, completion: @escaping (Coordinator.PageAnswer) -> Void) {
+        (self.request, self.context, self.completion) = (request, context, completion)
+        deadline = context.scheduler.nextDeadline
+    }
+
+    var isFinished: Bool { completion == nil }
+
+    func start() {
+        let share = request.share(of: context.roster.record)
+        let quorum: Quorum = PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence
+        let round = MemberRound(
+            .page(share), context, isAllOrNothing: true, quorum: quorum, value: share.page, completion: listed)
+        self.round = round
+        round.start()
+        context.scheduler.limitReaderWait(of: self)
+    }
+
+    func endReaderWait() { round?.endWaitForSlow() }
+
+    /// The strong reads begin anew by themselves.
+    func membersChanged() {
+        guard let round else { return }
+        round.cancel()
+        start()
+    }
+
+    func expire(afterMilliseconds timeout: UInt64) {
+        round.take()?.cancel()
+        fail(.timedOut(afterMilliseconds: timeout), answers: 0)
+    }
+
+    private func fail(_ reason: Unavailable.Reason, answers: Int) {
+        let required = context.roster.record.quorums.size(of: .fence)
+        failure = Unavailable(
+            reason: reason, acks: min(answers, required - 1), required: required, outcome: .notApplied)
+        finish()
+    }
+
+    private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?]) {
+        round = nil
+        switch outcome {
+        case .tableDeleted: answer(.noTable)
+        case .uncovered(let reason): fail(reason, answers: pages.count { $0 != nil })
+        case .covered:
+            if context.scheduler.expire(self, ifPast: deadline) { return }
+            compare(pages)
+            unvisited = rows.indices
+            readOpenRows()
+        }
+    }
+
+    private func compare(_ pages: [Page?]) {
+        let merged = PageMerge.newestRows(of: pages.compactMap(\.self), WalkOrder(reverse: request.reverse))
+        var rests = pages.map { $0?.entries[...] }
+        next = merged.next
+        for position in merged.rows.lazy.map(\.key) {
+            guard rows.count < max(request.limit, 1) else {
+                next = rows.last?.position
+                return
+            }
+            let listed = rests.indices.map { rests[$0]?.first?.key == position ? rests[$0]?.popFirst()?.item : nil }
+            let row = judge(position, listed) { pages[$0] != nil }
+            if case .absent = row { continue }
+            rows.append((position, row))
+        }
+    }
+
+    /// `listed` has each member's row at the position. Only the key's replicas count. [Otherwise: a former replica lists
+    /// an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
+    /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
+    private func judge(_ position: ItemKey, _ listed: [StoredItem?], hasAnswered: (MemberIndex) -> Bool) -> Row {
+        guard let key = request.key(at: position) else { preconditionFailure("a page has a position without a key") }
+        let replicas = ReplicaSet(table: request.table, key: key, in: context.roster)
+        let answered = replicas.members.filter(hasAnswered)
+        let holder = answered.max { listed[$0]?.version ?? .zero < listed[$1]?.version ?? .zero }
+        guard let holder, let item = listed[holder] else { return .absent }
+        let isAgreed =
+            answered.allSatisfy { listed[$0]?.version == item.version } && replicas.isQuorum(.write, where: hasAnswered)
+        guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return .open(key, holder: holder) }
+        if item.isTombstone { return .absent }
+        return context.services.time.isDue(item.expiry)
+            ? .open(key, holder: holder) : .item(.init(key: position, item: item))
+    }
+
+    private func readOpenRows() {
+        while reading < ScanLimits.concurrentReads, failure == nil, let index = unvisited.popFirst() {
+            guard case .open(let key, let holder) = rows[index].row else { continue }
+            // Only the first reads have spans: those of all would be too many.
+            let trace = index < ScanLimits.tracedRows ? context.trace : context.trace.unrecorded
+            let read = StrongRead(
+                ReplicaSet(table: request.table, key: key, in: context.roster),
+                OperationContext(services: context.services, trace: trace)
+            ) { self.readEnded($0, of: key, at: index) }
+            read.preferred = holder
+            reading += 1
+            context.observer.noted(.scanRead)
+            context.scheduler.start(read)
+        }
+        if reading == 0 { finish() }
+    }
+
+    private func readEnded(_ outcome: StrongRead.Outcome, of key: ItemKey, at index: Int) {
+        reading -= 1
+        guard !isFinished else { return }
+        switch Coordinator.ReadAnswer(outcome) {
+        case .found(let item) where isStill(item, key, at: rows[index].position):
+            let listed = item.listed(with: request.keysOnly ? [] : item.value)
+            rows[index].row = .item(Page.Entry(key: rows[index].position, item: listed))
+        case .found, .noItem: rows[index].row = .absent
+        case .noTable: return answer(.noTable)
+        case .unavailable where PlantedFault.scanSkipsFailedRead.isPlanted: rows[index].row = .absent
+        case .unavailable(let unavailable): failure = unavailable
+        }
+        readOpenRows()
+    }
+
+    /// [Otherwise: an item that has moved is returned at both positions.]
+    private func isStill(_ item: StoredItem, _ key: ItemKey, at position: ItemKey) -> Bool {
+        guard let index = request.index, !PlantedFault.movedItemReturned.isPlanted else { return true }
+        return request.table.options.index(index)?.position(of: item.value, key: key) == position.bytes
+    }
+
+    /// After a failure the page ends before the first key that is still open.
+    private func finish() {
+        let known = rows.prefix { if case .open = $0.row { false } else { true } }
+        if let failure, known.isEmpty { return answer(.unavailable(failure)) }
+        let entries = known.compactMap { if case .item(let entry) = $0.row { entry } else { nil } }
+        answer(.page(Page(entries: entries, next: known.count < rows.count ? known.last?.position : next)))
+    }
+
+    private func answer(_ answer: Coordinator.PageAnswer) {
+        guard let completion = completion.take() else { preconditionFailure("a scan was answered twice") }
+        rows = []
+        context.scheduler.complete { completion(answer) }
+    }
+}
+
+extension PageRequest {
+    /// Returns the key of the item that a page lists under `position`.
+    package func key(at position: ItemKey) -> ItemKey? {
+        index == nil ? position : IndexDefinition.key(at: position.bytes)
+    }
+
+    /// Returns nil unless the answer is a page that fits this request.
+    func page(in answer: PeerAnswer) -> Page? {
+        switch (answer, index) {
+        case (.page(let page), nil), (.positions(let page), _?): page.isProper(for: self) ? page : nil
+        default: nil
+        }
+    }
+}

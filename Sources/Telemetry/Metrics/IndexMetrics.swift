@@ -1,0 +1,20 @@
+/// The counters of indexes and expiry.
+struct IndexMetrics {
+    private let registry: MetricRegistry
+    private let expired: Counter
+    private let backfilled: Counter
+    private let scanReads: Counter
+
+    init(registry: MetricRegistry) {
+        self.registry = registry
+        expired = registry.counter(.expiredItems)
+        backfilled = registry.counter(.backfillRows)
+        scanReads = registry.counter(.scanReads)
+    }
+
+    func countExpired(_ items: Int) { registry.increment(expired, by: UInt64(items)) }
+
+    func countBackfilled(_ rows: UInt64) { registry.increment(backfilled, by: rows) }
+
+    func countScanRead() { registry.increment(scanReads) }
+}
