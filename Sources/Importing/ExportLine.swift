@@ -2,7 +2,7 @@ package import Document
 
 /// One line of an export, as both the node and `hedgehogctl` import it.
 package enum ExportLine {
-    case row(key: ArraySlice<UInt8>, item: ArraySlice<UInt8>)
+    case row(key: ArraySlice<UInt8>, item: ArraySlice<UInt8>, ttl: ArraySlice<UInt8>?, expiresAt: ArraySlice<UInt8>?)
     /// The last line of an export, which holds no item.
     case end(isComplete: Bool)
     case withoutKey
@@ -15,15 +15,22 @@ package enum ExportLine {
     package init(_ text: ArraySlice<UInt8>) throws(JSONObject.Problem) {
         var key: ArraySlice<UInt8>?
         var item: ArraySlice<UInt8>?
+        var ttl: ArraySlice<UInt8>?
+        var expiresAt: ArraySlice<UInt8>?
         try JSONObject.readMembers(of: text, enclosingLevels: 1) { quotedName, value in
             if isJSONString(quotedName, of: "key".utf8) {
                 key = value
             } else if isJSONString(quotedName, of: "item".utf8) {
                 item = value
+            } else if isJSONString(quotedName, of: "ttl".utf8) {
+                ttl = value
+            } else if isJSONString(quotedName, of: "expires_at".utf8) {
+                expiresAt = value
             }
         }
         switch (key.flatMap(jsonStringContent), item) {
-        case (let key?, let item?) where item.first == .openBrace: self = .row(key: key, item: item)
+        case (let key?, let item?) where item.first == .openBrace:
+            self = .row(key: key, item: item, ttl: ttl, expiresAt: expiresAt)
         case (_?, _): self = .withoutItem
         case (nil, _): self = Self.end(JSONMembers(text)) ?? .withoutKey
         }

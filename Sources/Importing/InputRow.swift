@@ -3,7 +3,17 @@ package struct InputRow: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let key: [UInt8]
         /// A valid JSON object.
-        package let value: ArraySlice<UInt8>
+        package var value: ArraySlice<UInt8>
+        /// The JSON text of the members `ttl` and `expires_at` beside the key and the item. The node checks them.
+        var ttl: ArraySlice<UInt8>?
+        var expiresAt: ArraySlice<UInt8>?
+
+        package var lifetime: [(name: String, text: ArraySlice<UInt8>)] {
+            guard ttl != nil || expiresAt != nil else { return [] }
+            return [("ttl", ttl), ("expires_at", expiresAt)].compactMap { name, text in
+                text.flatMap { $0.elementsEqual("null".utf8) ? nil : (name, $0) }
+            }
+        }
     }
 
     package let place: InputPlace

@@ -15,10 +15,10 @@ struct JSONRowDecoder {
             if let refusal = piece.text.refusal { throw refusal }
             let text = piece.text.bytes[...]
             let found = if let keyField { try item(text, in: piece.list, keyField) } else { try exportedItem(text) }
-            guard let found else { return nil }
+            guard var found else { return nil }
             // The indentation of a row belongs to its file, and would take space in every replica.
-            let value = piece.place.lines.count > 1 ? compactJSON(found.value)[...] : found.value
-            return InputRow(place: piece.place, content: .success(InputRow.Item(key: found.key, value: value)))
+            if piece.place.lines.count > 1 { found.value = compactJSON(found.value)[...] }
+            return InputRow(place: piece.place, content: .success(found))
         } catch {
             return InputRow(place: piece.place, content: .failure(error))
         }
@@ -33,7 +33,8 @@ struct JSONRowDecoder {
             throw text.first == .openBrace || text.contains(0) ? RowRefusal(error, in: text) : notExported
         }
         switch line {
-        case .row(let key, let item): return InputRow.Item(key: Array(key), value: item)
+        case .row(let key, let item, let ttl, let expiresAt):
+            return InputRow.Item(key: Array(key), value: item, ttl: ttl, expiresAt: expiresAt)
         case .end(isComplete: true): return nil
         case .end: throw RowRefusal(ExportLine.incompleteExplanation)
         case .withoutKey, .withoutItem: throw notExported

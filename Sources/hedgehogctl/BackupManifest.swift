@@ -15,6 +15,8 @@ struct BackupManifest: Codable, Equatable {
         var generation: UInt64
         /// The number of the table's items; nil in format 1.
         var rows: Int?
+        /// The table's options and indexes, as nodes encode them, in hexadecimal; nil if it has none.
+        var options: String?
     }
 
     /// Describes one file of a backup, which has the rows of one node in format 1, and all items in format 2.
@@ -31,6 +33,8 @@ struct BackupManifest: Codable, Equatable {
 
     static let fileName = "manifest.json"
     static let currentFormat = 2
+    /// The format of a backup that has options or items that expire.
+    static let formatWithOptions: Int = 3
 
     var format = BackupManifest.currentFormat
     let cluster: String
@@ -118,8 +122,9 @@ struct BackupManifest: Codable, Equatable {
         guard let manifest = JSONMembers(text[...])["manifest"], text == Self.framed(Array(manifest)),
             let decoded = try? JSONDecoder().decode(BackupManifest.self, from: Data(manifest))
         else { throw .damagedBackup("\(Self.fileName) is damaged") }
-        guard (1...Self.currentFormat).contains(decoded.format) else {
-            throw .damagedBackup("it has format \(decoded.format), and this version reads up to \(Self.currentFormat)")
+        guard (1...Self.formatWithOptions).contains(decoded.format) else {
+            throw .damagedBackup(
+                "it has format \(decoded.format), and this version reads up to \(Self.formatWithOptions)")
         }
         self = decoded
     }

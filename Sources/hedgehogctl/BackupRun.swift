@@ -18,6 +18,7 @@ final class BackupRun {
     private let secret: ClusterSecret?
     private let progress = TransferProgress()
     private var expectedRows: Int?
+    private var format: Int = BackupManifest.currentFormat
 
     init(_ session: Session, folder: String, secret: ClusterSecret?) {
         self.session = session
@@ -59,6 +60,7 @@ final class BackupRun {
             cluster: cluster.clusterId ?? "", began: began, ended: BackupManifest.now(),
             tables: copied.filter { remaining.contains($0.name) }, parts: [try writer.finish()],
             missing: sources.missing)
+        manifest.format = format
         (manifest.nodes, manifest.partial) = (sources.nodes.map(\.id), sources.isPartial)
         return manifest
     }
@@ -88,14 +90,21 @@ final class BackupRun {
             // If the table was deleted and created again meanwhile, the rows so far no longer count.
             if page.table.generation != generation { (generation, first) = (page.table.generation, writer.part.rows) }
             let items = page.rows.entries.filter { !$0.item.isTombstone }.map {
-                Page.Entry(
-                    key: $0.key, item: StoredItem(version: $0.item.version, isTombstone: false, value: $0.item.value))
+                Page.Entry(key: $0.key, item: $0.item.listed(with: $0.item.value))
             }
-            let content = BackupPage(table: page.table, rows: Page(entries: items, next: nil))
+            let options = page.table.options
+            if !options.isEmpty || items.contains(where: \.item.needsTableOptionsLevel) {
+                format = BackupManifest.formatWithOptions
+            }
+            let content = BackupPage(table: page.table.brief, rows: Page(entries: items, next: nil))
             if !items.isEmpty { try writer.append(content) }
             progress.show(writer.part.rows, share: expectedRows.map { Double(writer.part.rows) / Double(max($0, 1)) })
             guard let next = page.rows.next else {
-                return BackupManifest.Table(name: name, generation: generation, rows: writer.part.rows - first)
+                var hex: [UInt8] = []
+                for byte in options.encoded { hex.appendHex(UInt64(byte), digitCount: 2) }
+                return BackupManifest.Table(
+                    name: name, generation: generation, rows: writer.part.rows - first,
+                    options: hex.isEmpty ? nil : String(decoding: hex, as: UTF8.self))
             }
             after = next
         }

@@ -15,8 +15,8 @@ struct Call: Equatable {
     /// Whether the request changes the item once more when it is repeated, as an increment does. If such a request gets
     /// no answer, hedgehogctl advises the user to read the item before repeating the command.
     var addsUp = false
-    /// Whether the request only asks for a plan, so that it has changed nothing if it gets no answer.
-    private(set) var isPlan = false
+    /// Whether the request is a query or asks for a plan, so that it has changed nothing if it gets no answer.
+    var onlyReads = false
     /// The cluster secret, with which a command that only an operator may give is signed.
     var secret: ClusterSecret?
     /// Whether the request is a command that changes one node and not the cluster's data. Such a command is refused if
@@ -58,15 +58,17 @@ struct Call: Equatable {
 
 // Tables.
 extension Call {
-    private static let tables = ["api", "v1", "tables"]
+    static let tables = ["api", "v1", "tables"]
 
     static var listTables: Call { Call(.get, tables) }
 
-    static func createTable(_ name: String) -> Call {
-        var body = Array(#"{"name":"#.utf8)
-        body.appendJSONString(name)
-        body.append(UInt8(ascii: "}"))
-        return Call(.post, tables, body: body)
+    static func createTable(_ name: String, _ defaults: TableDefaults? = nil) -> Call {
+        var json = JSONWriter()
+        json.object {
+            $0.member("name", name)
+            defaults?.write(to: &$0)
+        }
+        return Call(.post, tables, body: json.bytes)
     }
 
     /// The request to delete a table. It repeats the table's name as a confirmation, because without that the server
@@ -175,6 +177,9 @@ extension Call {
         addParameter("after", range.after)
         addParameter("reverse", range.reverse ? "true" : nil)
         addParameter("keys_only", range.keysOnly ? "true" : nil)
+        addParameter("filter", range.filter)
+        addParameter("fields", range.fields)
+        addParameter("consistency", range.consistency?.rawValue)
     }
 }
 
@@ -190,7 +195,7 @@ extension Call {
     /// The request that asks what a change of the members would do, and changes nothing.
     static func plan(_ move: MemberMove) -> Call {
         var call = Call(.post, changes + ["plan"], body: move.json(epoch: nil))
-        call.isPlan = true
+        call.onlyReads = true
         return call
     }
 
@@ -300,6 +305,9 @@ struct ScanRange: Equatable {
     var after: String?
     var reverse = false
     var keysOnly = false
+    var filter: String?
+    var fields: String?
+    var consistency: ConsistencyOption?
 
     /// Makes the next request for the range begin where the last page ended, at the cursor `next`. Throws if the last
     /// page began at the same cursor: the command would request that page for ever.

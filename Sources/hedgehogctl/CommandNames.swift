@@ -8,7 +8,7 @@ enum CommandNames {
     private static let synonyms = [
         "del": "delete", "endpoint": "ready --all", "health": "status", "incr": "increment",
         "keys": "scan --keys-only", "ls": "list-tables", "member": "cluster-nodes", "members": "cluster-nodes",
-        "nodes": "cluster-nodes", "query": "scan", "rm": "delete", "set": "put", "tables": "list-tables",
+        "nodes": "cluster-nodes", "find": "query", "rm": "delete", "set": "put", "tables": "list-tables",
         "update": "patch", "watch": "cluster-status --watch",
     ]
 

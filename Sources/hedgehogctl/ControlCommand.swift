@@ -20,13 +20,19 @@ struct ControlCommand: ParsableCommand {
             CommandGroup(
                 name: "Tables",
                 subcommands: [
-                    CreateTableCommand.self, ListTablesCommand.self, DeleteTableCommand.self, CountCommand.self,
+                    CreateTableCommand.self, ListTablesCommand.self, DescribeTableCommand.self, UpdateTableCommand.self,
+                    DeleteTableCommand.self, CountCommand.self,
                 ]),
             CommandGroup(
                 name: "Items",
                 subcommands: [
                     GetCommand.self, PutCommand.self, PatchCommand.self, IncrementCommand.self, DeleteCommand.self,
-                    ScanCommand.self, ExportCommand.self, ImportCommand.self,
+                    TouchCommand.self, ScanCommand.self, ExportCommand.self, ImportCommand.self,
+                ]),
+            CommandGroup(
+                name: "Indexes",
+                subcommands: [
+                    CreateIndexCommand.self, ListIndexesCommand.self, DeleteIndexCommand.self, QueryCommand.self,
                 ]),
             CommandGroup(
                 name: "Cluster",

@@ -33,6 +33,8 @@ final class Import {
     private let input: ImportInput
     private let table: String
     private let consistency: ConsistencyOption?
+    /// The TTL of the rows that have no expiry of their own.
+    var ttl: TTLOption?
     private let parallel: Int
     private(set) var savedCount = 0
     /// A line before which the import has saved or refused every row. If the import fails, the user is told to continue
@@ -99,17 +101,23 @@ final class Import {
     private func call(for batch: [Row]) -> Call {
         let items = batch.map(\.last.item)
         if Self.isPut(batch) {
-            return .put(table, String(decoding: items[0].key, as: UTF8.self), Array(items[0].value), consistency)
+            let key = String(decoding: items[0].key, as: UTF8.self)
+            var call = Call.put(table, key, Array(items[0].value), consistency)
+            for (name, text) in items[0].lifetime {
+                call.addParameter(name, jsonString(text) ?? String(decoding: text, as: UTF8.self))
+            }
+            return call.expiring(after: items[0].lifetime.isEmpty ? ttl : nil)
         }
         let operations = items.map { item in
             var operation = Array(#"{"op":"put","key":"#.utf8)
             operation.appendJSONString(item.key)
             operation += #","item":"#.utf8
             operation += item.value
+            for (name, text) in item.lifetime { operation += Array(#","\#(name)":"#.utf8) + text }
             operation.append(UInt8(ascii: "}"))
             return operation
         }
-        return .batch(table, operations, consistency)
+        return Call.batch(table, operations, consistency).expiring(after: ttl)
     }
 
     private func save(_ batches: [[Row]]) throws {

@@ -21,7 +21,8 @@ struct ImportCommand: ParsableCommand {
     @Argument(help: "The file; - or nothing reads standard input.") var file: String = "-"
     @OptionGroup var reading: FileOptions
     @Flag(help: "Check the whole file and show its first items; store nothing.") var dryRun: Bool = false
-    @Option(help: "strong or eventual (the server's default is eventual).") var consistency: ConsistencyOption?
+    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @OptionGroup var lifetime: LifetimeOptions
     @Option(help: "How many requests are sent at the same time, each with many items.") var parallel = 8
     @Option(help: "The line to begin with, to go on after a failure.") var fromLine = 1
     @Option(help: "End after this number of refused lines.") var maxErrors = 100
@@ -44,6 +45,7 @@ struct ImportCommand: ParsableCommand {
 
     private func store(_ input: ImportInput, _ session: Session) throws {
         let work = Import(session, input, table: place.table, consistency: consistency, parallel: parallel)
+        work.ttl = lifetime.ttl
         do {
             try work.run()
         } catch {
@@ -72,6 +74,9 @@ struct ImportCommand: ParsableCommand {
             shown.append(JSONWriter.line {
                 $0.member("key") { $0.text(row.item.key.span) }
                 $0.member("item") { $0.raw { $0 += printableJSON(row.item.value) } }
+                for (name, text) in row.item.lifetime {
+                    $0.member(named: name) { $0.raw { $0 += printableJSON(text) } }
+                }
             })
         }
         input.finish()

@@ -18,7 +18,7 @@ struct ItemPlace: ParsableArguments {
 /// The arguments of a command that reads or writes one item: its table and key, and the consistency level.
 struct ItemOptions: ParsableArguments {
     @OptionGroup var place: ItemPlace
-    @Option(help: "strong or eventual (the server's default is eventual).") var consistency: ConsistencyOption?
+    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
 
     var table: String { place.table }
     var key: String { place.key }
@@ -31,6 +31,7 @@ struct GetCommand: CallingCommand {
     @OptionGroup var item: ItemOptions
     @Flag(help: "Print the item's version first, in a line of its own, for --if-match.") var withVersion = false
     @Flag(help: "Also print which node holds which version of the item.") var versions = false
+    @Flag(help: "Also print when the item expires, on standard error.") var withExpiry: Bool = false
     @OptionGroup var server: ServerOptions
 
     func call() -> Call { .get(item.table, item.key, item.consistency) }
@@ -39,6 +40,7 @@ struct GetCommand: CallingCommand {
         try server.run { session in
             let response = try session.answer(to: call())
             let replicas = versions ? try session.answer(to: .replicaNodes(item.table, item.key)).body : nil
+            if withExpiry { Output.complain("expires: \(printable(response.headers["X-Expires-At"] ?? "never"))") }
             let answer = JSONMembers(response.body[...])
             guard let stored = answer["item"] else { throw ControlFailure.invalidAnswer("it has no \"item\"") }
             try session.show(replicas.map { answer.adding(JSONMembers($0[...])["versions"]) } ?? response.body) {
@@ -73,6 +75,7 @@ struct PutCommand: CallingCommand {
     @Option(help: "Read the item from this file.") var file: String?
     @OptionGroup var condition: ConditionOptions
     @Flag(help: "Store the item only if there is none under this key.") var ifAbsent = false
+    @OptionGroup var lifetime: LifetimeOptions
     @OptionGroup var server: ServerOptions
 
     func validate() throws {
@@ -87,7 +90,7 @@ struct PutCommand: CallingCommand {
             preconditionFailure("a command ran without being validated")
         }
         let call = Call.put(item.table, item.key, try source.read(), item.consistency).ifMatch(condition.ifMatch)
-        return ifAbsent ? call.ifAbsent : call
+        return (ifAbsent ? call.ifAbsent : call).expiring(after: lifetime.ttl)
     }
 
     func run() throws {
@@ -108,10 +111,12 @@ struct PatchCommand: CallingCommand {
     @Argument(help: #"The merge patch, such as {"city":"Rome","street":null}."#) var json: String
     @OptionGroup var condition: ConditionOptions
     @Flag(help: "Create the item if it does not exist.") var upsert = false
+    @OptionGroup var lifetime: LifetimeOptions
     @OptionGroup var server: ServerOptions
 
     func call() -> Call {
         Call.patch(place.table, place.key, Array(json.utf8), createsItem: upsert).ifMatch(condition.ifMatch)
+            .expiring(after: lifetime.ttl)
     }
 
     func run() throws {
@@ -127,9 +132,12 @@ struct IncrementCommand: CallingCommand {
     @Argument(help: "The path to the number in the item, such as /visits or /pages/0/visits.") var pointer: String
     @Option(help: "The integer to add; write --by=-1 to subtract.") var by: Int64 = 1
     @Option(help: "Begin with this number if there is none yet.") var initial: Int64?
+    @OptionGroup var lifetime: LifetimeOptions
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .increment(place.table, place.key, pointer, by: by, initial: initial) }
+    func call() -> Call {
+        Call.increment(place.table, place.key, pointer, by: by, initial: initial).expiring(after: lifetime.ttl)
+    }
 
     func run() throws {
         try server.run { try $0.printMember("value", of: call()) }
@@ -144,7 +152,7 @@ struct DeleteCommand: ShowingCommand {
     @OptionGroup var place: TablePlace
     @Argument(help: "The item's key.") var key: String?
     @Option(help: "Delete all items whose keys begin with this text.") var prefix: String?
-    @Option(help: "strong or eventual (the server's default is eventual).") var consistency: ConsistencyOption?
+    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
     @OptionGroup var condition: ConditionOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var server: ServerOptions

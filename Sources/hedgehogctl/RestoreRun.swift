@@ -53,6 +53,19 @@ final class RestoreRun {
                 continue
             }
         }
+        for (index, target) in targets where !filled.contains(target.name.description) {
+            try restoreOptions(of: backup.manifest.tables[index], to: target.name)
+        }
+    }
+
+    /// Comes before the rows, so that an index needs no backfill.
+    private func restoreOptions(of table: BackupManifest.Table, to name: TableName) throws {
+        guard let hex = table.options else { return }
+        guard let decoded = Array(lowercaseHex: Array(hex.utf8)[...]).flatMap(TableOptions.init(decoding:)) else {
+            throw ControlFailure.damagedBackup("the options of \(printable(table.name)) cannot be read")
+        }
+        let state = TableState(name: name, generation: 1, isDeleted: false, createdAtMilliseconds: 0, options: decoded)
+        _ = try send(BackupPage(table: state, rows: Page(entries: [], next: nil)).encoded)
     }
 
     private func chooseTargets() throws(ControlFailure) {

@@ -16,30 +16,42 @@ struct ScanCommand: CallingCommand {
     @Option(help: "Only keys that begin with this text.") var prefix: String?
     @Option(help: "First key of the range, included.") var start: String?
     @Option(help: "End of the range, not included.") var end: String?
-    @Option(help: "Items per page, at most 10000 (the server's default is 1000).") var limit: Int?
-    @Option(help: "Continue after an earlier page: the cursor that it ended with.") var after: String?
-    @Flag(help: "Descending key order.") var reverse = false
-    @Flag(help: "Print keys without items.") var keysOnly = false
-    @Flag(help: "Print all pages.") var all = false
+    @OptionGroup var page: PageOptions
+    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
     private var range: ScanRange {
-        ScanRange(
-            prefix: prefix, start: start, end: end, limit: limit, after: after, reverse: reverse, keysOnly: keysOnly)
+        var range = page.range
+        (range.prefix, range.start, range.end, range.consistency) = (prefix, start, end, consistency)
+        return range
     }
 
-    /// Returns the request for the first page of the scan.
     func call() -> Call { .scan(place.table, range) }
 
-    func run() throws {
-        try server.run { session in
-            var range = range
-            while let next = try ScanPage(session: session).print(place.table, range).next {
-                guard all else {
-                    return Output.complain("more items follow: repeat the command with --after \(printable(next))")
-                }
-                try range.advance(to: next)
+    func run() throws { try server.run { try page.print(range, { .scan(place.table, $0) }, $0) } }
+}
+
+/// The options that scans and queries share.
+struct PageOptions: ParsableArguments {
+    @Option(help: #"Only items that fulfil this, such as '/age ge 18 and /city in ["Rome"]'."#) var filter: String?
+    @Option(help: "Only these parts of each item, such as /name,/address/city.") var fields: String?
+    @Option(help: "Items per page, at most 10000 (the server's default is 1000).") var limit: Int?
+    @Option(help: "Continue after an earlier page: the cursor that it ended with.") var after: String?
+    @Flag(help: "Descending order.") var reverse = false
+    @Flag(help: "Print keys without items.") var keysOnly = false
+    @Flag(help: "Print all pages.") var all = false
+
+    var range: ScanRange {
+        ScanRange(limit: limit, after: after, reverse: reverse, keysOnly: keysOnly, filter: filter, fields: fields)
+    }
+
+    func print(_ range: ScanRange, _ call: (ScanRange) -> Call, _ session: Session) throws {
+        var range = range
+        while let next = try ScanPage(session: session).print(call(range)).next {
+            guard all else {
+                return Output.complain("more items follow: repeat the command with --after \(printable(next))")
             }
+            try range.advance(to: next)
         }
     }
 }
@@ -53,8 +65,8 @@ private final class ScanPage {
         self.session = session
     }
 
-    func print(_ table: String, _ range: ScanRange) throws -> ScanEnvelope {
-        try session.stream(.scan(table, range)) { [self] bytes in
+    func print(_ call: Call) throws -> ScanEnvelope {
+        try session.stream(call) { [self] bytes in
             if session.format == .json { try session.output.write(bytes) }
             try answer.take(bytes) { entry in
                 switch session.format {

@@ -213,7 +213,7 @@ final class Session {
         switch answer {
         case .success(let response): return response
         case .failure(let error):
-            let isWrite = call.method != .get && !call.isPlan
+            let isWrite = call.method != .get && !call.onlyReads
             throw ControlFailure.noAnswer(error, address: node, isWrite: isWrite, addsUp: call.addsUp)
         case nil: preconditionFailure("the loop ended without an answer")
         }

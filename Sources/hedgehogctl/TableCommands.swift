@@ -6,9 +6,10 @@ struct CreateTableCommand: ShowingCommand {
     static let configuration = CommandConfiguration(commandName: "create-table", abstract: "Create a table.")
 
     @Argument(help: "1 to 128 letters, digits, underscores, dots and dashes, but not . or .. alone.") var name: String
+    @OptionGroup var defaults: TableDefaults
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .createTable(name) }
+    func call() -> Call { .createTable(name, defaults) }
 }
 
 struct ListTablesCommand: ShowingCommand {
@@ -46,20 +47,21 @@ struct DeleteTableCommand: ShowingCommand {
 struct CountCommand: ShowingCommand {
     typealias Answer = TableCountAnswer
     static let configuration = CommandConfiguration(
-        commandName: "count", abstract: "Count the items of a table, or those with a prefix.")
+        commandName: "count", abstract: "Count the items of a table, or those with a prefix or a filter.")
 
     @OptionGroup var place: TablePlace
     @Option(help: "Only keys that begin with this text, which are read and counted one by one.") var prefix: String?
+    @Option(help: "Only items that fulfil this, such as '/age ge 18'.") var filter: String?
+    @Option(help: "strong or eventual; the items are then counted one by one.") var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .count(place.table, ScanRange(prefix: prefix)) }
+    private var range: ScanRange { ScanRange(prefix: prefix, filter: filter, consistency: consistency) }
+
+    func call() -> Call { .count(place.table, range) }
 
     func run() throws {
-        guard let prefix else { return try show() }
-        try server.run { session in
-            let count = try session.count(place.table, prefix: prefix)
-            try session.show(JSONWriter.line { $0.member("count", count) }) { "\(count)\n".utf8 }
-        }
+        guard range != ScanRange() else { return try show() }
+        try server.run { try $0.show(count: $0.count(range) { .count(place.table, $0) }) }
     }
 }
 
@@ -67,10 +69,16 @@ extension Session {
     /// Counts the items whose keys begin with `prefix`. This may take several requests: a node counts for a few seconds
     /// at most, and then returns a partial count and the position at which to continue.
     func count(_ table: String, prefix: String) throws -> Int {
-        var range = ScanRange(prefix: prefix)
+        try count(ScanRange(prefix: prefix)) { .count(table, $0) }
+    }
+
+    func show(count: Int) throws { try show(JSONWriter.line { $0.member("count", count) }) { "\(count)\n".utf8 } }
+
+    func count(_ range: ScanRange, _ call: (ScanRange) -> Call) throws -> Int {
+        var range = range
         var count = 0
         while true {
-            let part = try TableCountAnswer(decodingJSON: answer(to: .count(table, range)).body)
+            let part = try TableCountAnswer(decodingJSON: answer(to: call(range)).body)
             count += part.count
             guard let next = part.next else { return count }
             try range.advance(to: next)

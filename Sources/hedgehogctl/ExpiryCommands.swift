@@ -1,0 +1,107 @@
+internal import ArgumentParser
+internal import Base
+internal import Model
+
+/// The value of `--ttl`: seconds, a number with a unit, or `none`.
+struct TTLOption: ExpressibleByArgument {
+    private static let units: [Character: UInt64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
+
+    let seconds: UInt32?
+
+    init?(argument: String) {
+        let unit = argument.last.flatMap { Self.units[$0] }
+        seconds = UInt32(argument.dropLast(unit == nil ? 0 : 1)).flatMap { UInt32(exactly: UInt64($0) * (unit ?? 1)) }
+        guard argument == "none" || seconds.map(Lifetime.allowedSeconds.contains) == true else { return nil }
+    }
+}
+
+struct LifetimeOptions: ParsableArguments {
+    @Option(help: "Let items expire after this time, such as 90, 30m, 12h or 7d; none for never.") var ttl: TTLOption?
+}
+
+struct TableDefaults: ParsableArguments {
+    @Option(help: "The default time after which items expire, such as 90, 30m, 12h or 7d; none for never.")
+    var ttl: TTLOption?
+    @Option(help: "The default consistency of requests: strong or eventual.") var consistency: ConsistencyOption?
+
+    func write(to json: inout JSONWriter) {
+        if let ttl { json.member("ttl", Int(ttl.seconds ?? 0)) }
+        if let consistency { json.member("consistency", consistency.rawValue) }
+    }
+}
+
+extension Call {
+    func expiring(after ttl: TTLOption?) -> Call {
+        var call = self
+        call.addParameter("ttl", ttl.map { $0.seconds.map(String.init) ?? "none" })
+        return call
+    }
+}
+
+struct UpdateTableCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "update-table", abstract: "Change the default TTL or consistency of a table.",
+        discussion: "A new TTL applies to later writes. Stored items keep their expiry.")
+
+    @OptionGroup var place: TablePlace
+    @OptionGroup var defaults: TableDefaults
+    @OptionGroup var server: ServerOptions
+
+    func validate() throws {
+        if defaults.ttl == nil, defaults.consistency == nil { throw ValidationError("give --ttl or --consistency") }
+    }
+
+    func call() -> Call { Call(.patch, Call.tables + [place.table], body: JSONWriter.line(defaults.write)) }
+}
+
+struct DescribeTableCommand: ShowingCommand {
+    struct Answer: ServerAnswer {
+        let name: String
+        let itemCount: Int
+        let ttl: Int?
+        let consistency: String?
+        let indexes: [IndexAnswer]?
+
+        var text: String {
+            let lines = [
+                "table        \(name)", "items        \(itemCount)", "ttl          \(ttl.map { "\($0)s" } ?? "none")",
+                "consistency  \(consistency ?? "eventual")",
+            ]
+            let indexes = (indexes ?? []).map { "index        \($0.name): \($0.fields.joined(separator: " "))" }
+            return (lines + indexes).map { printable($0) + "\n" }.joined()
+        }
+    }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "describe-table", abstract: "Show the options and indexes of a table.")
+
+    @OptionGroup var place: TablePlace
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { Call(.get, Call.tables + [place.table]) }
+}
+
+struct TouchCommand: ShowingCommand {
+    struct Answer: ServerAnswer {
+        let key: String
+        let expiresAt: String?
+
+        var text: String {
+            "\(printableKey(key)) \(expiresAt.map { "expires at " + printable($0) } ?? "never expires")\n"
+        }
+    }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "touch", abstract: "Change when one item expires; without --ttl, by the default of its table.")
+
+    @OptionGroup var place: ItemPlace
+    @OptionGroup var lifetime: LifetimeOptions
+    @OptionGroup var condition: ConditionOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call {
+        Call(.post, Call.tables + [place.table, "items", place.key, "touch"]).expiring(after: lifetime.ttl)
+            .ifMatch(condition.ifMatch)
+    }
+}

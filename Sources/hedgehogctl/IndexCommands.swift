@@ -1,0 +1,79 @@
+internal import ArgumentParser
+internal import Base
+
+struct NamedIndex: ParsableArguments {
+    @OptionGroup var place: TablePlace
+    @Argument(help: "The name of the index.") var index: String
+
+    var path: [String] { Call.tables + [place.table, "indexes", index] }
+
+    func validate() throws { try checkNotEmpty(index, "index's name") }
+}
+
+struct IndexAnswer: ServerAnswer {
+    let name: String
+    let fields: [String]
+    let state: String?
+    let percent: Int?
+
+    var progress: String { state == "building" ? "building (\(percent ?? 0) %)" : state ?? "" }
+    var text: String { printable("index \(name) is \(progress)") + "\n" }
+}
+
+struct CreateIndexCommand: CallingCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "create-index", abstract: "Create or redefine an index, and wait until it is built.")
+
+    @OptionGroup var index: NamedIndex
+    @Argument(help: "One to four JSON pointers, such as /city /age.") var fields: [String]
+    @Flag(help: "Return at once; list-indexes shows the progress.") var noWait: Bool = false
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { Call(.put, index.path, body: JSONWriter.line { $0.array("fields", fields) { $0.text($1) } }) }
+
+    func run() throws {
+        try server.run { session in
+            var body = try session.answer(to: call()).body
+            var shown: Int?
+            while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state == "building" {
+                if answer.percent != shown { Output.complain(answer.progress) }
+                shown = answer.percent
+                Terminal.wait(seconds: 1)
+                body = try session.patientAnswer(to: Call(.get, index.path)).body
+            }
+            try session.show(body) { try IndexAnswer(decodingJSON: body).text.utf8 }
+        }
+    }
+}
+
+struct ListIndexesCommand: ShowingCommand {
+    struct Answer: ServerAnswer {
+        static let list: String? = "indexes"
+        let indexes: [IndexAnswer]
+
+        var text: String {
+            var grid = Grid([.init(title: "INDEX"), .init(title: "FIELDS"), .init(title: "STATE")])
+            for index in indexes { grid.add([index.name, index.fields.joined(separator: " "), index.progress]) }
+            return grid.text
+        }
+    }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "list-indexes", abstract: "List the indexes of a table and how far they are built.")
+
+    @OptionGroup var place: TablePlace
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { Call(.get, Call.tables + [place.table, "indexes"]) }
+}
+
+struct DeleteIndexCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "delete-index", abstract: "Delete an index; the items stay.")
+
+    @OptionGroup var index: NamedIndex
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { Call(.delete, index.path) }
+}
