@@ -9,7 +9,7 @@ package enum BodyMembers {
     /// The members that ask for a guarantee, in lower case and without separators.
     private static let guarantees: Set<String> = ["dryrun", "atomic", "ttl", "consistency"]
     /// The values with which such a member asks for nothing.
-    private static let defaults: [String] = ["false", "null", "0", #""eventual""#]
+    fileprivate static let defaults: [String] = ["false", "null", "0", #""eventual""#]
     private static let maximumWarnings: Int = 16
     private static let quotedCharacters: Int = 64
 
@@ -43,8 +43,13 @@ package enum BodyMembers {
     }
 
     private static func asksForGuarantee(_ name: String, _ value: ArraySlice<UInt8>) -> Bool {
-        guarantees.contains(name.lowercased().filter(\.isLetter)) && !defaults.contains { value.elementsEqual($0.utf8) }
+        guarantees.contains(name.lowercased().filter(\.isLetter)) && !value.asksForNothing
     }
+}
+
+extension ArraySlice<UInt8> {
+    /// Whether this value of a member such as `ttl` means that the client wants none.
+    package var asksForNothing: Bool { BodyMembers.defaults.contains { elementsEqual($0.utf8) } }
 }
 
 extension JSONWriter {

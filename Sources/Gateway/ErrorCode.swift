@@ -26,9 +26,11 @@ package enum ErrorCode: String, CaseIterable {
     // Error codes for valid requests that do not fit what is stored, such as a read from a table that does not exist.
     case tableNotFound = "table_not_found"
     case itemNotFound = "item_not_found"
+    case indexNotFound = "index_not_found"
     case memberNotFound = "member_not_found"
     case tableExists = "table_exists"
     case tooManyTableNames = "too_many_table_names"
+    case tooManyIndexes = "too_many_indexes"
     case tableNotEmpty = "table_not_empty"
     case wrongState = "wrong_state"
     case preconditionFailed = "precondition_failed"
@@ -44,6 +46,7 @@ package enum ErrorCode: String, CaseIterable {
     case timeUnknown = "time_unknown"
     case contended
     case notReady = "not_ready"
+    case indexBuilding = "index_building"
     case memberUnavailable = "member_unavailable"
     case shuttingDown = "shutting_down"
 
@@ -52,7 +55,7 @@ package enum ErrorCode: String, CaseIterable {
         case .invalidRequest, .invalidParameter, .invalidTableName, .invalidKey, .invalidBody: .badRequest
         case .unauthenticated: .unauthorized
         case .forbidden: .forbidden
-        case .pathNotFound, .tableNotFound, .itemNotFound, .memberNotFound: .notFound
+        case .pathNotFound, .tableNotFound, .itemNotFound, .indexNotFound, .memberNotFound: .notFound
         case .methodNotAllowed: .methodNotAllowed
         case .requestTimeout: .requestTimeout
         case .lengthRequired: .lengthRequired
@@ -63,11 +66,12 @@ package enum ErrorCode: String, CaseIterable {
         case .headTooLarge: .headTooLarge
         case .notImplemented: .notImplemented
         case .versionNotSupported: .versionNotSupported
-        case .tableExists, .tooManyTableNames, .tableNotEmpty, .wrongState, .incompatibleItem: .conflict
+        case .tableExists, .tooManyTableNames, .tooManyIndexes, .tableNotEmpty, .wrongState, .incompatibleItem:
+            .conflict
         case .preconditionFailed: .preconditionFailed
         case .idempotencyKeyReused: .unprocessableContent
         case .overloaded, .quorumNotReached, .operationTimeout, .diskFull, .storageUnavailable, .timeUnknown,
-            .contended, .notReady, .memberUnavailable, .shuttingDown:
+            .contended, .notReady, .indexBuilding, .memberUnavailable, .shuttingDown:
             .serviceUnavailable
         }
     }
@@ -98,6 +102,7 @@ extension ErrorCode {
             case .clock: .timeUnknown
             case .contended: .contended
             case .notReady: .notReady
+            case .indexBuilding: .indexBuilding
             }
     }
 }

@@ -228,7 +228,7 @@ extension Failure {
 
     package static func badFilter(_ given: [UInt8], _ reason: String) -> Failure {
         .badParameter(
-            "filter", given: given,
+            "filter", given: given.count > 256 ? given.prefix(256) + Array("...".utf8) : given,
             allowed: "1 to \(ItemFilter.maximumTerms) terms such as /city eq \"Rome\" and /age ge 18 (\(reason))")
     }
 }
@@ -273,6 +273,15 @@ extension Failure {
         case .tooManyScans: .tooMany("scans", waiting: ScanQueue.waitingScans)
         case .tooManyTableLists: .tooMany("lists of all tables", waiting: TableCounter.waitingRequests)
         case .tableNotCreated(let name, let error): .tableNotCreated(name, error)
+        case .noIndex(let name, let table):
+            Failure(
+                .indexNotFound,
+                "index \"\(name)\" not found; create it with PUT /api/v1/tables/\(table)/indexes/\(name)")
+        case .tooManyOptions(let name):
+            Failure(
+                .tooManyIndexes,
+                "table \"\(name)\" may have \(TableOptions.maximumIndexes) indexes, and \(TableOptions.maximumBytes) "
+                    + "bytes of definitions and names of deleted indexes; delete one, or use a former name")
         case .tableNotEmpty(let name):
             Failure(.tableNotEmpty, "table \"\(name)\" is not empty; \(Self.howToConfirm(name))")
         case .tableMayHaveItems(let name): .tableMayHaveItems(name)
@@ -423,6 +432,7 @@ extension Unavailable {
         case .clock(let problem): "\(problem); try again, or ask another node"
         case .contended: "other conditional writes of the item came first; try again"
         case .notReady(let problem): problem
+        case .indexBuilding: "the index is being built; GET of the index shows the progress"
         }
     }
 }
@@ -442,7 +452,8 @@ extension ShedReason {
         switch reason {
         case .overloaded: self = .queueFull
         case .shuttingDown: self = .draining
-        case .diskFull, .storage, .timedOut, .tooFewReplicas, .partitionUnavailable, .clock, .contended, .notReady:
+        case .diskFull, .storage, .timedOut, .tooFewReplicas, .partitionUnavailable, .clock, .contended, .notReady,
+            .indexBuilding:
             return nil
         }
     }

@@ -1,6 +1,6 @@
 /// A table that exists, with the metric series that count the requests for it.
 package final class LiveTable {
-    package let state: TableState
+    package fileprivate(set) var state: TableState
     package let id: TableID
     package let series: TableSeries
 
@@ -27,7 +27,7 @@ package final class LiveTables {
     package init(states: [TableState], metrics: HTTPMetrics) {
         catalog = Catalog(states)
         self.metrics = metrics
-        for state in catalog.liveTables { add(state) }
+        for state in catalog.liveTables where !state.name.isReserved { add(state) }
     }
 
     package subscript(name: [UInt8]) -> LiveTable? {
@@ -47,7 +47,10 @@ package final class LiveTables {
     /// Updates the list of existing tables with `state`, which describes the creation or deletion of one table and must
     /// be on this node's disk already. Does nothing if a later creation or deletion of that table is known.
     package func merge(_ state: TableState, nowNanoseconds: UInt64) {
-        guard catalog.merge(state) else { return }
+        guard !state.name.isReserved, catalog.merge(state) else { return }
+        if let table = tables[Array(state.name.description.utf8)], let merged = catalog.live(table.id) {
+            return table.state = merged
+        }
         last = nil
         if let old = tables.removeValue(forKey: Array(state.name.description.utf8)) {
             all.remove(at: position(of: state.name))

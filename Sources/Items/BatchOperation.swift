@@ -6,14 +6,15 @@ package struct BatchOperation: Sendable {
         case write([UInt8]?)
     }
 
-    /// Only a read has a value.
-    package typealias Outcome = Result<(version: Version, value: [UInt8]?), ItemError>
+    /// Only a read has an item.
+    package typealias Outcome = Result<(version: Version, item: StoredItem?), ItemError>
     /// Takes the index and the outcome of an operation, and returns how many bytes of the answer they need.
     package typealias Record = (Int, Outcome) -> Int
 
     package let kind: Kind
     package let key: ItemKey
     package let conditions: VersionConditions
+    package var lifetime: Lifetime = .standard
 
     package init(_ kind: Kind, _ key: ItemKey, if conditions: VersionConditions = VersionConditions()) {
         (self.kind, self.key, self.conditions) = (kind, key, conditions)

@@ -83,18 +83,21 @@ final class BatchRun {
         running += 1
         let operation = operations[index]
         if let failure = failureBeforeStart(of: operation) { return end(index, .failure(failure)) }
-        let (key, trace) = (operation.key, caller.beginStep())
+        let (key, lifetime, trace) = (operation.key, operation.lifetime, caller.beginStep())
         switch operation.kind {
         case .get:
             runningReads += 1
             service.get(key, in: table, consistency, trace: trace) { [self] in endRead(index, $0) }
         case .write(let value) where !operation.conditions.isEmpty:
-            service.edit(value.map { .put($0) } ?? .delete, if: operation.conditions, key, in: table, trace: trace) {
+            let action: ItemEdit.Action = value.map { .put($0) } ?? .delete
+            service.edit(action, if: operation.conditions, key, in: table, lifetime: lifetime, trace: trace) {
                 self.endWrite(index, $0.map(\.version))
             }
         case .write(.some) where !trace.isRecorded: puts.append(index)
         case .write(let value):
-            service.write(value, key, in: table, consistency, trace: trace) { [self] in endWrite(index, $0) }
+            service.write(value, key, in: table, consistency, lifetime: lifetime, trace: trace) {
+                self.endWrite(index, $0)
+            }
         }
     }
 
@@ -106,7 +109,7 @@ final class BatchRun {
         swap(&indexes, &puts)
         let items = indexes.map { index in
             guard case .write(let value?) = operations[index].kind else { preconditionFailure("a read is not a put") }
-            return (key: operations[index].key, value: value)
+            return Coordinator.NewItem(operations[index].key, value, lifetime: operations[index].lifetime)
         }
         service.put(items, in: table, consistency, trace: caller.trace.unrecorded) { self.endWrite(indexes[$0], $1) }
     }
@@ -131,7 +134,7 @@ final class BatchRun {
             if let excess { return end(index, .failure(excess)) }
             largestItemBytes = max(largestItemBytes ?? 0, item.value.count)
         }
-        end(index, result.map { ($0.version, $0.value) })
+        end(index, result.map { ($0.version, $0) })
     }
 
     private func endWrite(_ index: Int, _ result: Result<Version, ItemError>) { end(index, result.map { ($0, nil) }) }

@@ -5,6 +5,7 @@ package struct EditedItem: Equatable {
     /// The new value of the number in the item that the request has incremented; nil if the request is not an
     /// increment.
     package var sum: Int64?
+    package var expiry: Expiry = .never
 }
 
 /// A change of one item that depends on its stored state: a write with conditions, a merge patch or an increment.
@@ -16,6 +17,8 @@ package struct ItemEdit: Sendable {
         /// otherwise the edit fails.
         case patch(MergePatch, createsItem: Bool)
         case increment(JSONIncrement)
+        /// Changes only the expiry.
+        case touch
     }
 
     package enum Refusal: Error, Equatable {
@@ -47,7 +50,7 @@ package struct ItemEdit: Sendable {
     private var createsItem: Bool {
         switch action {
         case .put: true
-        case .delete: false
+        case .delete, .touch: false
         case .patch(_, let createsItem): createsItem
         case .increment(let increment): increment.initial != nil
         }
@@ -57,6 +60,7 @@ package struct ItemEdit: Sendable {
         switch action {
         case .put(let value): return EditedItem(value: value)
         case .delete: return EditedItem(value: nil)
+        case .touch: return EditedItem(value: item?.value)
         case .patch(let patch, _): return EditedItem(value: try patch.applied(to: item?.value))
         case .increment(let increment):
             let (value, sum) = try increment.applied(to: item?.value ?? Array("{}".utf8))
@@ -67,25 +71,40 @@ package struct ItemEdit: Sendable {
     /// Returns the result for a retry of a write that has taken effect already. `item` is the item as the original
     /// write left it. A retried increment adds nothing; it reports the number that is in `item`.
     func earlierResult(in item: StoredItem) -> EditedItem {
-        guard case .increment(let increment) = action else { return EditedItem(value: item.value) }
+        guard case .increment(let increment) = action else { return EditedItem(value: item.value, expiry: item.expiry) }
         let reading = JSONIncrement(pointer: increment.pointer, step: 0, initial: nil)
-        return EditedItem(value: item.value, sum: try? reading.applied(to: item.value).sum)
+        return EditedItem(value: item.value, sum: try? reading.applied(to: item.value).sum, expiry: item.expiry)
     }
 }
 
 extension ItemEdit.Action {
     var isDelete: Bool { if case .delete = self { true } else { false } }
 
+    /// The lifetime of the item if the request names none.
+    var lifetime: Lifetime {
+        switch self {
+        case .put, .touch: .standard
+        case .delete, .patch, .increment: .kept
+        }
+    }
+
     /// Returns a hash of the kind of write and of the request's `body`. The hash distinguishes a retry from a different
     /// request that reuses the same idempotency key.
-    func fingerprint(of body: [UInt8]) -> UInt32 {
+    func fingerprint(of body: [UInt8], _ lifetime: Lifetime?) -> UInt32 {
         let kind: UInt32 =
             switch self {
             case .put: 1
             case .delete: 2
             case .patch: 3
             case .increment: 4
+            case .touch: 5
             }
-        return UInt32(truncatingIfNeeded: xxh3(body)) &+ kind
+        let time: UInt64 =
+            switch lifetime {
+            case .seconds(let seconds)?: UInt64(seconds)
+            case .until(let expiry)?: expiry.milliseconds
+            default: 0
+            }
+        return max(UInt32(truncatingIfNeeded: xxh3(body) &+ time &* 7) &+ kind, 1)
     }
 }

@@ -13,6 +13,8 @@ package indirect enum ItemError: Error, Sendable {
     case resultsTooLarge(maximumBytes: Int)
     case tooManyScans, tooManyTableLists
     case tableNotCreated(TableName, Catalog.CreateError)
+    case noIndex(String, TableName)
+    case tooManyOptions(TableName)
     case tableNotEmpty(TableName)
     case tableMayHaveItems(TableName)
 }

@@ -7,6 +7,8 @@ package protocol ItemHost: AnyObject {
     var localCount: ((TableID) -> Int)? { get }
     var monotonicNanoseconds: UInt64 { get }
 
+    /// Returns one sentence for each member that keeps the cluster below the level.
+    func obstacles(to level: FeatureLevel) -> [String]
     func randomNumber() -> UInt64
     func makeAlarm() -> any Alarm
     /// Runs `work` in the next iteration of the loop.

@@ -7,16 +7,21 @@ extension ItemService {
     /// Carries out a conditional write. `body` tells a retry from another request with the same idempotency key.
     package func edit(
         _ action: ItemEdit.Action, if conditions: VersionConditions, _ key: ItemKey, in table: TableState,
-        repetition: Repetition? = nil, body: [UInt8] = [], trace: RequestTrace, completion: @escaping Completion<Edited>
+        lifetime: Lifetime? = nil, repetition: Repetition? = nil, body: [UInt8] = [], trace: RequestTrace,
+        completion: @escaping Completion<Edited>
     ) {
+        if let error = lifetime.flatMap(self.refusal) { return host.enqueue { completion(.failure(error)) } }
         let began = host.monotonicNanoseconds
         let edit = ItemEdit(action: action, conditions: conditions, maximumItemBytes: maximumItemBytes)
         let identity = OperationIdentity(
-            hash: repetition.map { xxh3($0.key.span) } ?? host.randomNumber(), fingerprint: action.fingerprint(of: body)
-        )
+            hash: repetition.map { xxh3($0.key.span) } ?? host.randomNumber(),
+            fingerprint: repetition == nil ? 0 : action.fingerprint(of: body, lifetime))
         // The coordinator decides again if another write comes first. The client gets the reason of the last refusal.
         var refusal: ItemEdit.Refusal?
-        let change = ItemChange(identity: identity, millisecondsUnread: repetition?.millisecondsUnread) { item in
+        let change = ItemChange(
+            identity: identity, millisecondsUnread: repetition?.millisecondsUnread,
+            lifetime: lifetime ?? action.lifetime
+        ) { item in
             do throws(ItemEdit.Refusal) {
                 return try edit.result(on: item).value.map { .put($0) } ?? .delete
             } catch {

@@ -1,6 +1,9 @@
 extension ItemService {
-    package func createTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<Void>) {
-        host.coordinator.createTable(name, trace: trace) { [self] in completion(result($0, name)) }
+    package func createTable(
+        _ name: TableName, options: [TableOption] = [], trace: RequestTrace, completion: @escaping Completion<Void>
+    ) {
+        if !options.isEmpty, let error = optionsRefusal { return host.enqueue { completion(.failure(error)) } }
+        host.coordinator.createTable(name, options: options, trace: trace) { [self] in completion(result($0, name)) }
     }
 
     package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<Void>) {
@@ -45,10 +48,11 @@ extension ItemService {
         countReplicas(for: caller) { completion($0.map { counts in { counts[$0]?.total } }) }
     }
 
-    private func result(_ answer: Coordinator.TableAnswer, _ name: TableName) -> Result<Void, ItemError> {
+    func result(_ answer: Coordinator.TableAnswer, _ name: TableName) -> Result<Void, ItemError> {
         switch answer {
         case .done: .success(())
         case .noTable: .failure(.noTable(name))
+        case .tooManyOptions: .failure(.tooManyOptions(name))
         case .refused(let error): .failure(.tableNotCreated(name, error))
         case .unavailable(let unavailable): .failure(error(unavailable, .write))
         }

@@ -41,23 +41,32 @@ package final class ItemService {
 
     /// Saves an item, or deletes it if `value` is nil.
     package func write(
-        _ value: [UInt8]?, _ key: ItemKey, in table: TableState, _ level: Consistency, trace: RequestTrace,
-        completion: @escaping Completion<Version>
+        _ value: [UInt8]?, _ key: ItemKey, in table: TableState, _ level: Consistency, lifetime: Lifetime = .standard,
+        trace: RequestTrace, completion: @escaping Completion<Version>
     ) {
+        if let error = refusal(of: lifetime) { return host.enqueue { completion(.failure(error)) } }
         let (began, isDelete) = (host.monotonicNanoseconds, value == nil)
         let end = { [self] (answer: Coordinator.WriteAnswer) in
             completion(counted(result(answer, table), isDelete ? .delete : .put, level, began))
         }
         guard let value else { return host.coordinator.delete(key, in: table, level, trace: trace, completion: end) }
-        host.coordinator.put(value, key, in: table, level, trace: trace, completion: end)
+        host.coordinator.put(value, key, in: table, level, lifetime: lifetime, trace: trace, completion: end)
     }
 
     /// Saves several items, not atomically, and calls `completion` with the index of each. This is far cheaper than
     /// separate writes if they are eventual and this node is their replica. Requires: all keys differ.
     package func put(
-        _ items: [(key: ItemKey, value: [UInt8])], in table: TableState, _ level: Consistency, trace: RequestTrace,
+        _ items: [Coordinator.NewItem], in table: TableState, _ level: Consistency, trace: RequestTrace,
         completion: @escaping (Int, Result<Version, ItemError>) -> Void
     ) {
+        guard optionsRefusal == nil || items.allSatisfy({ $0.lifetime == .standard }) else {
+            for (index, item) in items.enumerated() {
+                write(item.value, item.key, in: table, level, lifetime: item.lifetime, trace: trace) {
+                    completion(index, $0)
+                }
+            }
+            return
+        }
         let began = host.monotonicNanoseconds
         host.coordinator.put(items, in: table, level, trace: trace) { [self] in
             completion($0, counted(result($1, table), .put, level, began))

@@ -13,6 +13,7 @@ package final class Pager {
 
     private let service: ItemService
     private let caller: any Caller
+    private let level: Consistency
     private let timed: Timed
     private let transform: Transform?
     private let alarm: any Alarm
@@ -30,8 +31,10 @@ package final class Pager {
     private var now: UInt64 { service.host.monotonicNanoseconds / 1_000_000 }
 
     fileprivate init(
-        _ service: ItemService, _ range: PageRequest, _ caller: any Caller, _ timed: Timed, _ transform: Transform?
+        _ service: ItemService, _ range: PageRequest, _ level: Consistency, _ caller: any Caller, _ timed: Timed,
+        _ transform: Transform?
     ) {
+        self.level = level
         (self.service, self.caller, self.timed, self.transform) = (service, caller, timed, transform)
         (scan, alarm) = (ClientScan(range), service.host.makeAlarm())
         deadline = service.host.monotonicNanoseconds / 1_000_000 + service.timeoutMilliseconds
@@ -69,7 +72,7 @@ package final class Pager {
         if timed == .eachPage, service.isDraining {
             service.host.enqueue { [self] in take(.unavailable(Unavailable(notBegun: .shuttingDown))) }
         } else {
-            service.host.coordinator.page(scan.round, trace: caller.beginStep(), completion: prepare)
+            service.host.coordinator.page(scan.round, level, trace: caller.beginStep(), completion: prepare)
         }
         return true
     }
@@ -108,8 +111,9 @@ package final class Pager {
 extension ItemService {
     /// Returns nil if too many scans wait for their turn.
     package func pager(
-        _ range: PageRequest, for caller: any Caller, timing: Pager.Timed, transform: Pager.Transform? = nil
+        _ range: PageRequest, _ level: Consistency, for caller: any Caller, timing: Pager.Timed,
+        transform: Pager.Transform? = nil
     ) -> Pager? {
-        scans.isFull ? nil : Pager(self, range, caller, timing, transform)
+        scans.isFull ? nil : Pager(self, range, level, caller, timing, transform)
     }
 }

@@ -2,11 +2,15 @@
 package typealias RangeProgress = (count: Int, next: [UInt8]?)
 
 extension ItemService {
-    /// Counts the items in a range by reading their keys, until the timeout has passed or a page cannot be read.
-    package func count(_ range: PageRequest, for caller: any Caller, completion: @escaping Completion<RangeProgress>) {
+    /// Counts the items in a range by reading them, until the timeout has passed or a page cannot be read.
+    package func count(
+        _ range: PageRequest, _ level: Consistency, filter: ItemFilter?, for caller: any Caller,
+        completion: @escaping Completion<RangeProgress>
+    ) {
         var range = range
-        (range.keysOnly, range.limit) = (true, .max / 2)
-        guard let pager = pager(range, for: caller, timing: .everything) else {
+        (range.keysOnly, range.limit) = (filter == nil, .max / 2)
+        let transform = filter.map { filter -> Pager.Transform in { filter.admits($0.item.value) ? $0 : nil } }
+        guard let pager = pager(range, level, for: caller, timing: .everything, transform: transform) else {
             return completion(.failure(.tooManyScans))
         }
         count(pager, after: 0, completion)

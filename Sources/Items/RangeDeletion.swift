@@ -80,7 +80,7 @@ extension ItemService {
     ) {
         var range = range
         range.keysOnly = true
-        guard let pager = pager(range, for: caller, timing: .everything) else {
+        guard let pager = pager(range, level, for: caller, timing: .everything) else {
             return completion((0, nil), .tooManyScans)
         }
         RangeDeletion(pager, completion: completion) { [self] in

@@ -41,7 +41,7 @@ extension BatchOperation {
                 members.updateValue(value, forKey: name) == nil
             else {
                 throw .invalidOperation(
-                    #"an operation has the members "op", "key", "item", "if_match" and "#
+                    #"an operation has the members "op", "key", "item", "ttl", "expires_at", "if_match" and "#
                         + #""if_none_match", each at most once"#)
             }
         }
@@ -64,6 +64,10 @@ extension BatchOperation {
         let conditions = VersionConditions(
             required: try Self.condition("if_match", members), excluded: try Self.condition("if_none_match", members))
         self.init(kind, key, if: conditions)
+        if let lifetime = try Lifetime(ttl: members["ttl"], expiresAt: members["expires_at"]) {
+            guard members["item"] != nil else { throw .invalidOperation(#"only a "put" has "ttl" or "expires_at""#) }
+            self.lifetime = lifetime
+        }
         if kind == .get, !conditions.isEmpty {
             throw .invalidOperation(#"only a "put" or a "delete" has "if_match" or "if_none_match""#)
         }
@@ -72,17 +76,19 @@ extension BatchOperation {
     package func write(_ outcome: Outcome, to json: inout JSONWriter) {
         json.member("key") { $0.text(key.bytes.span) }
         switch outcome.mapError(Failure.init) {
-        case .success((let version, let value)):
+        case .success((let version, let item)):
             json.member("status", Int(Status.ok.code))
             json.member("version") { $0.plain(version.appendHex) }
-            if let value { json.member("item") { $0.raw { $0.append(contentsOf: value) } } }
+            guard let item else { return }
+            json.member("item") { $0.raw { $0.append(contentsOf: item.value) } }
+            json.expiry(item.expiry)
         case .failure(let failure):
             json.member("status", Int(failure.status.code))
             failure.writeMembers(to: &json)
         }
     }
 
-    private static let memberNames = ["op", "key", "item", "if_match", "if_none_match"]
+    private static let memberNames = ["op", "key", "item", "ttl", "expires_at", "if_match", "if_none_match"]
 
     /// Parses the JSON field `name` (`if_match` or `if_none_match`) of one operation in a batch request. Its value is
     /// `*`, an item's version in hexadecimal, or a list of ETags. Returns nil if the field is absent.

@@ -4,7 +4,9 @@ struct BatchRequest: Sendable {
     private static let enclosingLevels: Int = 3
 
     let operations: [BatchOperation]
-    private(set) var isStrong: Bool = false
+    private(set) var consistency: Consistency?
+    /// The lifetime for the puts that name none.
+    private(set) var lifetime: Lifetime?
     private(set) var warnings: [String] = []
 
     init(_ operations: [BatchOperation]) { self.operations = operations }
@@ -14,11 +16,12 @@ struct BatchRequest: Sendable {
         let members = JSONMembers(try checkedObject(body, enclosingLevels: Self.enclosingLevels)[...]).all
         let value = { (name: String) in members.last { isJSONString($0.quotedName, of: name.utf8) }?.value }
         operations = try BatchOperation.list(in: value("operations"), maximumItemBytes: maximumItemBytes)
-        warnings = try BodyMembers.atLeast(["operations", "consistency"]).check(members)
+        warnings = try BodyMembers.atLeast(["operations", "consistency", "ttl"]).check(members)
+        lifetime = try Lifetime(ttl: value("ttl").flatMap { $0.asksForNothing ? nil : $0 })
         guard let given = value("consistency"), !given.elementsEqual("null".utf8) else { return }
         guard let consistency = jsonString(given).flatMap(Consistency.init) else {
             throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)
         }
-        isStrong = consistency == .strong
+        self.consistency = consistency
     }
 }

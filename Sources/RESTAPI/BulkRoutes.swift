@@ -17,12 +17,20 @@ package struct BulkRoutes {
         let table = try tables.table(table, exchange)
         var query = try ScanQuery(exchange.context.query, cursor: form == .lines ? "from" : "after")
         if form == .lines { (query.limit, query.versions) = (.max / 2, true) }
+        query.consistency = try consistency(ofScan: exchange, table)
         try ScanResponse(exchange, query, as: form, table: table, items, workers).start()
+    }
+
+    /// Scans of release 0.1.0 ignored the header field, so they still ignore one that is not valid.
+    private func consistency(ofScan exchange: Exchange, _ table: TableState) throws(Failure) -> Consistency {
+        if try exchange.context.query.single("consistency") != nil { return try exchange.consistency(in: table) }
+        return (try? exchange.consistency()) ?? table.consistency
     }
 
     package func countRange(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
         let table = try tables.table(table, exchange)
-        items.count(try ScanQuery(exchange.context.query).request(for: table), for: exchange) {
+        let (query, level) = (try ScanQuery(exchange.context.query), try consistency(ofScan: exchange, table))
+        items.count(query.request(for: table), level, filter: query.filter, for: exchange) {
             guard let (count, next) = exchange.unwrap($0) else { return }
             exchange.answer {
                 $0.member("count", count)
@@ -35,12 +43,12 @@ package struct BulkRoutes {
     /// The prefix is required, so that a request which has lost its query does not empty the table.
     package func deleteRange(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
         try BodyMembers.atLeast([]).check(unread: exchange.body)
-        let consistency = try exchange.consistency() ?? .eventual
+        let consistency = try exchange.consistency()
         try exchange.rejectConditions()
         let table = try tables.table(table, exchange)
         let range = try ScanQuery(exchange.context.query).request(for: table)
         guard !range.prefix.isEmpty else { throw .prefixRequired }
-        items.delete(range, consistency, for: exchange) { progress, error in
+        items.delete(range, consistency ?? table.consistency, for: exchange) { progress, error in
             if var failure = error.map(Failure.init), exchange.isOpen {
                 failure.deletedItems = progress.count
                 return exchange.fail(failure)
@@ -53,7 +61,7 @@ package struct BulkRoutes {
     }
 
     package func importItems(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
-        let consistency = try exchange.consistency() ?? .eventual
+        let consistency = try exchange.consistency()
         try exchange.rejectConditions()
         let failures = try exchange.context.query.number(
             "max_errors", default: Self.importFailures.standard, maximum: Self.importFailures.maximum)
@@ -61,7 +69,10 @@ package struct BulkRoutes {
         let name = Array(table.name.description.utf8)
         if name.isDotSegment { throw .dotSegment(tableName: name) }
         let isGzip = try exchange.isCompressed()
-        ImportRun(items, workers, exchange, table, consistency, maximumFailures: failures, isCompressed: isGzip).start()
+        ImportRun(
+            items, workers, exchange, table, consistency ?? table.consistency, try exchange.lifetime() ?? .standard,
+            maximumFailures: failures, isCompressed: isGzip
+        ).start()
     }
 
     package func batch(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
@@ -81,12 +92,20 @@ package struct BulkRoutes {
     private func run(
         _ request: BatchRequest, _ named: Consistency?, _ table: TableState, _ exchange: Exchange
     ) throws(Failure) {
-        let (consistency, operations) = (request.isStrong ? .strong : named, request.operations)
+        let consistency = request.consistency == .strong ? .strong : named
+        var operations = request.operations
+        let queried = try exchange.lifetime()
+        if let lifetime = request.lifetime ?? queried {
+            for index in operations.indices where operations[index].lifetime == .standard {
+                operations[index].lifetime = lifetime
+            }
+        }
         if consistency == .eventual, let index = operations.firstIndex(where: { !$0.conditions.isEmpty }) {
             throw .badOperation(index: index, .editIsStrong)
         }
         var results = [[UInt8]](repeating: [], count: operations.count)
-        items.batch(operations, in: table, consistency ?? .eventual, for: exchange) { index, outcome in
+        let level = consistency ?? request.consistency ?? table.consistency
+        items.batch(operations, in: table, level, for: exchange) { index, outcome in
             var json = JSONWriter()
             json.object { operations[index].write(outcome, to: &$0) }
             results[index] = json.bytes

@@ -8,6 +8,7 @@ struct ImportReader: Sendable {
         let line: Int
         let key: ItemKey
         let value: [UInt8]
+        var lifetime: Lifetime?
     }
 
     /// A line of an import from which no item can be saved, with the error that the answer to the import reports.
@@ -119,7 +120,10 @@ struct ImportReader: Sendable {
         let parsed = try ExportLine(line)
         do throws(Failure) {
             switch parsed {
-            case .row(let key, let item): rows.good.append(try row(key, item))
+            case .row(let key, let item, let ttl, let expiresAt):
+                var row = try row(key, item)
+                row.lifetime = try Lifetime(ttl: ttl, expiresAt: expiresAt)
+                rows.good.append(row)
             case .end(let isComplete): if !isComplete { throw .rowOfIncompleteExport }
             case .withoutKey: throw .rowWithoutKey
             case .withoutItem: throw .rowWithoutItem

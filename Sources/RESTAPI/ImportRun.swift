@@ -33,6 +33,8 @@ final class ImportRun {
     private let exchange: Exchange
     private let table: TableState
     private let consistency: Consistency
+    /// The lifetime for the lines that name none.
+    private let lifetime: Lifetime
     private let maximumFailures: Int
     private let progress: Timer
     private let retry: Timer
@@ -65,9 +67,9 @@ final class ImportRun {
 
     init(
         _ items: ItemService, _ workers: WorkQueue, _ exchange: Exchange, _ table: TableState,
-        _ consistency: Consistency, maximumFailures: Int, isCompressed: Bool
+        _ consistency: Consistency, _ lifetime: Lifetime, maximumFailures: Int, isCompressed: Bool
     ) {
-        (self.items, self.workers) = (items, workers)
+        (self.items, self.workers, self.lifetime) = (items, workers, lifetime)
         self.exchange = exchange
         self.table = table
         self.consistency = consistency
@@ -175,7 +177,8 @@ final class ImportRun {
         }
         // The trace of an import has a single span: one for each item would be too many.
         items.put(
-            batch.map { ($0.key, $0.value) }, in: table, consistency, trace: exchange.trace.unrecorded
+            batch.map { Coordinator.NewItem($0.key, $0.value, lifetime: $0.lifetime ?? lifetime) }, in: table,
+            consistency, trace: exchange.trace.unrecorded
         ) { [self] index, answer in
             ended(batch[index], answer)
             proceed()

@@ -30,12 +30,22 @@ extension ItemRoutes {
         edit(request, .increment(try JSONIncrement(requestBody: body)), conditions, body: body)
     }
 
+    /// Gives an item a new expiry. Without `ttl` the table needs a default, so that no expiry is lost by mistake.
+    func touch(_ request: ItemRequest) throws(Failure) {
+        try request.exchange.requireStrong()
+        try BodyMembers.only([]).check(unread: request.exchange.body)
+        guard request.lifetime != nil || request.table.options.ttlSeconds != nil else {
+            throw Failure(.invalidParameter, "ttl: the table has no default, so ?ttl=SECONDS or ?ttl=none is required")
+        }
+        edit(request, .touch, try WriteConditions(request.exchange.head))
+    }
+
     /// Executes a client's conditional write and sends the response. The request body, `body`, is hashed to distinguish
     /// a retry from a different request with the same idempotency key.
     func edit(_ request: ItemRequest, _ action: ItemEdit.Action, _ conditions: WriteConditions, body: [UInt8] = []) {
         let (exchange, versions) = (request.exchange, conditions.versions)
         items.edit(
-            action, if: versions, request.key, in: request.table,
+            action, if: versions, request.key, in: request.table, lifetime: request.lifetime,
             repetition: conditions.idempotencyKey.map { ($0, exchange.millisecondsUnread) }, body: body,
             trace: request.trace
         ) {
@@ -48,11 +58,14 @@ extension ItemRoutes {
                     let existed = versions.required != nil
                     if existed || versions.excluded == .any { $0.member("created", !existed) }
                 case .delete: $0.member("message", "item deleted")
+                case .touch:
+                    $0.member("message", "expiry changed")
+                    $0.expiry(result?.expiry ?? .never)
                 case .patch: $0.member("item") { $0.rawOrNull(result?.value) }
                 case .increment: $0.member("value") { $0.rawOrNull(result?.sum.map { Array("\($0)".utf8) }) }
                 }
             }
-            exchange.answer(.ok, body) { $0.appendETag(version) }
+            exchange.answer(.ok, body) { $0.appendFields(version, result?.expiry ?? .never) }
         }
     }
 }

@@ -13,14 +13,18 @@ package final class ItemRoutes {
         (self.items, self.tables, random) = (items, tables, IdentifierGenerator(seededBy: &system))
     }
 
-    package func handle(_ exchange: Exchange, table: Range<Int>, key: Range<Int>) throws(Failure) {
+    package func handle(
+        _ exchange: Exchange, table: Range<Int>, key: Range<Int>, touches: Bool = false
+    ) throws(Failure) {
         if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
-        let consistency = try exchange.consistency() ?? .eventual
+        let (named, lifetime) = (try exchange.consistency(), try exchange.lifetime())
         let table = try tables.table(table, exchange)
         let key = try exchange.head.method == .get ? readKey(key, exchange) : itemKey(key, exchange)
-        let request = ItemRequest(exchange: exchange, table: table, key: key, consistency: consistency)
+        let request = ItemRequest(
+            exchange: exchange, table: table, key: key, consistency: named ?? table.consistency, lifetime: lifetime)
         switch exchange.head.method {
         case .put: try put(request)
+        case .post where touches: try touch(request)
         case .post: try increment(request)
         case .patch: try patch(request)
         case .delete: try delete(request)
@@ -30,11 +34,14 @@ package final class ItemRoutes {
 
     /// Saves an item under a new key, which this node chooses.
     package func create(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
-        let consistency = try exchange.consistency() ?? .eventual
+        let (named, lifetime) = (try exchange.consistency(), try exchange.lifetime())
         let table = try tables.table(table, exchange)
         try exchange.rejectConditions()
         let key = timeOrderedKey(using: &random)
-        try put(ItemRequest(exchange: exchange, table: table, key: key, consistency: consistency, isNew: true))
+        try put(
+            ItemRequest(
+                exchange: exchange, table: table, key: key, consistency: named ?? table.consistency, lifetime: lifetime,
+                isNew: true))
     }
 
     private func itemKey(_ segment: Range<Int>, _ exchange: Exchange) throws(Failure) -> ItemKey {
@@ -61,6 +68,7 @@ package struct ItemRequest {
     package let table: TableState
     package let key: ItemKey
     let consistency: Consistency
+    let lifetime: Lifetime?
     /// Whether this node has chosen the key of the item, because the client has named none.
     var isNew = false
 
@@ -85,10 +93,10 @@ extension ItemRoutes {
         let exchange = request.exchange
         guard let item = exchange.unwrap(result) else { return }
         if exchange.head.ifNoneMatchLists(item) {
-            return exchange.answer(.notModified, []) { $0.appendETag(item.version) }
+            return exchange.answer(.notModified, []) { $0.appendFields(item.version, item.expiry) }
         }
         withItemBody(request.key, #","item":"#, item.value.span) { body in
-            exchange.answer(.ok, body) { $0.appendETag(item.version) }
+            exchange.answer(.ok, body) { $0.appendFields(item.version, item.expiry) }
         }
     }
 
@@ -148,7 +156,10 @@ extension ItemRoutes {
 
     private func write(_ value: [UInt8]?, _ request: ItemRequest) {
         let message: StaticString = value == nil ? #","message":"item deleted""# : #","message":"item saved""#
-        items.write(value, request.key, in: request.table, request.consistency, trace: request.trace) { [self] in
+        items.write(
+            value, request.key, in: request.table, request.consistency, lifetime: request.lifetime ?? .standard,
+            trace: request.trace
+        ) { [self] in
             guard let version = request.exchange.unwrap($0) else { return }
             withItemBody(request.key, message) { body in
                 request.exchange.answer(request.isNew ? .created : .ok, body) {

@@ -41,6 +41,8 @@ extension Route {
             .root, .health, .live, .ready, .metrics, .serviceDiscovery, .openAPI, .tables, .table(any),
             .tableCount(any), .items(any), .item(table: any, key: any),
             .increment(table: any, key: any), .batch(table: any), .importItems(table: any), .exportItems(table: any),
+            .touch(table: any, key: any), .indexes(table: any), .index(table: any, name: any),
+            .query(table: any, index: any),
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
             .memberChanges, .changePlan, .clusterItems(any),
             .replicaNodes, .replicationBacklog, .replayHints(node: any), .traces, .console, .consoleFile(any),
@@ -57,7 +59,8 @@ extension Route {
         if template?.contains("{") ?? false { failures.append(.notFound) }
         switch self {
         case .replicaNodes: failures.append(.notFound)
-        case .tables where method == .post, .table where method == .delete, .clusterNode, .memberChange:
+        case .tables where method == .post, .table where method != .get, .index where method == .put, .clusterNode,
+            .memberChange:
             failures.append(.conflict)
         case .clusterNodes where method == .post: failures += [.notFound, .conflict, .serviceUnavailable]
         case .memberChanges: failures += [.notFound, .conflict, .preconditionFailed]
@@ -80,7 +83,7 @@ extension Route {
     /// The names of the header fields, such as If-Match, with which a client makes a write to this route conditional.
     fileprivate func conditions(of method: Method) -> [String] {
         switch self {
-        case .item where method != .get, .increment: ["If-Match", "If-None-Match", "Idempotency-Key"]
+        case .item where method != .get, .increment, .touch: ["If-Match", "If-None-Match", "Idempotency-Key"]
         default: []
         }
     }
@@ -94,7 +97,8 @@ extension Route {
 
     fileprivate func answerFields(of method: Method) -> [String] {
         switch self {
-        case .item, .increment: ["ETag"]
+        case .item where method == .delete: ["ETag"]
+        case .item, .increment, .touch: ["ETag", "X-Expires-At"]
         case .items where method == .post: ["ETag", "Location"]
         default: []
         }
@@ -117,6 +121,13 @@ extension Route {
         case .tables where method == .post: ("Create a table", .change, .newTable)
         case .tables: ("List all tables", .tables, nil)
         case .table where method == .delete: ("Delete a table with its items", .change, nil)
+        case .table where method == .patch: ("Change the default TTL or consistency of a table", .change, .options)
+        case .indexes: ("List the indexes of a table", .indexes, nil)
+        case .index where method == .put: ("Create or redefine an index, which is built online", .index, .newIndex)
+        case .index where method == .delete: ("Delete an index", .change, nil)
+        case .index: ("Describe an index and the progress of its build", .index, nil)
+        case .query: ("List items in the order of an index", .items, .query)
+        case .touch: ("Change the expiry of an item", .savedItem, nil)
         case .table: ("Describe a table", .table, nil)
         case .tableCount: ("Count the items of a table or of a range of keys", .count, nil)
         case .items where method == .post: ("Save an item under a new key", .savedItem, .item)
@@ -173,6 +184,8 @@ extension JSONWriter {
         let summary = route.summary(of: method)
         member(named: method.name.lowercased()) {
             $0.object {
+                $0.member("operationId", route.operationID(of: method))
+                $0.array("tags", [route.tag]) { $0.text($1) }
                 $0.member("summary", summary.text)
                 $0.member("parameters") {
                     $0.array {

@@ -12,11 +12,20 @@ struct OpenAPIParameter {
         case "name", "table": Self(description: "The name of a table.", example: "users")
         case "key": Self(description: "The key of an item: 1 to 1024 bytes of UTF-8.", example: "ann")
         case "keys": Self(description: "Up to 1000 keys or 12 KiB, separated by commas.", example: "ann,bob")
+        case "index": Self(description: "The name of an index.", example: "by_city")
+        case "ttl":
+            Self(
+                description: "The seconds after which the item expires, or none for never.",
+                schema: #"{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]}"#)
+        case "expires_at": Self(description: "The time at which the item expires (RFC 3339), in place of ttl.")
+        case "X-Expires-At": Self(description: "When the item expires (RFC 3339), after a read or a conditional write.")
+        case "fields": Self(description: "Returns only these JSON pointers of each item.", example: "/age,/city")
+        case "count_only": Self(description: "Returns only the number of the items.", schema: flag)
         case "node": Self(description: "The id of a member.", example: "node-4")
         case "file": Self(description: "The name of a file of the console.", example: "main.js")
         case "consistency", "X-Consistency":
             Self(
-                description: "Strong operations on one key are linearizable. The default is eventual.",
+                description: "Strong operations on one key are linearizable. The table sets the default.",
                 schema: #"{"enum":["strong","eventual"]}"#)
         case "limit": Self(description: "The most entries that one request returns or deletes.", schema: count)
         case "max_errors": Self(description: "The number of failed lines that ends an import.", schema: count)
@@ -24,7 +33,7 @@ struct OpenAPIParameter {
         case "start": Self(description: "Only this key and those after it.")
         case "end": Self(description: "Only keys before this one.")
         case "after", "from": Self(description: "The cursor `next` of the previous answer.")
-        case "filter": Self(description: "Only items for which these comparisons hold.", example: "/age ge 18")
+        case "filter": Self(description: "Only items for which this condition holds.", example: "/age ge 18")
         case "keys_only": Self(description: "Leaves the items out.", schema: flag)
         case "reverse": Self(description: "Returns the keys in descending order.", schema: flag)
         case "versions": Self(description: "Adds the version and the time of each item.", schema: flag)

@@ -14,6 +14,11 @@ enum OpenAPISchema: String, CaseIterable {
     case items = "Items"
     case deletedItems = "DeletedItems"
     case newTable = "NewTable"
+    case options = "TableOptions"
+    case newIndex = "NewIndex"
+    case index = "Index"
+    case indexes = "Indexes"
+    case query = "Query"
     case newNode = "NewNode"
     case memberChange = "MemberChange"
     case plan = "ChangePlan"
@@ -58,6 +63,11 @@ enum OpenAPISchema: String, CaseIterable {
         case .items: #"{"items":[{"key":"ann","item":{"age":41}}],"count":1,"next":"1616e6e"}"#
         case .deletedItems: #"{"deleted":2}"#
         case .newTable: #"{"name":"users"}"#
+        case .options: #"{"ttl":3600,"consistency":"strong"}"#
+        case .newIndex: #"{"fields":["/city","/age"]}"#
+        case .index: #"{"name":"by_city","fields":["/city","/age"],"state":"building","percent":40}"#
+        case .indexes: #"{"indexes":[{"name":"by_city","fields":["/city","/age"],"state":"active","percent":100}]}"#
+        case .query: #"{"equals":["Rome"],"ge":18,"lt":65,"limit":100}"#
         case .newNode: #"{"node":"node-4"}"#
         case .memberChange: #"{"join":"node-4","epoch":1}"#
         case .plan:
@@ -110,7 +120,8 @@ enum OpenAPISchema: String, CaseIterable {
         case .savedItem:
             """
             {"type":"object","required":["key"],\
-            "properties":{"key":{"type":"string"},"message":{"type":"string"},"created":{"type":"boolean"}}}
+            "properties":{"key":{"type":"string"},"message":{"type":"string"},"created":{"type":"boolean"},\
+            "expires_at":{"type":"string"}}}
             """
         case .patch: #"{"type":"object","description":"members to replace; null removes a member (RFC 7396)"}"#
         case .increment:
@@ -127,7 +138,8 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["items","count"],"properties":{"items":{"type":"array",\
             "items":{"type":"object","required":["key"],"properties":{"key":{"type":"string"},\
-            "item":{"type":"object"},"version":{"type":"string"},"time":{"type":"string"}}}},\
+            "item":{"type":"object"},"version":{"type":"string"},"time":{"type":"string"},\
+            "expires_at":{"type":"string"}}}},\
             "count":{"type":"integer"},"scanned":{"type":"integer"},"next":{"type":"string"}}}
             """
         case .deletedItems:
@@ -136,7 +148,45 @@ enum OpenAPISchema: String, CaseIterable {
             "properties":{"deleted":{"type":"integer"},"next":{"type":"string"}}}
             """
         case .newTable:
-            #"{"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128}}}"#
+            """
+            {"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128},\
+            "ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
+            "consistency":{"enum":["strong","eventual"]}}}
+            """
+        case .options:
+            """
+            {"type":"object","properties":{"ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
+            "consistency":{"enum":["strong","eventual"]}},"additionalProperties":false}
+            """
+        case .newIndex:
+            """
+            {"type":"object","required":["fields"],"properties":{"fields":{"type":"array","minItems":1,"maxItems":4,\
+            "items":{"type":"string","pattern":"^/","maxLength":255}}},"additionalProperties":false}
+            """
+        case .index:
+            """
+            {"type":"object","required":["name","fields"],"properties":{"name":{"type":"string"},\
+            "fields":{"type":"array","items":{"type":"string"}},"state":{"enum":["building","active"]},\
+            "percent":{"type":"integer"},"nodes":{"type":"array","items":{"type":"object","properties":{\
+            "node":{"type":"string"},"state":{"enum":["building","active","unknown"]},\
+            "rows_done":{"type":"integer"},"rows_total":{"type":"integer"}}}}}}
+            """
+        case .indexes:
+            """
+            {"type":"object","required":["indexes"],"properties":{"indexes":{"type":"array",\
+            "items":{"$ref":"#/components/schemas/Index"}}}}
+            """
+        case .query:
+            """
+            {"type":"object","properties":{\
+            "equals":{"type":"array","maxItems":4,"items":{"type":["string","number","boolean","null"]}},\
+            "gt":{"type":["string","number"]},"ge":{"type":["string","number"]},"lt":{"type":["string","number"]},\
+            "le":{"type":["string","number"]},"prefix":{"type":"string"},"filter":{"type":"string"},\
+            "limit":{"type":"integer","minimum":1,"maximum":10000},"reverse":{"type":"boolean"},\
+            "after":{"type":"string"},"fields":{"type":"array","minItems":1,"maxItems":64,"items":{"type":"string"}},\
+            "keys_only":{"type":"boolean"},"count_only":{"type":"boolean"},"versions":{"type":"boolean"}},\
+            "additionalProperties":false}
+            """
         case .newNode:
             """
             {"type":"object","required":["node"],"properties":{"node":{"type":"string","maxLength":64},\
@@ -170,13 +220,17 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["name"],\
             "properties":{"name":{"type":"string"},"message":{"type":"string"},\
+            "ttl":{"type":"integer"},"consistency":{"type":"string"},\
+            "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}},\
             "warnings":{"type":"array","items":{"type":"string"}}}}
             """
         case .table:
             """
             {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
             "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
-            "tombstones":{"type":"integer"},"partitions":{"type":"integer"}}}
+            "tombstones":{"type":"integer"},"partitions":{"type":"integer"},\
+            "ttl":{"type":"integer"},"consistency":{"type":"string"},\
+            "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}}}}
             """
         case .tables:
             """
@@ -193,7 +247,9 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["operations"],"properties":{"operations":{"type":"array","minItems":1,\
             "maxItems":1000,"items":{"type":"object","required":["op","key"],"properties":{\
             "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"type":"object"},\
-            "if_match":{"type":"string"},"if_none_match":{"type":"string"}}}},\
+            "if_match":{"type":"string"},"if_none_match":{"type":"string"},"expires_at":{"type":"string"},\
+            "ttl":{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]}}}},\
+            "ttl":{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]},\
             "consistency":{"enum":["strong","eventual"]}}}
             """
         case .batchResults:
@@ -201,7 +257,8 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object",\
             "required":["key","status"],"properties":{"key":{"type":"string"},"status":{"type":"integer"},\
             "version":{"type":"string"},"item":{"type":"object"},"error":{"type":"string"},"code":{"type":"string"},\
-            "etag":{"type":["string","null"]}}}},"warnings":{"type":"array","items":{"type":"string"}}}}
+            "etag":{"type":["string","null"]},"expires_at":{"type":"string"}}}},\
+            "warnings":{"type":"array","items":{"type":"string"}}}}
             """
         case .cluster:
             """

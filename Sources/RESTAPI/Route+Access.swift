@@ -10,6 +10,8 @@ extension Route {
         case .abortBootstrap, .acceptDataLoss, .backUp, .restore, .replayHints, .clusterNode, .memberChange: .operator
         case .memberChanges, .changePlan, .restoreRows: .operator
         case .clusterNodes where method == .post: .operator
+        case .openAPI: .role(.metrics)
+        case .query: .role(.read)
         default: .role(method == .get || method == .head ? .read : .write)
         }
     }
@@ -32,9 +34,10 @@ extension Route {
     private var usedTables: RouteDescription.Tables {
         switch self {
         case .table(let table), .tableCount(let table), .items(let table), .clusterItems(let table), .batch(let table),
-            .item(let table, _), .increment(let table, _), .importItems(let table), .exportItems(let table):
+            .item(let table, _), .increment(let table, _), .importItems(let table), .exportItems(let table),
+            .touch(let table, _), .indexes(let table), .index(let table, _), .query(let table, _):
             .named(table)
-        case .tables: .checkedByHandler
+        case .tables, .openAPI: .checkedByHandler
         default: .any
         }
     }

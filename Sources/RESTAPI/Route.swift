@@ -14,6 +14,9 @@ package enum Route {
     case clusterItems(Range<Int>)
     case item(table: Range<Int>, key: Range<Int>)
     case increment(table: Range<Int>, key: Range<Int>)
+    case touch(table: Range<Int>, key: Range<Int>)
+    case indexes(table: Range<Int>)
+    case index(table: Range<Int>, name: Range<Int>), query(table: Range<Int>, index: Range<Int>)
     case batch(table: Range<Int>)
     case importItems(table: Range<Int>), exportItems(table: Range<Int>)
     case clusterStatus, clusterNodes, clusterTableCounts
@@ -58,14 +61,15 @@ package enum Route {
         switch self {
         case .root, .console, .consoleFile, .health, .live, .ready, .metrics, .serviceDiscovery, .openAPI, .tableCount,
             .clusterItems, .exportItems, .clusterStatus, .clusterTableCounts, .memberView, .replicaNodes,
-            .replicationBacklog, .traces, .unknown:
+            .replicationBacklog, .traces, .indexes, .unknown:
             [.get, .head]
         case .tables, .clusterNodes, .batch: [.get, .head, .post]
         case .items: [.get, .head, .post, .delete]
-        case .table: [.get, .head, .delete]
+        case .table: [.get, .head, .patch, .delete]
+        case .index: [.get, .head, .put, .delete]
         case .item: [.get, .head, .put, .patch, .delete]
         case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
-            .restore, .restoreRows, .memberChanges, .changePlan:
+            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .query:
             [.post]
         case .clusterNode: [.delete]
         case .memberChange: [.put, .delete]
@@ -82,16 +86,20 @@ package enum Route {
     /// The parameters that the URL of a request may have. Any other is refused.
     package func parameters(of method: Method) -> [StaticString] {
         switch self {
-        case .item where method == .patch: ["consistency", "upsert"]
+        case .item where method == .patch: ["consistency", "upsert", "ttl", "expires_at"]
         case .batch where method != .post: ["keys", "consistency"]
-        case .item, .increment, .batch: ["consistency"]
-        case .importItems: ["consistency", "max_errors"]
-        case .exportItems: ["prefix", "start", "end", "from"]
-        case .items where method == .post: ["consistency"]
+        case .item where method != .put: ["consistency"]
+        case .item, .increment, .touch, .batch: ["consistency", "ttl", "expires_at"]
+        case .importItems: ["consistency", "max_errors", "ttl", "expires_at"]
+        case .exportItems: ["prefix", "start", "end", "from", "consistency"]
+        case .items where method == .post: ["consistency", "ttl", "expires_at"]
         case .items where method == .delete: ["prefix", "limit", "after", "consistency"]
         case .items, .clusterItems:
-            ["limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter"]
-        case .tableCount: ["prefix", "start", "end", "after"]
+            [
+                "limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter", "fields",
+                "count_only", "consistency",
+            ]
+        case .tableCount: ["prefix", "start", "end", "after", "filter", "consistency"]
         case .table where method == .delete: ["confirm"]
         case .replicaNodes: ["table", "key"]
         case .replicationBacklog: ["limit"]
@@ -107,6 +115,7 @@ package enum Route {
         case .root, .health, .live, .ready, .openAPI: .health
         case .metrics, .serviceDiscovery: .metrics
         case .tables: method == .post ? .createTable : .listTables
+        case .table where method == .patch: .updateTable
         case .table: method == .delete ? .deleteTable : .tableCount
         case .tableCount: .tableCount
         case .items where method == .delete: .deleteItems
@@ -114,6 +123,9 @@ package enum Route {
         case .clusterItems: .scanItems
         case .item: itemOperation(method)
         case .increment: .incrementItem
+        case .touch: .patchItem
+        case .indexes, .index: .indexes
+        case .query: .queryIndex
         case .batch: .batch
         case .importItems: .importItems
         case .exportItems: .exportItems
@@ -147,6 +159,10 @@ package enum Route {
         case .clusterItems: "/api/v1/cluster/tables/{name}/items"
         case .item: "/api/v1/tables/{name}/items/{key}"
         case .increment: "/api/v1/tables/{name}/items/{key}/increment"
+        case .touch: "/api/v1/tables/{name}/items/{key}/touch"
+        case .indexes: "/api/v1/tables/{name}/indexes"
+        case .index: "/api/v1/tables/{name}/indexes/{index}"
+        case .query: "/api/v1/tables/{name}/indexes/{index}/query"
         case .batch: "/api/v1/tables/{name}/batch"
         case .importItems: "/api/v1/tables/{name}/import"
         case .exportItems: "/api/v1/tables/{name}/export"
@@ -178,7 +194,7 @@ package enum Route {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
             .clusterTableCounts, .clusterNode, .memberChange, .replicaNodes, .replicationBacklog, .replayHints, .backUp,
-            .restore, .restoreRows, .memberChanges, .changePlan:
+            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .indexes, .index, .query:
             true
         default: false
         }
@@ -307,6 +323,13 @@ private struct Path {
             return .item(table: segments[start + 1], key: segments[start + 3])
         case 5 where matches(start + 2, "items") && matches(start + 4, "increment") && isCollection:
             return .increment(table: segments[start + 1], key: segments[start + 3])
+        case 5 where matches(start + 2, "items") && matches(start + 4, "touch") && isCollection:
+            return .touch(table: segments[start + 1], key: segments[start + 3])
+        case 3 where matches(start + 2, "indexes") && isCollection: return .indexes(table: segments[start + 1])
+        case 4 where matches(start + 2, "indexes") && isCollection:
+            return .index(table: segments[start + 1], name: segments[start + 3])
+        case 5 where matches(start + 2, "indexes") && matches(start + 4, "query") && isCollection:
+            return .query(table: segments[start + 1], index: segments[start + 3])
         default: return nil
         }
     }

@@ -2,8 +2,12 @@
 struct ScanQuery {
     static let standardLimit = 1000
     static let maximumLimit = 10_000
+    static let maximumFields: Int = 64
 
-    var limit: Int
+    var limit: Int = standardLimit
+    var consistency: Consistency = .eventual
+    /// The index that is read instead of the table. The bounds are then positions.
+    var index: IndexID?
     var prefix: [UInt8] = []
     var start: [UInt8]?
     var end: [UInt8]?
@@ -15,10 +19,16 @@ struct ScanQuery {
     var versions = false
     /// The condition that an item must fulfil to be returned by the scan; nil if the scan returns all items.
     var filter: ItemFilter?
+    var projection: JSONProjection?
+    /// Whether the answer has only the number of the items. The limit is then the timeout, unless the client names one.
+    var countOnly: Bool = false
+
+    init(index: IndexID) { self.index = index }
 
     /// Parses the query parameters of a scan. `cursor` is the name of the parameter that says where the scan continues.
     init(_ query: Query, cursor: StaticString = "after") throws(Failure) {
-        limit = try query.limit(default: Self.standardLimit, maximum: Self.maximumLimit)
+        countOnly = try query.flag("count_only")
+        limit = try query.limit(default: countOnly ? .max / 2 : Self.standardLimit, maximum: Self.maximumLimit)
         prefix = try Self.bound("prefix", query) ?? []
         start = try Self.bound("start", query)
         end = try Self.bound("end", query)
@@ -26,18 +36,35 @@ struct ScanQuery {
         keysOnly = try query.flag("keys_only")
         reverse = try query.flag("reverse")
         versions = try query.flag("versions")
-        guard let text = try query.single("filter") else { return }
+        if let text = try query.single("fields") {
+            try choose(fields: text.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false))
+        }
+        if let text = try query.single("filter") { try parse(filter: text) }
+    }
+
+    mutating func choose(fields: [ArraySlice<UInt8>]) throws(Failure) {
+        let pointers = fields.compactMap { $0.isEmpty ? nil : JSONPointer($0) }
+        guard pointers.count == fields.count, (1...Self.maximumFields).contains(fields.count) else {
+            throw .badParameter(
+                "fields", given: Array(fields.joined(separator: ",".utf8).prefix(256)),
+                allowed: "a list of 1 to \(Self.maximumFields) JSON pointers such as /name")
+        }
+        projection = JSONProjection(pointers)
+    }
+
+    mutating func parse(filter text: [UInt8]) throws(Failure) {
         do { filter = try ItemFilter(parsing: text) } catch { throw .badFilter(text, error.rule) }
     }
 
     func request(for table: TableState) -> PageRequest {
         var request = PageRequest(table: table)
+        request.index = index
         request.prefix = prefix
         request.start = start
         request.end = end
         request.after = after
         request.reverse = reverse
-        request.keysOnly = keysOnly && filter == nil
+        request.keysOnly = (keysOnly || countOnly) && filter == nil
         request.limit = limit
         return request
     }
@@ -57,11 +84,23 @@ struct ScanQuery {
 /// so it stays valid across restarts and while items are written and deleted.
 struct ScanCursor {
     private static let format = UInt8(ascii: "1")
+    /// The cursor of a query has the id of its index (8 bytes) and a position in it, so that a page may end among items
+    /// with equal values.
+    private static let indexFormat: UInt8 = UInt8(ascii: "2")
 
     let key: [UInt8]
+    private var index: IndexID?
 
-    init(key: [UInt8]) {
-        self.key = key
+    init(key: [UInt8], in index: IndexID? = nil) {
+        (self.key, self.index) = (key, index)
+    }
+
+    init?(parsing text: ArraySlice<UInt8>, in index: IndexID) {
+        guard text.first == Self.indexFormat, text.count % 2 == 1, let bytes = Array(lowercaseHex: text.dropFirst()),
+            bytes.span.bigEndian(at: 0) == index.rawValue
+        else { return nil }
+        self.init(key: Array(bytes.dropFirst(8)), in: index)
+        guard key.count <= IndexDefinition.maximumPositionBytes, IndexDefinition.key(at: key) != nil else { return nil }
     }
 
     /// Parses the cursor of a scan: one digit for the cursor's format, then the key in hexadecimal. Throws if the text
@@ -77,7 +116,8 @@ struct ScanCursor {
     }
 
     func append(to bytes: inout [UInt8]) {
-        bytes.append(Self.format)
+        bytes.append(index == nil ? Self.format : Self.indexFormat)
+        if let index { bytes.appendHex(index.rawValue, digitCount: 16) }
         for byte in key { bytes.appendHex(UInt64(byte), digitCount: 2) }
     }
 }

@@ -22,9 +22,8 @@ final class ScanResponse {
 
     private let exchange: Exchange
     private let form: ScanForm
-    private let keysOnly: Bool
-    private let versions: Bool
-    private let filter: ItemFilter?
+    private let query: ScanQuery
+    private let request: PageRequest
     private let pager: Pager
     private let workers: WorkQueue
     /// The compressor of the answer; nil if the answer is sent as it is.
@@ -37,19 +36,23 @@ final class ScanResponse {
         _ workers: WorkQueue
     ) throws(Failure) {
         (self.exchange, self.form, self.workers) = (exchange, form, workers)
-        (keysOnly, versions, filter) = (query.keysOnly, query.versions, query.filter)
-        let transform: Pager.Transform = { [filter] in
-            filter?.admits($0.item.value) == false ? nil : form == .lines ? $0.onOneLine : $0
+        (self.query, request) = (query, query.request(for: table))
+        let transform: Pager.Transform = { [filter = query.filter, projection = query.projection] entry in
+            guard filter?.admits(entry.item.value) ?? true else { return nil }
+            guard let value = projection?.applied(to: entry.item.value) else {
+                return form == .lines ? entry.onOneLine : entry
+            }
+            return Page.Entry(key: entry.key, item: entry.item.listed(with: value))
         }
         guard let pager = items.pager(
-            query.request(for: table), for: exchange, timing: form == .lines ? .eachPage : .reading,
-            transform: filter != nil || form == .lines ? transform : nil)
+            request, query.consistency, for: exchange, timing: form == .lines ? .eachPage : .reading,
+            transform: query.filter != nil || query.projection != nil || form == .lines ? transform : nil)
         else { throw Failure(.tooManyScans) }
         self.pager = pager
     }
 
     func start() {
-        guard exchange.head.method == .get else { return end(isWhole: true) }
+        guard exchange.head.method != .head else { return end(isWhole: true) }
         exchange.onAbandoned = pager.close
         readPage()
     }
@@ -65,8 +68,8 @@ final class ScanResponse {
 
     private func send(_ items: ArraySlice<Page.Entry>, _ progress: ClientScan.Progress) {
         var bytes: [UInt8] = []
-        for item in items { append(item, to: &bytes) }
-        guard progress == .unfinished, filter == nil || pager.examined < Self.examinedItems else {
+        if query.countOnly { sentCount += items.count } else { for item in items { append(item, to: &bytes) } }
+        guard progress == .unfinished, query.filter == nil || query.countOnly || pager.examined < Self.examinedItems else {
             return end(bytes, isWhole: progress == .complete)
         }
         // A client that has closed its sending side may be gone, which the node detects only by sending to it. So if a
@@ -110,12 +113,17 @@ final class ScanResponse {
         if sentCount > 0, form == .page { bytes.append(",") }
         sentCount += 1
         bytes.append(#"{"key":"#)
-        bytes.appendJSONString(entry.key.bytes)
-        if !keysOnly {
+        bytes.appendJSONString((request.key(at: entry.key) ?? entry.key).bytes)
+        if !query.keysOnly {
             bytes.append(#","item":"#)
             bytes.append(contentsOf: entry.item.value)
         }
-        if versions {
+        if entry.item.expiry != .never {
+            bytes.append(#","expires_at":""#)
+            entry.item.expiry.appendTimestamp(to: &bytes)
+            bytes.append("\"")
+        }
+        if query.versions {
             let version = entry.item.version
             bytes.append(#","version":""#)
             version.appendHex(to: &bytes)
@@ -150,13 +158,13 @@ final class ScanResponse {
         case .lines: end.append(isWhole ? #"{"complete":true,"count":"# : #"{"complete":false,"count":"#)
         }
         end.appendDecimal(sentCount)
-        if filter != nil {
+        if query.filter != nil {
             end.append(#","scanned":"#)
             end.appendDecimal(pager.examined)
         }
         if !isWhole, let next = pager.cursor {
             end.append(#","next":""#)
-            ScanCursor(key: next).append(to: &end)
+            ScanCursor(key: next, in: query.index).append(to: &end)
             end.append("\"")
         }
         if form == .lines, let failure {
@@ -177,6 +185,6 @@ extension Page.Entry {
     fileprivate var onOneLine: Page.Entry {
         guard item.value.contains(UInt8(ascii: "\n")) else { return self }
         let value = item.value.map { $0 == UInt8(ascii: "\n") ? UInt8(ascii: " ") : $0 }
-        return Page.Entry(key: key, item: StoredItem(version: item.version, isTombstone: false, value: value))
+        return Page.Entry(key: key, item: item.listed(with: value))
     }
 }

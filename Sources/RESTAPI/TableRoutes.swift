@@ -19,6 +19,7 @@ package struct TableRoutes {
         case (.tables, .post): try create(exchange)
         case (.tables, _): try list(exchange)
         case (.table(let name), .delete): try deleteTable(exchange, try tables.table(name, exchange))
+        case (.table(let name), .patch): try configure(exchange, try tables.table(name, exchange))
         case (.table(let name), _): describe(exchange, try tables.table(name, exchange))
         case (.tableCount(let name), _): count(exchange, try tables.table(name, exchange))
         default: throw .noSuchPath
@@ -67,7 +68,7 @@ package struct TableRoutes {
     }
 
     private struct CreateTableBody: Decodable {
-        static let members: BodyMembers = .atLeast(["name"])
+        static let members: BodyMembers = .atLeast(["name"] + optionNames)
 
         let name: String
     }
@@ -79,7 +80,8 @@ package struct TableRoutes {
         if let client = exchange.context.client, !client.mayUse(table: Array(name.description.utf8)) {
             throw .tableForbidden(client)
         }
-        items.createTable(name, trace: exchange.trace) { answer in
+        let options = try Self.options(in: JSONMembers(try checkedObject(body)[...])).filter { $0.value != nil }
+        items.createTable(name, options: options, trace: exchange.trace) { answer in
             finishChange(exchange, name, answer, status: .created, "table created", warnings: warnings)
         }
     }
@@ -112,5 +114,6 @@ extension JSONWriter {
             $0.plain { $0.appendTimestamp(wallNanoseconds: table.createdAtMilliseconds * 1_000_000) }
         }
         member("item_count", itemCount ?? -1)
+        options(table.options)
     }
 }

@@ -66,6 +66,11 @@ extension Exchange {
         }
     }
 
+    func consistency(in table: TableState) throws(Failure) -> Consistency { try consistency() ?? table.consistency }
+
+    /// Returns the lifetime that the query gives the items of a write; nil if it gives none.
+    func lifetime() throws(Failure) -> Lifetime? { head.query == nil ? nil : try Lifetime(in: context.query) }
+
     private func consistency(_ name: String, _ given: [UInt8]) throws(Failure) -> Consistency {
         if given.span.equals("strong") { return .strong }
         if given.span.equals("eventual") { return .eventual }
@@ -80,4 +85,9 @@ extension Exchange {
     func requireStrong() throws(Failure) {
         if try consistency() == .eventual { throw .editIsStrong }
     }
+}
+
+extension TableState {
+    /// The consistency of requests that name none.
+    var consistency: Consistency { options.consistency ?? .eventual }
 }

@@ -8,6 +8,7 @@ final class API: RequestHandler {
     private let items: ItemRoutes
     private let bulk: BulkRoutes
     private let tables: TableRoutes
+    private let indexes: IndexRoutes
     private let backups: BackupRoutes
     private let changes: MemberChangeRoutes
     private let cluster: ClusterRoutes
@@ -31,7 +32,8 @@ final class API: RequestHandler {
         tables = TableRoutes(
             node.items, lookup, loop: node.loop, partitions: node.partitions,
             confirmsDeletion: configuration.compatibility.confirmsTableDeletion)
-        backups = BackupRoutes(member: member, tables: lookup, metrics: node.recorder.coordinator)
+        indexes = IndexRoutes(node.items, lookup, node.workers)
+        backups = BackupRoutes(member: member, items: node.items, tables: lookup, metrics: node.recorder.coordinator)
         changes = MemberChangeRoutes(member: member, loop: node.loop)
         cluster = ClusterRoutes(
             configuration: configuration, address: node.address, partitions: node.partitions, member: member,
@@ -152,6 +154,10 @@ final class API: RequestHandler {
         switch route {
         case .item(let table, let key), .increment(let table, let key):
             try items.handle(exchange, table: table, key: key)
+        case .touch(let table, let key): try items.handle(exchange, table: table, key: key, touches: true)
+        case .indexes(let table): try indexes.list(exchange, table: table)
+        case .index(let table, let name), .query(let table, let name):
+            try indexes.handle(exchange, table: table, name: name)
         case .batch(let table): try bulk.batch(exchange, table: table)
         case .importItems(let table): try bulk.importItems(exchange, table: table)
         case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)

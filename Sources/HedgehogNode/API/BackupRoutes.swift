@@ -1,6 +1,7 @@
 /// The routes with which `hedgehogctl` backs up and restores tables, one page of rows with each request.
 struct BackupRoutes {
     let member: ClusterNode
+    let items: ItemService
     let tables: TableLookup
     let metrics: CoordinatorMetrics
 
@@ -65,16 +66,32 @@ struct BackupRoutes {
         } catch {
             throw .notABackupPage(error)
         }
-        let name = Array(page.table.name.description.utf8)
-        let (table, trace) = (try tables.table(named: name).state, exchange.trace)
-        member.coordinator.restore(page.rows.entries, table: table, policy, trace: trace) { report in
+        let table = try tables.table(named: Array(page.table.name.description.utf8)).state
+        let rows = page.rows.entries
+        if rows.contains(where: \.item.needsTableOptionsLevel), let error = items.optionsRefusal {
+            throw Failure(error)
+        }
+        // An option that somebody has set or removed in this table stays as it is.
+        let known = table.options.all.map(\.name)
+        let options = page.table.options.all.filter { $0.value != nil && !known.contains($0.name) }
+        guard !options.isEmpty else { return restore(rows, in: table, policy, exchange, answer: answer) }
+        items.configure(table, options, trace: exchange.trace) {
+            if let table = exchange.unwrap($0) { restore(rows, in: table, policy, exchange, answer: answer) }
+        }
+    }
+
+    private func restore(
+        _ rows: [Page.Entry], in table: TableState, _ policy: RestorePolicy, _ exchange: Exchange,
+        answer: @escaping ([RestoreOutcome], Failure?) -> Void
+    ) {
+        member.coordinator.restore(rows, table: table, policy, trace: exchange.trace) { report in
             metrics.countRestored(report.outcomes)
             guard exchange.isOpen else { return }
             switch report.obstacle {
             case nil: answer(report.outcomes, nil)
             case .unavailable(let unavailable):
                 answer(report.outcomes, .unavailable(unavailable, .write, missing: member.members.missing))
-            case .noTable: exchange.fail(.noSuchTable(name))
+            case .noTable: exchange.fail(Failure(.noTable(table.name)))
             }
         }
     }

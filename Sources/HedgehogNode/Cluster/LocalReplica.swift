@@ -99,6 +99,25 @@ final class LocalReplica: ReplicaStore {
         workers.read({ () throws(StoreError) in try reader.rowPage(from: start) }, then: completion)
     }
 
+    // Indexes and expiry.
+
+    var backfills: [IndexPlace: Backfill] { store.backfills }
+
+    func backfill(_ place: IndexPlace, completion: @escaping (WriteResult) -> Void) {
+        store.backfill(place, completion: completion)
+    }
+
+    var expiries: [TableID: Expiry] { store.expiries }
+
+    func due(in table: TableID, at now: Expiry, completion: @escaping (Result<[ReplicaWrite], StoreError>) -> Void) {
+        let (reader, start) = (store.reader, store.takeExpiry(of: table))
+        guard start != .never else { return workers.loop.enqueue { completion(.success([])) } }
+        workers.read({ () throws(StoreError) in try reader.due(in: table, from: start, to: now) }) { [store] result in
+            store.noteExpiry((try? result.get().first) ?? start, in: table)
+            completion(result.map(\.writes))
+        }
+    }
+
     // Damage.
 
     var damagedRows: Set<RowPlace> { store.damagedRows }

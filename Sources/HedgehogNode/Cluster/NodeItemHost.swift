@@ -23,6 +23,7 @@ final class NodeItemHost: ItemHost {
     var localCount: ((TableID) -> Int)? { member.holdsAllPartitions ? { Int(self.store.total(of: $0).live) } : nil }
     var monotonicNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() }
 
+    func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }
     func randomNumber() -> UInt64 { random.next() }
     func makeAlarm() -> any Alarm { Timer(loop: workers.loop) }
     func enqueue(_ work: @escaping () -> Void) { workers.loop.enqueue(work) }
@@ -39,7 +40,7 @@ final class NodeItemHost: ItemHost {
         switch edit {
         case .put: metrics.countEdit(.put, answer.outcome)
         case .delete: metrics.countEdit(.delete, answer.outcome)
-        case .patch: metrics.countEdit(.patch, answer.outcome)
+        case .patch, .touch: metrics.countEdit(.patch, answer.outcome)
         case .increment: metrics.countEdit(.increment, answer.outcome)
         }
     }
@@ -52,7 +53,8 @@ extension ItemError {
         switch unavailable.reason {
         case .timedOut: return .timeout
         case .tooFewReplicas, .partitionUnavailable: return .quorumFailed
-        case .overloaded, .diskFull, .storage, .shuttingDown, .clock, .contended, .notReady: return .unavailable
+        case .overloaded, .diskFull, .storage, .shuttingDown, .clock, .contended, .notReady, .indexBuilding:
+            return .unavailable
         }
     }
 }

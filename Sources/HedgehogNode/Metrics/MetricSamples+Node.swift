@@ -98,11 +98,12 @@ extension MetricSamples {
         counter(.rocksDBCompactionPause, value: gauges.compactionPauseNanoseconds)
         gauge(.rocksDBBackgroundErrors, value: Int64(gauges.backgroundErrors))
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))
+        gauge(.backfills, value: Int64(services.store.backfills.count))
         gauge(.tables, value: Int64(services.tables.all.count))
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }
         if let other = services.tables.all.first(where: \.series.isShared) {
-            totals.append((other.series, services.store.total(without: labelled.map(\.id))))
+            totals.append((other.series, services.store.total(without: labelled.map(\.id) + [TableState.receipts.id])))
         }
         tableGauges(.storageItems, of: totals) { Int64($0.live) }
         tableGauges(.storageTombstones, of: totals) { Int64($0.tombstones) }

@@ -1,0 +1,44 @@
+extension TableRoutes {
+    static let optionNames: [String] = ["ttl", "consistency"]
+
+    /// Changes the options that the body names, and leaves the others.
+    func configure(_ exchange: Exchange, _ table: TableState) throws(Failure) {
+        try exchange.rejectConditions()
+        let members = JSONMembers(try checkedObject(exchange.takeBody())[...])
+        _ = try BodyMembers.only(Self.optionNames).check(members.all)
+        items.configure(table, try Self.options(in: members), trace: exchange.trace) {
+            guard let table = exchange.unwrap($0) else { return }
+            exchange.answer {
+                $0.member("name", table.name.description)
+                $0.member("message", "table updated")
+                $0.options(table.options)
+            }
+        }
+    }
+
+    static func options(in members: JSONMembers) throws(Failure) -> [TableOption] {
+        var options: [TableOption] = []
+        if let text = members["ttl"] {
+            let lifetime = try Lifetime(ttl: text.asksForNothing ? nil : text)
+            let seconds: UInt32? = if case .seconds(let seconds)? = lifetime { seconds } else { nil }
+            options.append(.ttl(seconds: seconds))
+        }
+        if let text = members["consistency"] {
+            guard text.asksForNothing || jsonString(text) == "strong" else {
+                throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)
+            }
+            options.append(.consistency(text.asksForNothing ? nil : .strong))
+        }
+        return options
+    }
+}
+
+extension JSONWriter {
+    /// Writes the options that are set.
+    mutating func options(_ options: TableOptions) {
+        if let seconds = options.ttlSeconds { member("ttl", Int(seconds)) }
+        if let level = options.consistency { member("consistency", level.rawValue) }
+        guard !options.indexes.isEmpty else { return }
+        array("indexes", options.indexes) { json, index in json.object { $0.definition(index) } }
+    }
+}
