@@ -60,6 +60,21 @@ static const unsigned char chart_js[] = {
 static const unsigned char traces_js[] = {
 #embed "page/traces.js"
 };
+static const unsigned char listing_js[] = {
+#embed "page/listing.js"
+};
+static const unsigned char query_js[] = {
+#embed "page/query.js"
+};
+static const unsigned char indexes_js[] = {
+#embed "page/indexes.js"
+};
+static const unsigned char options_js[] = {
+#embed "page/options.js"
+};
+static const unsigned char expiry_js[] = {
+#embed "page/expiry.js"
+};
 
 #define FILE(name, bytes) {name, bytes, sizeof bytes}
 
@@ -83,6 +98,11 @@ static const hedgehog_console_file files[] = {
     FILE("metrics.js", metrics_js),
     FILE("chart.js", chart_js),
     FILE("traces.js", traces_js),
+    FILE("listing.js", listing_js),
+    FILE("query.js", query_js),
+    FILE("indexes.js", indexes_js),
+    FILE("options.js", options_js),
+    FILE("expiry.js", expiry_js),
 };
 
 size_t hedgehog_console_file_count(void) { return sizeof files / sizeof *files; }

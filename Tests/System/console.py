@@ -12,6 +12,7 @@ import statistics
 import timeit
 from urllib.parse import quote
 
+import console_tables
 from harness.browser import Browser
 from harness.checks import wait_until
 from harness.cluster import Cluster
@@ -68,6 +69,7 @@ def run(test):
     change_items(test, user, cluster)
     show_hostile_contents(test, user, cluster)
     browse(test, user, cluster)
+    console_tables.use_table(test, user)
     lose_nodes(test, user, cluster)
     foreign = [url for url in user.browser.requests if not url.startswith(cluster.node(1).url + "/")]
     test.checks.expect(not foreign, f"all {len(user.browser.requests)} requests went to the page's own node: {foreign}")
@@ -186,6 +188,7 @@ def use_tokens(test, pictures):
     tokens = os.path.join(test.folder, "tokens")
     with open(os.open(tokens, os.O_CREAT | os.O_WRONLY, 0o600), "w", encoding="ascii") as file:
         file.write(f"ann write {hashlib.sha256(TOKEN.encode()).hexdigest()}\n")
+        file.write(console_tables.LIMITED_TOKEN_LINE)
     node = Node(f"{test.folder}/alone", flags=["--bootstrap-expect", "1", "--auth-token-file", tokens])
     test.at_end(node.end)
     node.start_and_wait()
@@ -214,3 +217,4 @@ def use_tokens(test, pictures):
     browser.evaluate("document.querySelector('dialog .danger').click()")
     user.see("There are no tables yet")
     test.checks.expect(True, "with a token, an item and a table are created and deleted")
+    console_tables.use_limited_token(test, user)

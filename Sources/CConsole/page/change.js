@@ -32,16 +32,19 @@ export async function readItem(item) {
  * Saves `body` as the item, or deletes the item if `body` is null. `item.etag` is the version that the user has seen,
  * null if there was no item. Returns {outcome, trace}: "done"; "conflict" if the item differs by now; "unchecked" if
  * the cluster cannot check it, and nothing was saved. With `isForced` the item is saved after a last look.
+ * `item.expiry` has the query parameters that set the expiry.
  */
 export async function change(item, body, isForced = false) {
   const method = body === null ? "DELETE" : "PUT";
+  const target = (parameters) =>
+    [addressOf(item), `${new URLSearchParams({...item.expiry, ...parameters})}`].filter(Boolean).join("?");
   try {
     if (isForced) {
       if (!await isUnchanged(item)) return {outcome: "conflict"};
-      return {outcome: "done", ...await send(method, `${addressOf(item)}?consistency=strong`, {body})};
+      return {outcome: "done", ...await send(method, target({consistency: "strong"}), {body})};
     }
     const fields = item.etag === null ? {"If-None-Match": "*"} : {"If-Match": item.etag};
-    return {outcome: "done", ...await send(method, addressOf(item), {body, fields})};
+    return {outcome: "done", ...await send(method, target(), {body, fields})};
   } catch (error) {
     if (error.status === 412) return {outcome: "conflict"};
     if (error.status !== 501) throw error;

@@ -2,24 +2,28 @@
 
 import {change, readItem} from "./change.js";
 import {element, show} from "./element.js";
+import {expiryChoice, expiryText} from "./expiry.js";
 import {indented, itemText} from "./json.js";
 
 /**
  * Makes an editor. `item` returns the table, the key and the ETag of the version that the user has seen. `done` is
- * called with the trace id after the item was saved, `cancel` when the user gives up.
+ * called with the trace id after the item was saved, `cancel` when the user gives up. `expiresAt` is the expiry that
+ * the item has, as for `expiryChoice`.
  */
-export function editor({text, action, item, done, cancel}) {
+export function editor({text, expiresAt, action, item, done, cancel}) {
   const field = element("textarea", {spellcheck: "false", "aria-label": "Item as JSON", rows: 16});
   field.value = text;
+  const expiry = expiryChoice(expiresAt);
   const notice = element("div", {role: "alert"});
   const say = (kind, ...content) => show(notice, element("div", {class: `notice ${kind}`}, content));
 
   async function save(etag = item().etag, isForced = false) {
     const problem = problemOf(field.value);
     if (problem) return say("bad", problem);
+    if (!field.form.reportValidity()) return;
     const target = {...item(), etag};
     try {
-      const result = await change(target, field.value, isForced);
+      const result = await change({...target, expiry: expiry.parameters()}, field.value, isForced);
       if (result.outcome === "done") return done(result.trace);
       if (result.outcome === "conflict") return await showConflict(target);
       say("", element("p", {}, "Nothing is saved yet. This cluster cannot check whether somebody else changes the item "
@@ -33,11 +37,13 @@ export function editor({text, action, item, done, cancel}) {
 
   async function showConflict(target) {
     const {answer} = await readItem(target);
+    expiry.follow(answer);
     const theirs = answer && indented(itemText(answer.text));
     const reason = target.etag === null ? "An item with this key exists already."
+      : !answer && expiresAt ? "This item has expired, or somebody else has deleted it."
       : `Somebody else has ${answer ? "changed" : "deleted"} this item.`;
     say("bad", element("p", {}, element("b", {}, reason), " Yours is not saved."),
-    theirs && element("pre", {class: "item"}, theirs),
+    theirs && [element("pre", {class: "item"}, theirs), element("small", {}, expiryText(answer.expiresAt))],
     element("p", {class: "actions"},
       element("button", {onclick: () => done(null)}, "Keep theirs"),
       element("button", {class: "danger", onclick: () => save(answer?.etag ?? null)}, "Replace it with mine")));
@@ -47,7 +53,8 @@ export function editor({text, action, item, done, cancel}) {
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) save();
     if (event.key === "Escape" && field.value === text) cancel();
   });
-  return element("form", {class: "editor", onsubmit: (event) => { event.preventDefault(); save(); }}, field, notice,
+  return element("form", {class: "editor", onsubmit: (event) => { event.preventDefault(); save(); }},
+    field, expiry.fields, notice,
     element("p", {class: "actions"}, element("button", {type: "submit", class: "main"}, action),
       element("button", {onclick: cancel}, "Cancel"), element("small", {}, "Ctrl + Enter saves")));
 }

@@ -47,6 +47,16 @@ export function table(columns, rows) {
     element("tbody", {}, rows.map((row) => element("tr", {}, cells(row)))));
 }
 
+/** Makes an input with its label. */
+export const field = (label, properties) => element("label", {class: "field"}, label,
+  element("input", {autocomplete: "off", spellcheck: "false", ...properties}));
+
+/** Makes a menu with its label. `options` maps values to their texts. */
+export const choice = (label, name, options) => element("label", {class: "field"}, label,
+  element("select", {name}, Object.entries(options).map(([value, text]) => element("option", {value}, text))));
+
+export const problem = (error) => element("p", {class: "notice bad", role: "alert"}, error.message);
+
 /** Asks a question in a dialog. Returns whether its user has agreed. */
 export function confirm(title, explanation, action, word) {
   return new Promise((resolve) => {

@@ -4,7 +4,7 @@ const NUMBER = new Intl.NumberFormat("en", {maximumFractionDigits: 0});
 
 export const count = (number) => NUMBER.format(number);
 
-export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
+export const plural = (number, noun, nouns = `${noun}s`) => `${count(number)} ${number === 1 ? noun : nouns}`;
 
 export function bytes(number) {
   if (number < 1024) return `${number} B`;

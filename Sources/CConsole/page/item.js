@@ -3,6 +3,7 @@
 import {change, readItem} from "./change.js";
 import {editor} from "./editor.js";
 import {confirm, element, show, table} from "./element.js";
+import {expiryText} from "./expiry.js";
 import {bytes, moment, timeOf} from "./format.js";
 import {indented, itemText} from "./json.js";
 import {read, repeat} from "./server.js";
@@ -13,7 +14,7 @@ const SHOWN = 100_000;
 
 export async function showItem(place, {names: [name, key], until}) {
   const content = element("section", {"aria-label": "Item"});
-  const copies = element("section", {"aria-label": "Copies"});
+  const copies = element("section", {"aria-label": "Copies", class: "cluster-wide"});
   show(place, trail(name), element("h1", {class: "text"}, element("bdi", {}, key)),
     element("div", {class: "columns"}, content, copies));
   const refresh = () => showCopies(copies, name, key);
@@ -34,20 +35,21 @@ async function open(content, item, ...notices) {
     rest.remove();
   }}, `Show all ${bytes(new Blob([raw]).size)}`);
   const edit = () => show(content, editor({
-    text, action: "Save", item: () => seen, cancel: () => open(content, item),
+    text, expiresAt: answer.expiresAt, action: "Save", item: () => seen, cancel: () => open(content, item),
     done: (trace) => open(content, item, trace && saved("Saved.", trace)),
   }));
   show(content, notices,
     !isCertain && element("p", {class: "notice"},
       "Too few nodes answer to know the newest version. This is that of one copy."),
-    pre, rest, element("p", {class: "lead viewing"}, "To change this item, turn on Editing at the top of the page."),
+    pre, rest, element("p", {}, expiryText(answer.expiresAt)),
+    element("p", {class: "lead viewing"}, "To change this item, turn on Editing at the top of the page."),
     element("p", {class: "change actions"},
       element("button", {class: "main", onclick: edit}, "Edit"),
       element("button", {class: "danger", onclick: () => remove(content, seen)}, "Delete")));
 }
 
 const saved = (text, trace) => element("p", {class: "notice good", role: "status"}, text, " ",
-  element("a", {href: `#/traces/${trace}`}, "Trace of this change"));
+  element("a", {class: "cluster-wide", href: `#/traces/${trace}`}, "Trace of this change"));
 
 async function remove(content, item, isForced = false) {
   const explanation = isForced
@@ -66,6 +68,7 @@ async function remove(content, item, isForced = false) {
 }
 
 async function showCopies(place, name, key) {
+  if (place.closest(".limited")) return; // Each request would be refused, and counted as a refusal.
   const query = new URLSearchParams({table: name, key});
   const found = await read(`api/v1/debug/replica-nodes?${query}`, {isPolling: true}).catch(() => null);
   if (!found) return;

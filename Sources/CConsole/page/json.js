@@ -10,6 +10,7 @@ export function itemText(answer) {
 
 // Characters that change the direction of the text behind them, and so would make an item look like another one.
 const DIRECTIONS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** Returns the same JSON with line breaks and indents. Characters that change the direction of text are escaped. */
 export function indented(text) {
@@ -27,6 +28,31 @@ export function indented(text) {
     if (token === "{" || token === "[") depth += 1;
     previous = token;
   }
-  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return lines.join("").replace(DIRECTIONS, escaped);
+}
+
+/** Parses the answer to a scan or a query. Each `item` becomes its text on one line, cut after `length` characters. */
+export function parsePage(text, length) {
+  const itemDepth = 4; // {"items":[{"item":{
+  let depth = 0, page = "", item = "";
+  for (const [token] of text.matchAll(TOKEN)) {
+    if (token === "{" || token === "[") depth += 1;
+    if (depth < itemDepth) page += token;
+    else if (item.length <= length) item += token === ":" || token === "," ? `${token} ` : token;
+    if (token === "}" || token === "]") depth -= 1;
+    if (item === "" || depth >= itemDepth) continue;
+    if (item.length > length) item = `${item.slice(0, length).replace(/[\ud800-\udbff]$/, "")}…`;
+    page += JSON.stringify(item.replace(DIRECTIONS, escaped));
+    item = "";
+  }
+  return JSON.parse(page);
+}
+
+/** Returns typed text as JSON: unchanged if it is a JSON scalar, else as a string. */
+export function scalarText(text) {
+  try {
+    return JSON.parse(text) instanceof Object ? JSON.stringify(text) : text;
+  } catch {
+    return JSON.stringify(text);
+  }
 }

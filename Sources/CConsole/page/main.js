@@ -2,11 +2,14 @@
 // notice that the node does not answer.
 
 import {element, show} from "./element.js";
-import {allowChanges, read, setToken} from "./server.js";
+import {allowChanges, hasToken, read, removeToken, setToken} from "./server.js";
 import {showCluster} from "./cluster.js";
 import {showTables} from "./tables.js";
 import {showNewItem, showTable} from "./table.js";
 import {showItem} from "./item.js";
+import {showIndexes} from "./indexes.js";
+import {showQuery} from "./query.js";
+import {showOptions} from "./options.js";
 import {showActivity} from "./activity.js";
 import {showTraces} from "./traces.js";
 
@@ -16,6 +19,9 @@ const views = [
   [/^tables\/([^/]+)$/, showTable],
   [/^tables\/([^/]+)\/new$/, showNewItem],
   [/^tables\/([^/]+)\/items\/([^/]+)$/, showItem],
+  [/^tables\/([^/]+)\/indexes$/, showIndexes],
+  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, showQuery],
+  [/^tables\/([^/]+)\/options$/, showOptions],
   [/^activity$/, showActivity],
   [/^traces(?:\/([^/]+))?$/, showTraces],
 ];
@@ -23,12 +29,21 @@ const views = [
 const content = document.getElementById("content");
 const trouble = document.getElementById("trouble");
 const editing = document.getElementById("editing");
+const signOut = document.getElementById("sign-out");
 let stop = () => {};
+
+// A token for some tables may not read the state of the cluster, so these views are not offered to it.
+const clusterViews = [showCluster, showActivity, showTraces];
+let isLimited = false;
+let openView;
 
 async function open() {
   stop();
   const [address, query] = location.hash.replace(/^#\/?/, "").split("?");
   const [pattern, view] = views.find(([pattern]) => pattern.test(address)) ?? views[0];
+  openView = view;
+  signOut.hidden = !hasToken();
+  if (isLimited && clusterViews.includes(view)) return location.replace("#/tables");
   const names = (pattern.exec(address) ?? []).slice(1).map((name) => name && decodeURIComponent(name));
   for (const link of document.querySelectorAll("header nav a")) {
     const name = link.hash.slice(2);
@@ -57,9 +72,16 @@ async function learnMembers() {
   try {
     const {node_id: own, nodes} = await read("api/v1/cluster/status", {isPolling: true});
     others = nodes.filter((node) => node.id !== own && node.addr);
-  } catch {
+  } catch (error) {
     // The view shows the error of its own requests.
+    if (error.status === 403) setLimited(true);
   }
+}
+
+function setLimited(nowLimited) {
+  isLimited = nowLimited;
+  document.body.classList.toggle("limited", isLimited);
+  if (isLimited && clusterViews.includes(openView)) open();
 }
 
 function showSilence(isSilent) {
@@ -77,6 +99,7 @@ function askForToken(wasRefused) {
   show(trouble, element("form", {onsubmit: (event) => {
     event.preventDefault();
     setToken(field.value.trim());
+    setLimited(false);
     trouble.hidden = true;
     open();
     learnMembers();
@@ -90,6 +113,11 @@ editing.addEventListener("change", () => {
   document.body.classList.toggle("changing", editing.checked);
 });
 editing.checked = false;
+signOut.addEventListener("click", () => {
+  removeToken();
+  history.replaceState(null, "", "#/");
+  location.reload(); // This also discards all that was read with the token.
+});
 document.querySelector(".skip").addEventListener("click", (event) => {
   event.preventDefault(); // The part of the address behind "#" names the view.
   content.focus();

@@ -15,16 +15,20 @@ export class Refusal extends Error {
 export function allowChanges(allowed) { isEditing = allowed; }
 export const mayChange = () => isEditing;
 export const setToken = (token) => sessionStorage.setItem(TOKEN, token);
+export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
+export const removeToken = () => sessionStorage.removeItem(TOKEN);
+
+export const isAddressable = (name) => name !== "." && name !== "..";
 
 /** Joins the parts of a path. Browsers remove the parts "." and "..", and would address something else. */
 export function path(...parts) {
-  if (parts.includes(".") || parts.includes("..")) throw new Error("Browsers cannot address the names . and ..");
+  if (!parts.every(isAddressable)) throw new Error("Browsers cannot address the names . and ..");
   return parts.map(encodeURIComponent).join("/");
 }
 
-/** Sends a request and returns the text of its answer, with its ETag and trace id. Throws for every error. */
-export async function send(method, target, {body, fields = {}, isPolling = false} = {}) {
-  if (method !== "GET" && !isEditing) throw new Error("Turn on editing first.");
+/** Sends a request and returns the text of its answer, with its ETag, expiry and trace id. Throws for every error. */
+export async function send(method, target, {body, fields = {}, isPolling = false, isReading = method === "GET"} = {}) {
+  if (!isReading && !isEditing) throw new Error("Turn on editing first.");
   const headers = {...fields};
   const token = sessionStorage.getItem(TOKEN);
   if (token) headers.Authorization = `Bearer ${token}`;
@@ -39,7 +43,8 @@ export async function send(method, target, {body, fields = {}, isPolling = false
   }
   announce(false);
   const {status, headers: received} = response;
-  const answer = {status, text, etag: received.get("ETag"), trace: received.get("X-Trace-ID")};
+  const answer = {status, text, etag: received.get("ETag"), trace: received.get("X-Trace-ID"),
+    expiresAt: received.get("X-Expires-At")};
   if (response.ok) return answer;
   if (status === 401 && token === sessionStorage.getItem(TOKEN)) {
     window.dispatchEvent(new CustomEvent("token", {detail: Boolean(token)}));

@@ -1,56 +1,36 @@
-// One table: its keys by prefix, page by page, the creation of an item, and the deletion of the table.
+// One table: its items by prefix and filter, page by page, the creation of an item, and the deletion of the table.
 
-import {confirm, element, show, table} from "./element.js";
-import {bytes, count, moment, plural} from "./format.js";
+import {confirm, element, field, show} from "./element.js";
+import {bytes, plural} from "./format.js";
 import {path, read, send} from "./server.js";
 import {editor} from "./editor.js";
-import {trail} from "./trail.js";
-
-const PAGE = 50;
+import {PAGE, pointers, searchForm, showListing} from "./listing.js";
+import {optionPhrases} from "./options.js";
+import {tableHeading, trail} from "./trail.js";
 
 export async function showTable(place, {names: [name], query}) {
-  const prefix = query.get("prefix") ?? "";
-  const facts = element("p", {class: "lead"}, " ");
+  const facts = element("p", {class: "lead"}, "\u00a0");
   const list = element("div", {});
-  const search = element("input", {type: "search", value: prefix, placeholder: "Keys that begin with …",
-    "aria-label": "Beginning of the keys", autocomplete: "off", spellcheck: "false"});
-  show(place, trail(), element("h1", {class: "text"}, name), facts,
-    element("div", {class: "bar"},
-      element("form", {role: "search", onsubmit: (event) => {
-        event.preventDefault();
-        location.hash = address(name, search.value);
-      }}, search, element("button", {type: "submit"}, "Find")),
+  show(place, tableHeading(name, "Items"),
+    element("div", {class: "bar"}, facts,
       element("span", {class: "change actions"},
         element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"),
         element("button", {class: "danger", onclick: () => drop(name, facts)}, "Delete table"))),
-    list);
+    searchForm(query, field("Keys that begin with", {type: "search", name: "prefix"})), list);
   read(`api/v1/tables/${path(name)}`).then((entry) => show(facts,
-    `${plural(entry.item_count, "item")}, ${bytes(entry.bytes)}`), () => {});
-  await showKeys(list, name, prefix, query.get("after"));
+    [plural(entry.item_count, "item"), bytes(entry.bytes), ...optionPhrases(entry)].join(", ")), () => {});
+  const whenEmpty = query.get("filter") ? "No item matches."
+    : query.get("prefix") ? "No key begins so." : "This table has no items yet.";
+  await showListing(list, {name, query, whenEmpty, ask: () => scan(name, query)});
 }
 
-async function showKeys(list, name, prefix, after) {
-  const wanted = new URLSearchParams({limit: PAGE, keys_only: true, versions: true});
-  if (prefix) wanted.set("prefix", prefix);
-  if (after) wanted.set("after", after);
-  const page = await read(`api/v1/tables/${path(name)}/items?${wanted}`);
-  if (page.items.length === 0 && !page.next) {
-    return show(list, element("p", {class: "lead"}, prefix ? "No key begins so." : "This table has no items yet."));
+function scan(name, query) {
+  const wanted = new URLSearchParams({limit: PAGE, versions: true});
+  for (const parameter of ["prefix", "filter", "after"]) {
+    if (query.get(parameter)) wanted.set(parameter, query.get(parameter));
   }
-  show(list, table([{name: "Key"}, {name: "Last change", kind: "name"}], page.items.map((item) => [
-    isAddressable(item.key)
-      ? element("a", {class: "text", href: `#/tables/${path(name)}/items/${path(item.key)}`}, item.key) : item.key,
-    moment(item.time),
-  ])), element("p", {class: "actions"},
-    after && element("a", {href: address(name, prefix)}, "First page"),
-    page.next && element("a", {class: "button", href: address(name, prefix, page.next)}, `Next ${PAGE}`)));
-}
-
-const isAddressable = (key) => key !== "." && key !== "..";
-
-function address(name, prefix, after) {
-  const query = new URLSearchParams({...(prefix && {prefix}), ...(after && {after})}).toString();
-  return `#/tables/${path(name)}${query && "?"}${query}`;
+  if (query.get("fields")) wanted.set("fields", pointers(query.get("fields")).join());
+  return send("GET", `api/v1/tables/${path(name)}/items?${wanted}`);
 }
 
 async function drop(name, facts) {

@@ -2,6 +2,7 @@
 
 import {element, show, table} from "./element.js";
 import {count, moment} from "./format.js";
+import {optionPhrases} from "./options.js";
 import {path, read, send} from "./server.js";
 
 /** The most tables whose items are counted on all replicas. The others show the number that this node knows. */
@@ -14,9 +15,10 @@ export async function showTables(place) {
   if (tables.length === 0) return show(list, element("p", {class: "lead"}, "There are no tables yet."));
   const numbers = tables.map((entry) =>
     element("span", {}, entry.item_count < 0 ? "–" : `≈ ${count(entry.item_count)}`));
-  show(list, table([{name: "Name"}, {name: "Items", kind: "number"}, {name: "Created"}],
+  show(list, table([{name: "Name"}, {name: "Items", kind: "number"}, {name: "Options"}, {name: "Created"}],
     tables.map((entry, index) => [
-      element("a", {href: `#/tables/${path(entry.name)}`}, entry.name), numbers[index], moment(entry.created_at),
+      element("a", {href: `#/tables/${path(entry.name)}`}, entry.name), numbers[index],
+      optionPhrases(entry).join(", ") || null, moment(entry.created_at),
     ])));
   await Promise.all(tables.slice(0, COUNTED).map(async (entry, index) => {
     const exact = await read(`api/v1/tables/${path(entry.name)}/count`).catch(() => null);
