@@ -16,7 +16,7 @@ struct OpenAPIParameter {
         case "ttl":
             Self(
                 description: "The seconds after which the item expires, or none for never.",
-                schema: #"{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]}"#)
+                schema: ##"{"$ref":"#/components/schemas/TTL"}"##)
         case "expires_at": Self(description: "The time at which the item expires (RFC 3339), in place of ttl.")
         case "X-Expires-At": Self(description: "When the item expires (RFC 3339), after a read or a conditional write.")
         case "fields": Self(description: "Returns only these JSON pointers of each item.", example: "/age,/city")
@@ -26,7 +26,7 @@ struct OpenAPIParameter {
         case "consistency", "X-Consistency":
             Self(
                 description: "Strong operations on one key are linearizable. The table sets the default.",
-                schema: #"{"enum":["strong","eventual"]}"#)
+                schema: ##"{"$ref":"#/components/schemas/Consistency"}"##)
         case "limit": Self(description: "The most entries that one request returns or deletes.", schema: count)
         case "max_errors": Self(description: "The number of failed lines that ends an import.", schema: count)
         case "prefix": Self(description: "Only keys that begin with this text.", example: "a")

@@ -5,6 +5,8 @@ enum OpenAPISchema: String, CaseIterable {
     case text = "Text"
     case page = "Page"
     case script = "Script"
+    case consistency = "Consistency"
+    case ttl = "TTL"
     case item = "Item"
     case foundItem = "FoundItem"
     case savedItem = "SavedItem"
@@ -53,7 +55,7 @@ enum OpenAPISchema: String, CaseIterable {
     /// An example of a body with this schema, as JSON, for the OpenAPI document.
     var example: StaticString? {
         switch self {
-        case .object, .list, .text, .page, .script: nil
+        case .object, .list, .text, .page, .script, .consistency, .ttl: nil
         case .item: #"{"age":41,"visits":0}"#
         case .foundItem: #"{"key":"ann","item":{"age":41}}"#
         case .savedItem: #"{"key":"ann","message":"item saved"}"#
@@ -97,8 +99,10 @@ enum OpenAPISchema: String, CaseIterable {
     var text: StaticString {
         switch self {
         case .object: #"{"type":"object"}"#
-        case .list: #"{"type":"array"}"#
+        case .list: #"{"type":"array","items":{"type":"object"}}"#
         case .text, .page, .script: #"{"type":"string"}"#
+        case .consistency: #"{"type":"string","enum":["strong","eventual"]}"#
+        case .ttl: #"{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]}"#
         case .importBody:
             #"{"type":"string","description":"each line is {\"key\":\"...\",\"item\":{...}}"}"#
         case .importLines:
@@ -138,7 +142,7 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["items","count"],"properties":{"items":{"type":"array",\
             "items":{"type":"object","required":["key"],"properties":{"key":{"type":"string"},\
-            "item":{"type":"object"},"version":{"type":"string"},"time":{"type":"string"},\
+            "item":{"$ref":"#/components/schemas/Item"},"version":{"type":"string"},"time":{"type":"string"},\
             "expires_at":{"type":"string"}}}},\
             "count":{"type":"integer"},"scanned":{"type":"integer"},"next":{"type":"string"}}}
             """
@@ -151,12 +155,12 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128},\
             "ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
-            "consistency":{"enum":["strong","eventual"]}}}
+            "consistency":{"$ref":"#/components/schemas/Consistency"}}}
             """
         case .options:
             """
             {"type":"object","properties":{"ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
-            "consistency":{"enum":["strong","eventual"]}},"additionalProperties":false}
+            "consistency":{"$ref":"#/components/schemas/Consistency"}},"additionalProperties":false}
             """
         case .newIndex:
             """
@@ -246,17 +250,18 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["operations"],"properties":{"operations":{"type":"array","minItems":1,\
             "maxItems":1000,"items":{"type":"object","required":["op","key"],"properties":{\
-            "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"type":"object"},\
+            "op":{"enum":["get","put","delete"]},"key":{"type":"string"},"item":{"$ref":"#/components/schemas/Item"},\
             "if_match":{"type":"string"},"if_none_match":{"type":"string"},"expires_at":{"type":"string"},\
-            "ttl":{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]}}}},\
-            "ttl":{"oneOf":[{"type":"integer","minimum":1,"maximum":3155760000},{"enum":["none"]}]},\
-            "consistency":{"enum":["strong","eventual"]}}}
+            "ttl":{"$ref":"#/components/schemas/TTL"}}}},\
+            "ttl":{"$ref":"#/components/schemas/TTL"},\
+            "consistency":{"$ref":"#/components/schemas/Consistency"}}}
             """
         case .batchResults:
             """
             {"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object",\
             "required":["key","status"],"properties":{"key":{"type":"string"},"status":{"type":"integer"},\
-            "version":{"type":"string"},"item":{"type":"object"},"error":{"type":"string"},"code":{"type":"string"},\
+            "version":{"type":"string"},"item":{"$ref":"#/components/schemas/Item"},\
+            "error":{"type":"string"},"code":{"type":"string"},\
             "etag":{"type":["string","null"]},"expires_at":{"type":"string"}}}},\
             "warnings":{"type":"array","items":{"type":"string"}}}}
             """
@@ -267,7 +272,8 @@ enum OpenAPISchema: String, CaseIterable {
             "feature_level_waits_for":{"type":"array","items":{"type":"string"}},\
             "replication_n":{"type":"integer"},"read_quorum":{"type":"integer"},\
             "write_quorum":{"type":"integer"},"recovery":{"type":["object","null"]},\
-            "change":{"type":["object","null"]},"damage":{"type":"array"},"nodes":{"type":"array","items":{\
+            "change":{"type":["object","null"]},"damage":{"type":"array","items":{"type":"object"}},\
+            "nodes":{"type":"array","items":{\
             "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\
             "addr":{"type":"string"},"state":{"enum":["alive","suspect","dead","recovering"]},\
             "last_seen":{"type":"string"},"clock_offset_ms":{"type":"integer"},"hints_pending":{"type":"integer"},\
