@@ -1,29 +1,82 @@
-"""Runs the programs in examples/ against one node.
+"""Runs the programs in examples/.
 
-Each program edits one note from several threads or tasks at once, and exits with 0 only if no edit is lost or doubled.
+The notes apps run against one node. Each edits one note from several threads or tasks at once, and exits with 0 only if
+no edit is lost or doubled. The session store and the order service run against three nodes and must print the expected
+results. The order service uses a client that openapi-python-client generates from a node's /openapi.json.
 """
 
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 from harness.cluster import Cluster
 from harness.node import ROOT
 
 PROGRAMS = [[sys.executable, "examples/notes.py"], ["node", "examples/notes.mjs"]]
 LIMIT_SECONDS = 100
+SESSIONS_OUTPUT = """\
+a new session has an expiry: True
+signed in: laptop, phone, kiosk, tablet
+after the kiosk was idle: laptop, phone, tablet
+use has extended the laptop's session: True
+ada signs out of 2 sessions
+still signed in: tablet
+"""
+ORDERS_OUTPUT = """\
+in stock: 83
+after each order was sent again: 83
+ada's orders, two on a page: 2026-03-21 2026-03-14 | 2026-03-09 2026-03-07 | 2026-03-02
+since 9 March: 2026-03-21 2026-03-14 2026-03-09
+open, with several units: 2026-03-14 2026-03-02
+"""
+# The generator has no support for NDJSON, so import and export are treated as bytes. Its hooks only format the code.
+GENERATOR_SETTINGS = """\
+post_hooks: []
+content_type_overrides:
+  application/x-ndjson: application/octet-stream
+"""
+
+
+def start_cluster(test, count):
+    cluster = Cluster(os.path.join(test.folder, f"cluster-{count}"), count=count, flags=["--access-log", "off"])
+    test.at_end(cluster.end)
+    cluster.start_all()
+    return cluster
+
+
+def generate_client(test, node):
+    """A warning fails the test, because it means that the client lacks an operation or a schema."""
+    Path(test.folder, "generator.yml").write_text(GENERATOR_SETTINGS, encoding="utf-8")
+    Path(test.folder, "openapi.json").write_bytes(node.ask("GET", "/openapi.json").body)
+    done = subprocess.run([sys.executable, "-m", "openapi_python_client", "generate", "--path", "openapi.json",
+                           "--config", "generator.yml", "--meta", "none", "--output-path", "hedgehog_client",
+                           "--fail-on-warning"], cwd=test.folder, capture_output=True, text=True, check=False)
+    test.checks.expect(done.returncode == 0, f"a client is generated without a warning\n{done.stderr}".strip())
+
+
+def check_program(test, program, cluster, expected=None):
+    # With PYTHONSAFEPATH, a client that was generated into examples/ does not hide the one of this test.
+    environment = dict(os.environ, PYTHONPATH=test.folder, PYTHONSAFEPATH="1")
+    try:
+        done = subprocess.run([*program, *(node.url for node in cluster.nodes)], cwd=ROOT, env=environment,
+                              capture_output=True, text=True, timeout=LIMIT_SECONDS, check=False)
+    except subprocess.TimeoutExpired:
+        test.checks.expect(False, f"{program[1]} has ended within {LIMIT_SECONDS} s")
+        return
+    has_passed = done.returncode == 0 and expected in (None, done.stdout)
+    output = (done.stdout.splitlines() or [""])[-1] if has_passed else done.stdout + done.stderr
+    test.checks.expect(has_passed, f"{program[1]}: {output}")
 
 
 def run(test):
-    cluster = Cluster(os.path.join(test.folder, "cluster"), count=1, flags=["--access-log", "off"])
-    test.at_end(cluster.end)
-    cluster.start_all()
+    cluster = start_cluster(test, 1)
     for program in PROGRAMS:
-        try:
-            done = subprocess.run([*program, cluster.node(1).url], cwd=ROOT, capture_output=True, text=True,
-                                  timeout=LIMIT_SECONDS, check=False)
-        except subprocess.TimeoutExpired:
-            test.checks.expect(False, f"{program[1]} has ended within {LIMIT_SECONDS} s")
-            continue
-        output = (done.stdout.splitlines() or [""])[-1] if done.returncode == 0 else done.stdout + done.stderr
-        test.checks.expect(done.returncode == 0, f"{program[1]}: {output}")
+        check_program(test, program, cluster)
+    cluster.end()
+
+    cluster = start_cluster(test, 3)
+    generate_client(test, cluster.node(1))
+    for _ in range(2):  # the second run finds the tables and indexes of the first
+        check_program(test, [sys.executable, "examples/sessions.py"], cluster, SESSIONS_OUTPUT)
+        check_program(test, [sys.executable, "examples/orders.py"], cluster, ORDERS_OUTPUT)
