@@ -16,6 +16,7 @@ def wrk_parameters(rounds, seconds, connections):
 
 
 WRITE_DOCUMENT = Parameter("WRITE", flag, False, "1: write the figures and the chart into docs/")
+INDEX_CASES = ("backfill", "queries", "puts", "expiry")
 
 BENCHMARKS = [
     Test("bench", "bench", "one node and three, as ratios to a bare libuv server, nginx, Redis and etcd",
@@ -30,6 +31,13 @@ BENCHMARKS = [
           count("ROUNDS", 5, "rounds of alternating runs"), count("SECONDS_EACH", 1, "seconds of each run of wrk"),
           count("WATCH_SECONDS", 4, "seconds of each run beside writers, and of each measurement of anti-entropy"),
           WRITE_DOCUMENT), setup=("load",)),
+    Test("bench-indexes", "bench_indexes", "queries beside MongoDB, PUTs with an index, backfill, disk use with a TTL",
+         (Parameter("CASES", list_of(one_of(*INDEX_CASES)), None, f"only these parts: {','.join(INDEX_CASES)}"),
+          Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries and the backfill"),
+          Parameter("FEW_ITEMS", whole_number(10), 10000, "items of the small table, for queries and overwrites"),
+          count("QUERIES", 3000, "queries of each run"), *wrk_parameters(5, 3, 64),
+          Parameter("RATE", whole_number(10), 10000, "new keys with a TTL per second"),
+          count("WATCH_SECONDS", 180, "seconds of writes with a TTL")), setup=("load", "venv"), needs_packages=True),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of a GET, a PUT and a strong PUT",
