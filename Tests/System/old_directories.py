@@ -4,7 +4,7 @@ The directories are kept in Tests/System/fixtures, one archive for each storage 
 deleted table, hints for node-3, and what each node knows of the others. node-3 lacks the last writes. node-1 was
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
-increment that stopped half way.
+increment that stopped half way. From format 4 on, it holds the table of fixture_options.py.
 """
 
 import contextlib
@@ -14,6 +14,7 @@ import os
 import tarfile
 import time
 
+import fixture_options
 from faults.network import Host
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
@@ -132,7 +133,14 @@ def write_archive(test, old, name):
         cluster.make_table(COUNTERS)
         for number in (1, 2, 3):
             increment(cluster.node(2), "conditional", number)
+    has_options = int(test.values.format.partition("-")[0]) >= 4
+    if has_options:
+        fixture_options.fill(cluster.nodes)
     expected = fill(cluster)
+    if has_options:
+        fixture_options.put_last(cluster.node(1))
+        expected.update(options=True, hints=expected["hints"] + 1)
+        wait_until(lambda: Backlog(cluster.node(1)).pending("node-3") == expected["hints"], "node-1 stores the hint")
     cluster.terminate(2)
     cluster.node(2).start_and_wait()
     if has_fences:
@@ -176,11 +184,15 @@ def check_archive(test, path):
     require(first.ask("GET", f"/api/v1/tables/{DELETED_TABLE}").status == 404, "the deleted table stays deleted")
     if "interrupted" in expected:
         check_counters(first, expected["interrupted"])
+    if "options" in expected:
+        fixture_options.check(cluster.nodes)
     new = cluster.start_candidate(Host(4))
     begin_adding(first, new)
     new.wait_until_ready()
     wait_for_membership(cluster.nodes, new, is_member=True)
     require(contents(new, items) == items, "a fourth node joins, and serves the same")
+    if "options" in expected:
+        fixture_options.check([new])
     cluster.end()
 
 

@@ -1,7 +1,8 @@
 """Restores backups into a cluster with tokens that has had deletes, purges, a restart and a replaced node.
 
 The commands get only the cluster secret. After each one, every item is compared through a scan and a strong read. The
-fixtures are backups of each format: the table `old` with the items k0 to k99, of which every tenth was deleted.
+fixtures are backups of each format: the table `old` with the items k0 to k99, of which every tenth was deleted. From
+format 3 on, they also have the table of fixture_options.py.
 """
 
 import hashlib
@@ -10,6 +11,7 @@ import random
 import tarfile
 from pathlib import Path
 
+import fixture_options
 from faults.network import Host
 from harness.certificates import write_secret
 from harness.checks import require, wait_until
@@ -110,11 +112,14 @@ class Restores:
             self.expect(" items, " in text and "per second" in text and "s left" in text, f"{name} shows its progress")
 
     def read_fixtures(self):
-        for name in ("backup-format-1", "backup-format-2"):
+        for name in ("backup-format-1", "backup-format-2", "backup-format-3"):
             with tarfile.open(Path(__file__).parent / f"fixtures/{name}.tar.gz") as archive:
                 archive.extractall(self.folder)
             self.expect(control(None, "verify", self.folder / name).code == 0, f"{name} is undamaged")
             self.restores(f"--table old --as {name}", name, FIXTURE_ITEMS, len(FIXTURE_ITEMS), backup=name)
+        items = {key: item for key, (item, _) in fixture_options.ROWS.items()}
+        self.restores(f"--table {fixture_options.TABLE}", fixture_options.TABLE, items, len(items), "backup-format-3")
+        fixture_options.check([self.node])
 
     def lose_nodes(self):
         self.cluster.kill(1)

@@ -16,6 +16,7 @@ from harness.history_checker import expect_linearizable
 from harness.http_client import Unanswered
 from harness.node import BINARY
 from harness.node_queries import ask_json
+from harness.tables import build_index, call, expiry_of, queried_keys, wait_for_options_level
 from workloads.mixed_workload import TABLE, Client, History, read_all_keys
 
 LOAD_SECONDS = 3
@@ -100,6 +101,17 @@ class RollingUpgrade:
         for node in nodes if flags else []:
             self.switch(node, BINARY)
 
+    def use_index_and_expiry(self):
+        first, second, third = nodes = self.cluster.nodes
+        wait_for_options_level(nodes)
+        build_index(nodes, "indexed", "by-n", ["/n"])
+        for key, ttl in ("lasting", 3600), ("brief", 1):
+            call(first, "PUT", f"indexed/items/{key}?consistency=strong&ttl={ttl}", {"n": 2})
+        wait_until(lambda: "brief" not in queried_keys(second, "indexed", "by-n"), "an item expires")
+        self.expect(queried_keys(third, "indexed", "by-n") == ["old", "lasting"]
+                    and expiry_of(third, "indexed", "lasting"),
+                    "an index of the upgraded cluster has an item of the old program, and one with a TTL")
+
     def refuse_old_program(self):
         node = self.cluster.node(3)
         node.kill()
@@ -114,6 +126,8 @@ class RollingUpgrade:
             node.binary = self.old
         self.cluster.start_all()
         self.cluster.make_table(TABLE)
+        self.cluster.make_table("indexed")
+        call(nodes[0], "PUT", "indexed/items/old?consistency=strong", {"n": 1})
         if not self.is_first:
             self.cluster.make_table("counts")
             self.cluster.wait_for_conditional_writes()
@@ -133,4 +147,5 @@ class RollingUpgrade:
             self.expect(counted == len(self.increments), f"{len(self.increments)} increments add up to {counted}")
         self.history.close()
         expect_linearizable(self.checks, self.history)
+        self.use_index_and_expiry()
         self.refuse_old_program()
