@@ -1,9 +1,8 @@
 """Counts and creates items from many clients at once, through all nodes: no update is lost or done twice.
 
 Each of 8 clients increases a number 25 times, once by reading, changing and saving the item with If-Match, and once by
-the increment route. In every second round, a node is killed and started again meanwhile, and each client has an item of
-its own, because an item remembers the idempotency keys of its latest 32 changes only. Further rounds have one item
-again, while a node stays dead.
+the increment route. In every second round, a node is killed and started again meanwhile. In further rounds, a node
+stays dead.
 
 Then 64 clients create the same item with If-None-Match, again and again, while nodes die: one of them must succeed, and
 the item must be that client's. Every request is repeated with the same Idempotency-Key until it is answered, each time
@@ -25,13 +24,14 @@ import uuid
 from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.http_client import Unanswered, request
+from harness.tables import wait_for_options_level
 
 TABLE = "sums"
 CLIENTS = 8
 INCREMENTS = 25
 CREATORS = 64
-# The database stores the ids of this many recent conditional writes with each item, to recognise retried requests.
-CHANGES_REMEMBERED = 32
+# The database stores the ids of up to this many recent conditional writes with each item; older ones have receipts.
+CHANGES_REMEMBERED = 48
 ANSWER_SECONDS = 60
 KILLED_AFTER_SECONDS = 0.1
 FROZEN_SECONDS = 1.5
@@ -124,19 +124,18 @@ def restart(cluster, number):
 
 def expect_exact_sum(test, cluster, name, edit, dies):
     nodes = cluster.nodes
-    keys = [str(uuid.uuid4()) for _ in range(CLIENTS if dies else 1)]
-    for key in keys:
-        Client(nodes).ask("PUT", key, b'{"n":0}')
+    key = str(uuid.uuid4())
+    Client(nodes).ask("PUT", key, b'{"n":0}')
     killer = threading.Timer(KILLED_AFTER_SECONDS, restart, [cluster, len(nodes)])
     if dies:
         killer.start()
     began = time.monotonic()
-    statuses = in_parallel(nodes, CLIENTS, lambda client, number: {
-        edit(client, keys[number % len(keys)]).status for _ in range(INCREMENTS)})
+    statuses = in_parallel(nodes, CLIENTS, lambda client, _: {
+        edit(client, key).status for _ in range(INCREMENTS)})
     seconds = time.monotonic() - began
     if dies:
         killer.join()
-    found = sum(Client(nodes).ask("GET", key).json()["item"]["n"] for key in keys)
+    found = Client(nodes).ask("GET", key).json()["item"]["n"]
     wanted = CLIENTS * INCREMENTS
     test.checks.expect(found == wanted and set().union(*statuses) == {200}, (
         f"{found} of {wanted} increments by {name} through "
@@ -175,7 +174,8 @@ def expect_one_creator(test, cluster):
 
 def expect_late_request_refused(test, nodes):
     """Sends an increment to a frozen node, repeats it at another one, and makes so many further changes that the item
-    forgets it. The frozen node reads the increment when it continues, and must not make it a second time."""
+    forgets it. The frozen node reads the increment when it continues, and must answer it from its receipt.
+    It must refuse another increment that has waited as long and has no receipt."""
     key = str(uuid.uuid4())
     target = f"/api/v1/tables/{TABLE}/items/{key}/increment"
     late = request("POST", target, b'{"pointer":"/n"}', ["Idempotency-Key: late"])
@@ -185,17 +185,22 @@ def expect_late_request_refused(test, nodes):
     began = time.monotonic()
     waiting = nodes[-1].connect()
     waiting.send(late)
+    unrepeated = nodes[-1].connect()
+    unrepeated.send(request("POST", target, b'{"pointer":"/n"}', ["Idempotency-Key: unrepeated"]))
     repeated = nodes[0].connect()
     repeated.send(late)
-    answers = [repeated.receive().status]
+    first = repeated.receive()
+    answers = [first.status]
     while len(answers) <= CHANGES_REMEMBERED or time.monotonic() - began < FROZEN_SECONDS:
         answers.append(increment(client, key).status)
     nodes[-1].resume()
-    status = waiting.receive().status
+    second, status = waiting.receive(), unrepeated.receive().status
+    test.checks.expect(second.status == 200 and second.header("ETag") == first.header("ETag"),
+                       f"a frozen node answers an increment that was made meanwhile with its version: {second.body}")
     found = client.ask("GET", key).json()["item"]["n"]
     test.checks.expect(found == len(answers) and set(answers) == {200} and status == 503, (
-        f"{found} of {len(answers)} increments were made; a frozen node got one of them, too, read it when the item "
-        f"had forgotten it, and answered {status}"))
+        f"{found} of {len(answers)} increments were made; a frozen node got one more, read it when the item "
+        f"could have forgotten it, and answered {status}"))
 
 
 def answers_for(seconds, nodes, count, ask):
@@ -270,6 +275,7 @@ def run(test):
         if count > 1:
             cluster.clock(1).set(CLOCK_ERROR_SECONDS)
         cluster.start_all()
+        wait_for_options_level(cluster.nodes)
         cluster.make_table(TABLE)
         for number in range(test.values.rounds):
             for name, edit in (("If-Match", add_with_condition), ("the increment route", increment)):
