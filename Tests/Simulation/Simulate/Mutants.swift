@@ -75,6 +75,16 @@ struct Mutants {
         .settleNever: .coordinatorDiesAfterEachRound,
         .fenceNotHeldOff: .editsInQuickSuccession,
         .restoreIgnoresTombstone: .restoreAfterDelete, .restoreWritesBlindly: .writeDuringRestore,
+        .optionsReplacedWhole: .optionsAddedAtOnce, .callsWithoutDefaults: .optionLearnedFromPut,
+        .outdatedDefaultUsed: .optionRemovedWhileAway, .scanOfOneReplica: .scanOfStaleReplica,
+        .scanTrustsNewest: .scanOfOneCopy, .scanSkipsFailedRead: .scanWithFailedRead,
+        .movedItemReturned: .queryOfMovedItem, .halfIndexAnswers: .queryDuringBackfill,
+        .indexIDOfName: .queryAfterRedefinition, .tombstoneAtExpiry: .expiryBesideNewerWrite,
+        .expiryDropsLineage: .expiryOfConditionalItem, .expiryByOwnClock: .expiryWithWrongClock,
+        .dueTakenForAbsent: .expiryThroughSlowerClock, .sweepAsPut: .expiryBehindPurge,
+        .expiryPurgedByVersion: .expiryBehindPurge, .purgeAwaitsSweeps: .expiryBehindPurge,
+        .sweepPassesFence: .expiryBesideFence, .copyDropsExpiry: .expiryAfterSettling,
+        .receiptsNotStored: .receiptsAfterManyChanges, .receiptsNotRead: .receiptsAfterManyChanges,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]
@@ -83,7 +93,8 @@ struct Mutants {
     private static let furtherSituations: [(PlantedFault, Situation?)] = [
         (.overtakenCounts, .editOnLeavingMember), (.promisesNotInherited, .acceptorsLoseDisksInTurn),
         (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
-        (.changeEndsEarly, .keptReplicaMissedWrite),
+        (.changeEndsEarly, .keptReplicaMissedWrite), (.scanTrustsNewest, .queryOfMovedItem),
+        (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems), (.tombstoneAtExpiry, .indexedItems),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

@@ -52,7 +52,8 @@ final class BatchClient: ItemClient {
         request.subjects = subjects
         world.note("client \(number) sends a batch: \(request.consistency) \(subjects.map(\.name))")
         let pending = subjects.map { checker.begin($0, on: process, of: member, request.consistency) }
-        process.items?.put(request.items, in: table, request.consistency, trace: .none) { [self] index, result in
+        let items = request.items.map { Coordinator.NewItem($0.key, $0.value) }
+        process.items?.put(items, in: table, request.consistency, trace: .none) { [self] index, result in
             let answer = result.answer
             checker.complete(pending[index], answer)
             request.outcomes[index] = HistoryOperation.Outcome(answer)

@@ -20,6 +20,7 @@ extension ClusterNode {
         _ items: [(key: ItemKey, value: [UInt8])], table: TableState, consistency: Consistency, trace: RequestTrace,
         completion: @escaping (Int, Coordinator.WriteAnswer) -> Void
     ) {
+        let items = items.map { Coordinator.NewItem($0.key, $0.value) }
         coordinator.put(items, in: table, consistency, trace: trace, completion: completion)
     }
 

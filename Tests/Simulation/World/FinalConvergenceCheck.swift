@@ -20,7 +20,7 @@ final class FinalConvergenceCheck {
 
     func run() {
         checkClocks()
-        for table in nodes[0].member?.catalog.liveTables ?? [] {
+        for table in nodes[0].member?.catalog.plainTables ?? [] {
             for number in 0..<scenario.keys {
                 readAndWrite(InvariantChecker.Subject(table: table, key: key(number)), number)
             }
@@ -171,7 +171,7 @@ extension FinalConvergenceCheck {
 
     /// Reads up to `request.limit` items as a client does, and returns them with the cursor for the next request.
     private func scan(_ node: SimulatedNode, _ request: PageRequest) -> (items: [Page.Entry], next: [UInt8]?)? {
-        guard let pager = node.process?.items?.pager(request, for: PatientCaller(), timing: .eachPage, transform: nil)
+        guard let pager = node.process?.items?.pager(request, .eventual, for: PatientCaller(), timing: .eachPage)
         else {
             checker.fail("\(node.id) refuses a scan after all faults ended")
             return nil

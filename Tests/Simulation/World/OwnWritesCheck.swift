@@ -20,7 +20,7 @@ final class OwnWritesCheck {
     }
 
     func run() {
-        guard let table = nodes[0].member?.catalog.liveTables.first else { return }
+        guard let table = nodes[0].member?.catalog.plainTables.first else { return }
         for node in nodes {
             guard let process = node.process, let member = node.member else {
                 return checker.fail("\(node.id) is not running after all faults ended")

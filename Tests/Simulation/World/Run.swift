@@ -50,6 +50,7 @@ package final class Run {
     private let tableClients: [TableClient]
     private let catalogClient: CatalogClient
     private let batchClient: BatchClient
+    private let indexClient: IndexClient?
     private let memberOperator: MemberOperator
     private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
@@ -85,6 +86,7 @@ package final class Run {
         nemesis = Nemesis(world, network, nodes, scenario.faults)
         catalogClient = CatalogClient(world, nodes, tables: scenario.changingTables)
         batchClient = BatchClient(scenario.clients + 1, world, nodes, scenario, checker)
+        indexClient = scenario.indexesItems ? IndexClient(world, nodes, scenario, checker) : nil
         memberOperator = MemberOperator(world, nodes, scenario)
         replicationOperator = ReplicationOperator(world, nodes, scenario)
         self.world = world
@@ -110,6 +112,7 @@ package final class Run {
             network.conditions = SimulatedNetwork.Conditions()
             if checker.failure == nil { OwnWritesCheck(world, members, checker).run() }
         }
+        indexClient?.checker.finish()
         if checker.failure == nil { checker.checkEndOfRun() }
         let outcome = Outcome(
             seed: seed, failure: checker.failure, operations: checker.operationCount,
@@ -160,6 +163,7 @@ extension Run {
         for client in clients { client.start() }
         catalogClient.start()
         batchClient.start()
+        indexClient?.start()
         memberOperator.start()
         replicationOperator.start()
         run(microseconds: UInt64(scenario.workMilliseconds) * 1000)
@@ -167,6 +171,7 @@ extension Run {
         for client in tableClients { client.stop() }
         catalogClient.stop()
         batchClient.stop()
+        indexClient?.stop()
     }
 
     /// Undoes all injected faults and waits until the cluster has converged: all members are alive and know the same
@@ -198,6 +203,10 @@ extension Run {
             node.member?.hints.allSatisfy { $0.totals.pending == 0 } ?? false
         }
         waitUntil("fences of conditional writes remain after all faults ended") { self.hasNoFences($0) }
+        waitUntil("a backfill does not end after all faults ended") { $0.disk.backfills.isEmpty }
+        waitUntil("items stay after their expiry") { node in
+            node.member.map { !$0.clusterTime.isAgreed || $0.expiryLagMilliseconds == 0 } ?? false
+        }
         waitUntil("replicas do not converge after all faults ended") { self.agreesWithReplicas($0) }
         waitUntil("purge marks do not converge after all faults ended") { self.agreesOnPurgeMarks($0) }
         waitUntil("a node keeps rows of partitions that it no longer holds") { self.holdsOnlyOwnPartitions($0) }

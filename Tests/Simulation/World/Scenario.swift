@@ -59,6 +59,8 @@ package struct Scenario: Sendable {
     var gcGraceMilliseconds: UInt64 = 86_400_000
     /// How many tables are created and dropped at random during the run, besides those that have items.
     var changingTables = 0
+    /// Whether a client uses a table with indexes and items that expire.
+    var indexesItems = false
     var catalogLimits = CatalogLimits()
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.
     package internal(set) var script: Situation?
@@ -123,6 +125,7 @@ package struct Scenario: Sendable {
     package init(seed: UInt64) {
         if let scenario = Self.wrongClocks(seed: seed) {
             self = scenario
+            indexesItems = seed % 5 == 4
             return
         }
         // The simulation's settings are drawn with a different seed than its events. With the same seed, the settings
@@ -147,6 +150,7 @@ package struct Scenario: Sendable {
         if overload.chance(6) { self = .overload(&overload) }
         chooseMemberChanges(seed)
         chooseReplicationChanges(seed)
+        indexesItems = seed % 5 == 4 && !isOverload
         if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
     }
 

@@ -27,7 +27,11 @@ final class ScriptedRun {
     }
 
     func run(_ situation: Situation) {
-        produce(situation)
+        if let steps = IndexScript.steps(of: situation) {
+            IndexScript(run: self).play(steps)
+        } else {
+            produce(situation)
+        }
         item.recordAll()
         otherItem.recordAll()
         network.holds = nil

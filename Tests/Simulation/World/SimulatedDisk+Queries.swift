@@ -12,10 +12,7 @@ extension Page {
             if entries.count >= request.limit || bytes >= request.maximumBytes { break }
             let value = request.keysOnly ? [] : row.item.value
             bytes += row.key.bytes.count + value.count
-            entries.append(
-                Entry(
-                    key: row.key,
-                    item: StoredItem(version: row.item.version, isTombstone: row.item.isTombstone, value: value)))
+            entries.append(Entry(key: row.key, item: row.item.listed(with: value)))
         }
         self.init(entries: entries, next: entries.count < matching.count ? entries.last?.key : nil)
     }
@@ -95,7 +92,7 @@ extension SimulatedDisk {
     func versions(of partition: PartitionID, _ partitions: Int, purged: HybridTimestamp) -> [Address: Version] {
         items.filter { address, item in
             KeyPlace(key: address.key, partitions: partitions).partition == partition
-                && !(item.isTombstone && item.version.clock <= purged)
+                && !HeldVersion(item).isPurged(at: purged)
         }.mapValues(\.version)
     }
 

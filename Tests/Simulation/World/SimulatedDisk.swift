@@ -20,6 +20,9 @@ final class SimulatedDisk {
     var health = Health.good
     /// Fault: the disk is full whenever a creation or deletion of the table with this name is written.
     var refusesTable: TableName?
+    /// Whether backfills and the sweep of expired items make no progress.
+    var delaysBackgroundWork = false
+    private(set) var backfills: [IndexPlace: Backfill] = [:]
     /// The range from which the duration of a sync is drawn on a healthy disk.
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds
@@ -76,7 +79,7 @@ final class SimulatedDisk {
         (items, tables, dropped, rows) = (other.items, other.tables, other.dropped, other.rows)
         (marks, hints, hintTotals) = (other.marks, other.hints, other.hintTotals)
         (sequence, highestClock, damaged) = (other.sequence, other.highestClock, other.damaged)
-        (fences, fencedClock) = (other.fences, other.fencedClock)
+        (fences, fencedClock, backfills) = (other.fences, other.fencedClock, other.backfills)
     }
 
     /// Marks an item on the simulated disk as corrupt. The background check of the disk finds the corruption at the
@@ -108,7 +111,11 @@ final class SimulatedDisk {
         }
         for name in batch.forgottenTables { tables[name] = nil }
         for (address, fence) in batch.fences { fences[address] = fence }
+        for (place, backfill) in batch.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         for state in batch.tables {
+            for index in state.options.indexes where tables[state.name]?.options.index(index.id) == nil {
+                backfills[IndexPlace(state.id, index.id)] = Backfill()
+            }
             if let old = tables.updateValue(state, forKey: state.name), state.isDeleted || state.id != old.id {
                 dropped.insert(old.id)
             }
@@ -142,6 +149,7 @@ struct SimulatedBatch {
     var items: [SimulatedDisk.Address: StoredItem?] = [:]
     var tables: [TableState] = []
     var forgottenTables: [TableName] = []
+    var backfills: [IndexPlace: Backfill] = [:]
     var rows: [ClusterRow: [UInt8]] = [:]
     var marks: [PartitionID: PurgeMark] = [:]
     var fences: [SimulatedDisk.Address: Version?] = [:]

@@ -17,6 +17,7 @@ final class SimulatedItemHost: ItemHost {
     var localCount: ((TableID) -> Int)? { nil }
     var monotonicNanoseconds: UInt64 { world.now * 1_000 }
 
+    func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }
     func randomNumber() -> UInt64 { world.random.next() }
     func makeAlarm() -> any Alarm { SimulatedAlarm(process) }
     func enqueue(_ work: @escaping () -> Void) { process.enqueue(work) }

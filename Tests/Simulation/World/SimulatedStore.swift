@@ -17,6 +17,7 @@ final class SimulatedStore: ReplicaStore {
             case hint(Hint)
             case settlements([HintSettlement])
             case fence(Version, RowPlace)
+            case backfill(IndexPlace)
         }
 
         let change: Change
@@ -114,7 +115,8 @@ extension SimulatedStore {
     func page(_ request: PageRequest, completion: @escaping (Result<Page, StoreError>) -> Void) {
         read(request.table.id, completion: completion) { disk throws(StoreError) in
             if disk.damaged.keys.contains(where: { $0.table == request.table.id }) { throw .damaged(Self.damage) }
-            return Page(of: disk.rows(of: request.table.id), request)
+            guard let index = request.index else { return Page(of: disk.rows(of: request.table.id), request) }
+            return Page(of: try disk.positions(in: index, of: request.table), request)
         }
     }
 
@@ -194,6 +196,21 @@ extension SimulatedStore {
             }
             process.after(world.random.skewed(1...20_000)) { completion(result) }
         }
+    }
+}
+
+// Indexes and expiry.
+extension SimulatedStore {
+    var backfills: [IndexPlace: Backfill] { disk.backfills }
+
+    func backfill(_ place: IndexPlace, completion: @escaping (WriteResult) -> Void) {
+        submit(Command(change: .backfill(place), completion: completion))
+    }
+
+    var expiries: [TableID: Expiry] { disk.expiries }
+
+    func due(in table: TableID, at now: Expiry, completion: @escaping (Result<[ReplicaWrite], StoreError>) -> Void) {
+        read(table, completion: completion) { $0.due(in: table, at: now) }
     }
 }
 
@@ -360,14 +377,14 @@ extension SimulatedStore {
             batch.marks[partition] = mark
             batch.changes += 1
         case .purge(let purge): apply(purge, &batch)
+        case .backfill(let place):
+            guard !disk.delaysBackgroundWork else { return .refused(.queueFull) }
+            batch.backfills[place] = disk.nextStep(of: place)
         case .storeID(let storeID): batch.storeID = storeID
         case .table(let state):
-            if let known = batch.tables.last(where: { $0.name == state.name }) ?? disk.tables[state.name],
-                !state.supersedes(known)
-            {
-                return .committed
-            }
-            batch.tables.append(state)
+            let known = batch.tables.last { $0.name == state.name } ?? disk.tables[state.name]
+            if let known, !state.supersedes(known) { return .committed }
+            batch.tables.append(state.merged(with: known))
             batch.changes += 1
         case .forget(let deletions):
             let unchanged = deletions.filter { table in

@@ -240,6 +240,44 @@ package enum Situation: String, CaseIterable, Sendable {
     case founderLosesDisk = "founder-loses-disk"
     /// Simulated situation: a member fails for good while a node joins, which then takes its place.
     case memberFailsDuringJoin = "member-fails-during-join"
+    /// Simulated situation: items with indexes and TTLs are written, scanned and queried under random faults.
+    case indexedItems = "indexed-items"
+    /// Simulated situation: two nodes each add an index at the same time.
+    case optionsAddedAtOnce = "options-added-at-once"
+    /// Simulated situation: a node learns of a table with a default TTL from a put.
+    case optionLearnedFromPut = "option-learned-from-put"
+    /// Simulated situation: a node writes with a default TTL that was removed while it was away.
+    case optionRemovedWhileAway = "option-removed-while-away"
+    /// Simulated situation: a strong scan reaches only a replica that has missed a write.
+    case scanOfStaleReplica = "scan-of-stale-replica"
+    /// Simulated situation: a strong scan finds a put and a delete that only one replica holds.
+    case scanOfOneCopy = "scan-of-one-copy"
+    /// Simulated situation: the strong read of a key in the middle of a page fails.
+    case scanWithFailedRead = "scan-with-failed-read"
+    /// Simulated situation: several pages are read while a member is frozen.
+    case scanBesideFrozenMember = "scan-beside-frozen-member"
+    /// Simulated situation: one replica still lists an item at its former position.
+    case queryOfMovedItem = "query-of-moved-item"
+    /// Simulated situation: an index is queried, and nodes restart, before it is built.
+    case queryDuringBackfill = "query-during-backfill"
+    /// Simulated situation: a node that was away has the former definition of an index.
+    case queryAfterRedefinition = "query-after-redefinition"
+    /// Simulated situation: an item expires on a replica that has missed its next write.
+    case expiryBesideNewerWrite = "expiry-beside-newer-write"
+    /// Simulated situation: a put is overtaken by a conditional write, whose item then expires.
+    case expiryOfConditionalItem = "expiry-of-conditional-item"
+    /// Simulated situation: a node restarts alone with a clock that is a year ahead.
+    case expiryWithWrongClock = "expiry-with-wrong-clock"
+    /// Simulated situation: each kind of strong operation finds an item due, and then time goes back.
+    case expiryThroughSlowerClock = "expiry-through-slower-clock"
+    /// Simulated situation: an item outlives gc grace, and one replica sweeps it late.
+    case expiryBehindPurge = "expiry-behind-purge"
+    /// Simulated situation: an item becomes due while a conditional write that extends it is under way.
+    case expiryBesideFence = "expiry-beside-fence"
+    /// Simulated situation: an item that expires is stored again to end a fence.
+    case expiryAfterSettling = "expiry-after-settling"
+    /// Simulated situation: requests are repeated after 100 changes, a lost disk and nine minutes.
+    case receiptsAfterManyChanges = "receipts-after-many-changes"
 }
 
 extension Scenario {
@@ -279,6 +317,7 @@ extension Scenario {
             self.init(seed: seed)
             if hasExtraNode || isOverload || faults.wrongClocks != nil { self.init() }
             changeReplication(&random)
+        case .indexedItems?: self = .indexedItems(seed: seed)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()
@@ -294,7 +333,7 @@ extension Scenario {
             memoryMissPercent = 0
             networkConditions.delayMicroseconds = 50...500
             faults.intervalMilliseconds = nil
-            configureScript(situation)
+            IndexScript.steps(of: situation) == nil ? configureScript(situation) : configureIndexScript(situation)
         }
     }
 

@@ -1,0 +1,34 @@
+extension Scenario {
+    /// Whether most clocks are right all the time, so that items must expire on time.
+    var keepsTime: Bool {
+        faults.wrongClocks != nil && !faults.membersChange
+            || clockErrorMilliseconds == 0 && !faults.kinds.contains(where: \.changesClock)
+    }
+
+    static func indexedItems(seed: UInt64) -> Scenario {
+        var random = SeededRandom(seed: seed)
+        var scenario = Scenario(seed: seed)
+        if scenario.hasExtraNode || scenario.isOverload { scenario = Scenario() }
+        (scenario.indexesItems, scenario.clients, scenario.nodeBeforeUpgrade) = (true, 1, nil)
+        guard scenario.faults.wrongClocks == nil, random.chance(60) else { return scenario }
+        scenario.clockErrorMilliseconds = 0
+        scenario.faults.kinds = scenario.faults.kinds.map { $0.changesClock ? .crash : $0 }
+        return scenario
+    }
+
+    /// Nothing repairs a replica, and no member is suspected, while such a script runs.
+    mutating func configureIndexScript(_ situation: Situation) {
+        (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
+        (timing.operationMilliseconds, timing.failureMilliseconds) = (5_000, 5_000)
+        switch situation {
+        case .expiryOfConditionalItem, .expiryBesideFence: timing.replicaMilliseconds = 4_500
+        case .expiryBehindPurge: gcGraceMilliseconds = 2_000
+        case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
+        default: break
+        }
+    }
+}
+
+extension Fault.Kind {
+    fileprivate var changesClock: Bool { self == .clockJump || self == .clockDrift }
+}

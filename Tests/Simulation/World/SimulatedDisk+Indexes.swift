@@ -1,0 +1,35 @@
+internal import Cluster
+
+// The simulated disk computes index rows from its items when they are read. StorageTests checks that the real store
+// keeps them in step.
+extension SimulatedDisk {
+    func positions(in id: IndexID, of table: TableState) throws(StoreError) -> [(key: ItemKey, item: StoredItem)] {
+        let backfill = backfills[IndexPlace(table.id, id)]
+        guard let index = tables[table.name]?.options.index(id),
+            backfill == nil || PlantedFault.halfIndexAnswers.isPlanted
+        else { throw .indexIncomplete }
+        let indexed = rows(of: table.id).filter { backfill?.after.lexicographicallyPrecedes($0.key.bytes) != true }
+        return indexed.compactMap { key, item in
+            index.position(of: item.value, key: key).map { (key: ItemKey(stored: $0), item: item) }
+        }.sorted { $0.key < $1.key }
+    }
+
+    /// A step examines one row, so that faults meet a backfill that is under way.
+    func nextStep(of place: IndexPlace) -> Backfill? {
+        guard var backfill = backfills[place] else { return nil }
+        let next = rows(of: place.table).first { backfill.after.lexicographicallyPrecedes($0.key.bytes) }
+        (backfill.after, backfill.isComplete) = (next?.key.bytes ?? [], next == nil)
+        backfill.rows += 1
+        return backfill
+    }
+
+    var expiries: [TableID: Expiry] {
+        let expiring = items.lazy.filter { !$0.value.isTombstone && $0.value.expiry != .never }
+        return Dictionary(expiring.map { ($0.key.table, $0.value.expiry) }, uniquingKeysWith: min)
+    }
+
+    func due(in table: TableID, at now: Expiry) -> [ReplicaWrite] {
+        let due = rows(of: table).filter { !$0.item.isTombstone && $0.item.expiry <= now && !delaysBackgroundWork }
+        return due.prefix(8).map { ReplicaWrite(expiring: $0.item, at: RowPlace(table: table, key: $0.key)) }
+    }
+}
