@@ -5,7 +5,10 @@ package final class RecentWrites {
     private let clock: any TimeSource
     /// The times of the latest writes, indexed by a hash of the row, so that anti-entropy can skip rows that were just
     /// written. Each time is in monotonic milliseconds plus one, so that zero can mean no write.
-    private var times: [UInt64]
+    /// The slots are kept in pages, which share their memory until they are written.
+    private var pages: [[UInt64]]
+    private let slots: Int
+    private static let slotsPerPage: Int = 2_048
 
     /// Creates a hash filter that tells whether a row was written in the last two seconds. `slots` is its size and must
     /// be a power of two. Collisions cause false positives: about two thirds of lookups if `slots` rows are written in
@@ -13,24 +16,31 @@ package final class RecentWrites {
     package init(clock: any TimeSource, slots: Int) {
         precondition(slots > 0 && slots & (slots - 1) == 0, "the number of slots must be a power of two")
         self.clock = clock
-        times = Array(repeating: 0, count: slots)
+        self.slots = slots
+        let empty = [UInt64](repeating: 0, count: min(slots, Self.slotsPerPage))
+        pages = Array(repeating: empty, count: slots / empty.count)
     }
 
     package func note(_ place: RowPlace) {
-        times[slot(of: place)] = clock.monotonicMilliseconds + 1
+        self[slot(of: place)] = clock.monotonicMilliseconds + 1
     }
 
     package func note(_ writes: [ReplicaWrite]) {
         let (time, all) = (clock.monotonicMilliseconds + 1, writes.span)
-        for index in all.indices { times[slot(of: all[index].place)] = time }
+        for index in all.indices { self[slot(of: all[index].place)] = time }
     }
 
     package func contains(_ place: RowPlace) -> Bool {
-        let time = times[slot(of: place)]
+        let time = self[slot(of: place)]
         return time > 0 && clock.monotonicMilliseconds < time - 1 + AntiEntropyLimits.recentWriteMilliseconds
     }
 
+    private subscript(slot: Int) -> UInt64 {
+        get { pages[slot / Self.slotsPerPage][slot % Self.slotsPerPage] }
+        set { pages[slot / Self.slotsPerPage][slot % Self.slotsPerPage] = newValue }
+    }
+
     private func slot(of place: RowPlace) -> Int {
-        Int(truncatingIfNeeded: xxh3(place.key.bytes) ^ place.table.rawValue) & (times.count - 1)
+        Int(truncatingIfNeeded: xxh3(place.key.bytes) ^ place.table.rawValue) & (slots - 1)
     }
 }
