@@ -488,6 +488,27 @@ groups:
             the disk before a second replica is hit.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogdatadamaged"
 
+  - name: hedgehog-indexes
+    rules:
+      - alert: HedgehogBackfillStuck
+        expr: hedgehog_index_backfills > 0 and rate(hedgehog_index_backfill_rows_total[5m]) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An index backfill on {{ $labels.node_id }} makes no progress"
+          description: >-
+            Queries fail unless enough other replicas have built the index. Look for a full disk or a damaged item.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogbackfillstuck"
+      - alert: HedgehogExpiryBehind
+        expr: hedgehog_expiry_lag_seconds > 60
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expiry on {{ $labels.node_id }} is {{ $value | humanizeDuration }} behind"
+          description: >-
+            Clients do not receive expired items, but their space does not return. Check the clocks and the disk.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogexpirybehind"
+
   - name: hedgehog-process
     rules:
       - alert: HedgehogFdsHigh

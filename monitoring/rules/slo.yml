@@ -43,12 +43,13 @@ groups:
         labels: {slo: read-availability}
         expr: |
           sum by (job) (
-            rate(hedgehog_http_requests_total{operation=~"get_item|scan_items|table_count|list_tables"}[5m]))
+            rate(hedgehog_http_requests_total{
+              operation=~"get_item|scan_items|query_index|table_count|list_tables"}[5m]))
       - record: job_slo:hedgehog_requests:rate5m
         labels: {slo: write-availability}
         expr: |
           sum by (job) (
-            rate(hedgehog_http_requests_total{operation=~"(put|delete)_item|batch|(create|delete)_table"}[5m]))
+            rate(hedgehog_http_requests_total{operation=~"(put|delete)_item|batch|(create|update|delete)_table"}[5m]))
       - record: job_slo:hedgehog_requests:rate5m
         labels: {slo: read-latency}
         expr: |
@@ -61,14 +62,14 @@ groups:
         labels: {slo: read-availability}
         expr: |
           sum by (job) (
-            rate(
-              hedgehog_http_requests_total{status="5xx",operation=~"get_item|scan_items|table_count|list_tables"}[5m]))
+            rate(hedgehog_http_requests_total{
+              status="5xx",operation=~"get_item|scan_items|query_index|table_count|list_tables"}[5m]))
       - record: job_slo:hedgehog_bad_requests:rate5m
         labels: {slo: write-availability}
         expr: |
           sum by (job) (
-            rate(
-              hedgehog_http_requests_total{status="5xx",operation=~"(put|delete)_item|batch|(create|delete)_table"}[5m]))
+            rate(hedgehog_http_requests_total{
+              status="5xx",operation=~"(put|delete)_item|batch|(create|update|delete)_table"}[5m]))
       - record: job_slo:hedgehog_budgeted_requests:rate5m
         expr: |
           job_slo:hedgehog_requests:rate5m * on (slo) group_left () slo:hedgehog_error_budget:ratio

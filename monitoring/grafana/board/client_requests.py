@@ -3,8 +3,8 @@
 from board.queries import Target, legend_of, per, share
 
 # The part of a Prometheus query that selects the requests with which clients read and write data: batches, and
-# operations with "item" or "table" in their names.
-CLIENTS = 'operation=~".*(item|table).*|batch"'
+# operations with "item", "table" or "index" in their names.
+CLIENTS = 'operation=~".*(item|table|index).*|batch"'
 REQUESTS = "hedgehog_http_requests_total{@table," + CLIENTS
 LATENCY = "hedgehog_http_request_latency_seconds"
 DURATION = "hedgehog_http_request_duration_seconds"

@@ -236,12 +236,15 @@ def reads_and_writes(board):
             "Deletes by status class", "A delete of a missing key is a 404.", "reqps", requests_of("delete_item"), True
         ),
         series(
-            "Scans, counts and table listings",
-            "Requests per second that read a whole table or the list of tables.",
+            "Scans, queries, counts and table listings",
+            "Requests per second that read a table, an index or the list of tables.",
             "reqps",
             per(
                 "operation",
-                rate("hedgehog_http_requests_total", '{@table,operation=~"scan_items|table_count|list_tables"}'),
+                rate(
+                    "hedgehog_http_requests_total",
+                    '{@table,operation=~"scan_items|query_index|table_count|list_tables"}',
+                ),
             ),
         ),
     )

@@ -23,7 +23,7 @@ from board.queries import Target, per, quantile_per, rate, total
 
 UP = [(0, "down", RED), (1, "up", GREEN)]
 SENDS = rate("hedgehog_replication_send_total", "{@job}")
-REQUESTS = rate("hedgehog_http_requests_total", '{@job,operation=~".*(item|table).*"}')
+REQUESTS = rate("hedgehog_http_requests_total", '{@job,operation=~".*(item|table|index).*"}')
 PAIR = "{{node_id}} to {{target_node}}"
 
 

@@ -1,9 +1,9 @@
 """Which table is busy, slow or large? Traffic, errors, latency and size of each table."""
 
-from board.client_requests import CLIENTS, DURATION, FAST_BURN, ratio_per, request_rate_per
+from board.client_requests import CLIENTS, DURATION, FAST_BURN, ratio_per, request_rate_per, requests_of
 from board.dashboard import Board, table_variable, variables
 from board.panels import series
-from board.queries import per, quantile_per, rate
+from board.queries import per, per_node, quantile_per, rate
 
 TABLES = ',table!=""'
 
@@ -107,8 +107,65 @@ def contents(board):
     )
 
 
+def indexes(board: Board) -> None:
+    board.row("Indexes, expiry and receipts", leads_to="storage")
+    board.add(
+        6,
+        8,
+        series(
+            "Indexes being built",
+            "Backfills that each node has not finished, over all tables.",
+            "short",
+            per_node("hedgehog_index_backfills{@}"),
+        ),
+        series(
+            "Backfill rate",
+            "Rows per second that each node examines to build indexes, over all tables.",
+            "ops",
+            per_node(rate("hedgehog_index_backfill_rows_total")),
+        ),
+        series(
+            "Queries by status class",
+            "Queries of indexes per second. One whose index is still being built is a 5xx.",
+            "reqps",
+            requests_of("query_index"),
+        ),
+        series(
+            "Strong reads of scans and queries",
+            "Keys per second that are read one by one, because replicas differ or the item is due; all tables.",
+            "ops",
+            per_node(rate("hedgehog_scan_strong_reads_total")),
+        ),
+        series(
+            "Expired items",
+            "Items and receipts per second that each node replaces by tombstones, over all tables.",
+            "ops",
+            per_node(rate("hedgehog_expired_items_total")),
+        ),
+        series(
+            "Expiry lag",
+            "How long the oldest expired item of any table has waited for the sweep.",
+            "s",
+            per_node("hedgehog_expiry_lag_seconds{@}"),
+            limit=60,
+        ),
+        series(
+            "Idempotency receipts",
+            "Receipts per second, over all tables. Only busy items need them; found is a retry that was recognised.",
+            "ops",
+            per("result", rate("hedgehog_idempotency_receipts_total")),
+        ),
+        series(
+            "Size of receipts",
+            "Keys and values of the receipts on each node, tombstones included, over all tables.",
+            "bytes",
+            per_node("hedgehog_idempotency_receipt_bytes{@}"),
+        ),
+    )
+
+
 def make():
     board = Board("hedgehog-tables", "HedgehogDB tables", __doc__.strip(), variables(table_variable()))
-    for section in (traffic, operations, contents):
+    for section in (traffic, operations, contents, indexes):
         section(board)
     return board
