@@ -68,6 +68,7 @@ let fuzzers: [Target] = isFuzzing ? [
     fuzzer("Percent", checks: ["Base", "HTTP"]),
     fuzzer("Records", checks: ["Base", "Model", "Storage"]),
     fuzzer("Import", checks: ["Base", "Document", "Importing"]),
+    fuzzer("Filter", checks: ["Base", "Items"]),
     fuzzer("Wire", checks: ["Base", "Model"]),
 ] : []
 

@@ -42,7 +42,15 @@ package struct JSONPointer: Equatable, Sendable {
     }
 
     /// Returns the text of the value to which the pointer leads in a valid JSON document; nil if there is none.
-    package func value(in document: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    package func value(in document: ArraySlice<UInt8>) -> ArraySlice<UInt8>? { Self.follow(tokens[...], document) }
+
+    /// Like `value(in:)`, for an object that is split already, so that many pointers need one pass over it.
+    package func value(among members: [JSONMembers.Member]) -> ArraySlice<UInt8>? {
+        guard let name = tokens.first else { return nil }
+        return members.last { isJSONString($0.quotedName, of: name) }.flatMap { Self.follow(tokens[1...], $0.value) }
+    }
+
+    private static func follow(_ tokens: ArraySlice<[UInt8]>, _ document: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         var text = document
         for token in tokens {
             let isArray = text.first == UInt8(ascii: "[")

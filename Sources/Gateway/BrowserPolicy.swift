@@ -49,7 +49,8 @@ package struct BrowserPolicy: Equatable, Sendable {
         fields.append("Access-Control-Allow-Origin: ")
         fields.append(contentsOf: head.bytes[origin])
         fields.append(
-            "\r\nAccess-Control-Expose-Headers: ETag, Location, Retry-After, X-Expires-At, X-Request-ID, X-Trace-ID\r\n")
+            "\r\nAccess-Control-Expose-Headers: ETag, Location, Retry-After, X-Request-ID, X-Trace-ID, ")
+        fields.append("X-Expires-At\r\n")
         return fields
     }
 

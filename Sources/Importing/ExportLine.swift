@@ -23,7 +23,8 @@ package enum ExportLine {
             } else if isJSONString(quotedName, of: "item".utf8) {
                 item = value
             } else if isJSONString(quotedName, of: "ttl".utf8) {
-                ttl = value
+                // Release 0.1.0 ignored this member, and these values ask for nothing.
+                ttl = value.elementsEqual("0".utf8) || value.elementsEqual("false".utf8) ? nil : value
             } else if isJSONString(quotedName, of: "expires_at".utf8) {
                 expiresAt = value
             }

@@ -27,9 +27,9 @@ package enum Lifetime: Equatable, Sendable {
     package static let allowedSeconds: ClosedRange<UInt32> = 1...3_155_760_000
 }
 
-// An item expires by an ordinary tombstone whose write id is that of the item plus 1. Writes have even ids, so none lies
-// between the two, and each replica can derive the tombstone alone. [With a version from the time of the expiry, the
-// tombstone hides a later write that its replica has missed.]
+// An item expires by an ordinary tombstone whose write id is that of the item plus 1. Writes have even ids, so none
+// lies between the two, and each replica can derive the tombstone alone. [With a version from the time of the expiry,
+// the tombstone hides a later write that its replica has missed.]
 extension StoredItem {
     /// Requires: the item is live and has an expiry.
     package var expired: StoredItem {

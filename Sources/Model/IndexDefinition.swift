@@ -77,11 +77,21 @@ package struct IndexDefinition: Equatable, Sendable {
 
     /// Returns nil unless each field of the item is a scalar. The empty value of a tombstone has no position.
     package func position(of value: [UInt8], key: ItemKey) -> [UInt8]? {
-        guard !value.isEmpty else { return nil }
+        value.isEmpty ? nil : position(key) { $0.value(in: value[...]) }
+    }
+
+    /// Returns the position of an item in each of the indexes.
+    package static func positions(of value: [UInt8], key: ItemKey, in indexes: [IndexDefinition]) -> [[UInt8]?] {
+        if indexes.count == 1 { return [indexes[0].position(of: value, key: key)] }
+        let members = JSONMembers(value[...]).all
+        return indexes.map { $0.position(key) { $0.value(among: members) } }
+    }
+
+    private func position(_ key: ItemKey, _ value: (JSONPointer) -> ArraySlice<UInt8>?) -> [UInt8]? {
         var position: [UInt8] = []
         position.reserveCapacity(64 + key.bytes.count)
         for pointer in pointers {
-            guard let scalar = pointer.value(in: value[...]).flatMap(JSONScalar.init) else { return nil }
+            guard let scalar = value(pointer).flatMap(JSONScalar.init) else { return nil }
             scalar.appendOrdered(to: &position)
         }
         position.append(0)

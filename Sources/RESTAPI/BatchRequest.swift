@@ -16,8 +16,9 @@ struct BatchRequest: Sendable {
         let members = JSONMembers(try checkedObject(body, enclosingLevels: Self.enclosingLevels)[...]).all
         let value = { (name: String) in members.last { isJSONString($0.quotedName, of: name.utf8) }?.value }
         operations = try BatchOperation.list(in: value("operations"), maximumItemBytes: maximumItemBytes)
-        warnings = try BodyMembers.atLeast(["operations", "consistency", "ttl"]).check(members)
-        lifetime = try Lifetime(ttl: value("ttl").flatMap { $0.asksForNothing ? nil : $0 })
+        warnings = try BodyMembers.atLeast(["operations", "consistency", "ttl", "expires_at"]).check(members)
+        lifetime = try Lifetime(
+            ttl: value("ttl").flatMap { $0.asksForNothing ? nil : $0 }, expiresAt: value("expires_at"))
         guard let given = value("consistency"), !given.elementsEqual("null".utf8) else { return }
         guard let consistency = jsonString(given).flatMap(Consistency.init) else {
             throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)

@@ -143,7 +143,7 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["items","count"],"properties":{"items":{"type":"array",\
             "items":{"type":"object","required":["key"],"properties":{"key":{"type":"string"},\
             "item":{"$ref":"#/components/schemas/Item"},"version":{"type":"string"},"time":{"type":"string"},\
-            "expires_at":{"type":"string"}}}},\
+            "expires_at":{"type":"string"},"ttl":{"type":"string"}}}},\
             "count":{"type":"integer"},"scanned":{"type":"integer"},"next":{"type":"string"}}}
             """
         case .deletedItems:

@@ -45,8 +45,8 @@ extension ScanQuery {
 extension Failure {
     static let queryIsNotStrong: Failure = Failure(
         .invalidParameter,
-        "consistency: a query has no levels. It reads a quorum, and so finds each acknowledged strong write, but is not "
-            + "linearizable; leave it out, or scan with consistency=strong")
+        "consistency: a query has no levels. It reads a quorum, and so finds each acknowledged strong write, but is "
+            + "not linearizable; leave it out, or scan with consistency=strong")
 }
 
 extension JSONMembers {

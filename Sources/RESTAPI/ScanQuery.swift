@@ -3,6 +3,8 @@ struct ScanQuery {
     static let standardLimit = 1000
     static let maximumLimit = 10_000
     static let maximumFields: Int = 64
+    /// Each level of a chosen field takes a pass over the item.
+    static let maximumFieldDepth: Int = 32
 
     var limit: Int = standardLimit
     var consistency: Consistency = .eventual
@@ -43,11 +45,12 @@ struct ScanQuery {
     }
 
     mutating func choose(fields: [ArraySlice<UInt8>]) throws(Failure) {
-        let pointers = fields.compactMap { $0.isEmpty ? nil : JSONPointer($0) }
+        let pointers = fields.compactMap { JSONPointer($0) }.filter { (1...Self.maximumFieldDepth) ~= $0.tokens.count }
         guard pointers.count == fields.count, (1...Self.maximumFields).contains(fields.count) else {
             throw .badParameter(
                 "fields", given: Array(fields.joined(separator: ",".utf8).prefix(256)),
-                allowed: "a list of 1 to \(Self.maximumFields) JSON pointers such as /name")
+                allowed: "a list of 1 to \(Self.maximumFields) JSON pointers such as /name, of up to "
+                    + "\(Self.maximumFieldDepth) levels,")
         }
         projection = JSONProjection(pointers)
     }

@@ -69,7 +69,8 @@ final class ScanResponse {
     private func send(_ items: ArraySlice<Page.Entry>, _ progress: ClientScan.Progress) {
         var bytes: [UInt8] = []
         if query.countOnly { sentCount += items.count } else { for item in items { append(item, to: &bytes) } }
-        guard progress == .unfinished, query.filter == nil || query.countOnly || pager.examined < Self.examinedItems else {
+        let mayExamine = query.filter == nil || query.countOnly || pager.examined < Self.examinedItems
+        guard progress == .unfinished, mayExamine else {
             return end(bytes, isWhole: progress == .complete)
         }
         // A client that has closed its sending side may be gone, which the node detects only by sending to it. So if a
@@ -122,6 +123,9 @@ final class ScanResponse {
             bytes.append(#","expires_at":""#)
             entry.item.expiry.appendTimestamp(to: &bytes)
             bytes.append("\"")
+        } else if request.table.options.ttlSeconds != nil {
+            // [Otherwise: an import of this line gives the item the default TTL of its table.]
+            bytes.append(#","ttl":"none""#)
         }
         if query.versions {
             let version = entry.item.version

@@ -9,8 +9,8 @@ extension Store {
 
     package var expiries: [TableID: Expiry] { meta.expiries }
 
-    /// Removes a table from `expiries` for a read of its due items, whose result goes to `noteExpiry`. An earlier expiry
-    /// that is committed in between is so not lost.
+    /// Removes a table from `expiries` for a read of its due items, whose result goes to `noteExpiry`. An earlier
+    /// expiry that is committed in between is so not lost.
     package func takeExpiry(of table: TableID) -> Expiry { meta.expiries.removeValue(forKey: table) ?? .never }
 
     package func noteExpiry(_ expiry: Expiry, in table: TableID) { meta.noteExpiry(expiry, in: table) }

@@ -20,7 +20,7 @@ struct BenchCommand: ParsableCommand {
     @Option(help: "How many requests are under way at the same time.") var clients = 32
     @Option(help: "How many items the table has.") var items = 10_000
     @Option(help: "The size of an item in bytes.") var size = 256
-    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
     func validate() throws {

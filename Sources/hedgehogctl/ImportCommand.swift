@@ -21,7 +21,7 @@ struct ImportCommand: ParsableCommand {
     @Argument(help: "The file; - or nothing reads standard input.") var file: String = "-"
     @OptionGroup var reading: FileOptions
     @Flag(help: "Check the whole file and show its first items; store nothing.") var dryRun: Bool = false
-    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
     @OptionGroup var lifetime: LifetimeOptions
     @Option(help: "How many requests are sent at the same time, each with many items.") var parallel = 8
     @Option(help: "The line to begin with, to go on after a failure.") var fromLine = 1

@@ -3,7 +3,11 @@ internal import Base
 internal import Document
 internal import HTTPClient
 
-extension ConsistencyOption: ExpressibleByArgument {}
+extension ConsistencyOption: ExpressibleByArgument {
+    static var help: ArgumentHelp {
+        "strong or eventual; a table may have its own default (the server's default is eventual)."
+    }
+}
 
 /// The table and the key of one item.
 struct ItemPlace: ParsableArguments {
@@ -18,7 +22,7 @@ struct ItemPlace: ParsableArguments {
 /// The arguments of a command that reads or writes one item: its table and key, and the consistency level.
 struct ItemOptions: ParsableArguments {
     @OptionGroup var place: ItemPlace
-    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
 
     var table: String { place.table }
     var key: String { place.key }
@@ -152,7 +156,7 @@ struct DeleteCommand: ShowingCommand {
     @OptionGroup var place: TablePlace
     @Argument(help: "The item's key.") var key: String?
     @Option(help: "Delete all items whose keys begin with this text.") var prefix: String?
-    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
     @OptionGroup var condition: ConditionOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var server: ServerOptions

@@ -17,7 +17,7 @@ struct ScanCommand: CallingCommand {
     @Option(help: "First key of the range, included.") var start: String?
     @Option(help: "End of the range, not included.") var end: String?
     @OptionGroup var page: PageOptions
-    @Option(help: "strong or eventual (the table sets the default).") var consistency: ConsistencyOption?
+    @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
     private var range: ScanRange {

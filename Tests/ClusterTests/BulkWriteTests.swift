@@ -17,7 +17,7 @@ import Testing
     /// answered its write.
     private func write(_ count: Int) -> Answers {
         let answers = Answers(count)
-        let items = (0..<count).map { (key: Self.key($0), value: Array("\($0)".utf8)) }
+        let items = (0..<count).map { Coordinator.NewItem(Self.key($0), Array("\($0)".utf8)) }
         group.nodes[0].coordinator.put(items, in: ReplicaGroup.table, .eventual, trace: .none) { answers.all[$0] = $1 }
         #expect(answers.all.allSatisfy { $0 == nil }, "an answer came before the starting call returned")
         group.settle()

@@ -174,3 +174,17 @@ extension MemoryReplica {
         }
     }
 }
+
+// Indexes and expiry are tested in the simulation and with the real store.
+extension MemoryReplica {
+    var backfills: [IndexPlace: Backfill] { [:] }
+    var expiries: [TableID: Expiry] { [:] }
+
+    func backfill(_ place: IndexPlace, completion: @escaping (WriteResult) -> Void) {
+        preconditionFailure("this store has reported no backfill")
+    }
+
+    func due(in table: TableID, at now: Expiry, completion: @escaping (Result<[ReplicaWrite], StoreError>) -> Void) {
+        preconditionFailure("this store has reported no expiry")
+    }
+}

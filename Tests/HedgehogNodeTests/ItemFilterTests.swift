@@ -27,9 +27,12 @@ import Testing
     func refused(text: String) throws { #expect(try !admits(text)) }
 
     @Test("An invalid filter is refused", arguments: [
-        "", "age eq 1", "/age", "/age is 1", "/age eq", "/age eq rome", #"/age eq "rome"#, "/age eq 1 or /age eq 2",
+        "", "age eq 1", "/age", "/age is 1", "/age eq", "/age eq rome", #"/age eq "rome"#, "/age eq 1 xor /age eq 2",
         "/age eq 1 and", "/age eq {}", "/age exists 1", "/age prefix 1", "/age lt true", "/age eq 0x10",
-        Array(repeating: "/age eq 1", count: 9).joined(separator: " and "),
+        Array(repeating: "/age eq 1", count: 33).joined(separator: " and "),
+        "(/age eq 1", "/age eq 1)", "()", "not", "/age in 1", "/age in [1,]", "/age in [1)", "/age in [[1]]",
+        "/age contains [1]", String(repeating: "not ", count: 9) + "/age eq 1", String(repeating: "(", count: 9_000),
+        "/age in [" + (0...100).map(String.init).joined(separator: ",") + "]",
     ])
     func invalid(text: String) {
         #expect(throws: FilterError.self) { try ItemFilter(parsing: Array(text.utf8)) }

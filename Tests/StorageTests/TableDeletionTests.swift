@@ -122,7 +122,7 @@ import Testing
             try database.write(batch, synced: true)
         }
         try expectDropped(reportsDeletion: false)
-        for family in DroppedTableCleanup.families {
+        for family in try fixture.store.reader.engine.read(DroppedTableCleanup.families) {
             try fixture.reopen { database in
                 let range = RowKey.range(of: first.id)
                 let rows = database.rows(family, lower: range.lower, upper: range.upper)

@@ -114,9 +114,6 @@ class IndexFaults:
         new = self.cluster.start_candidate(self.cluster.hosts[-1])
         begin_adding(node, new)
         new.wait_until_ready()
-        # A joining node is ready a moment before it has the catalog, and answers table_not_found until then.
-        wait_until(lambda: all(attempt(new, "GET", table).status == 200 for table in (TABLE, "counters")),
-                   f"{new.node_id} has the tables")
         self.load.members = [*self.load.members, new]
         wait_for_membership(self.load.members, new, is_member=True)
 

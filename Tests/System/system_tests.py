@@ -59,7 +59,7 @@ TESTS = [
           count("CONTENTION", 60, "seconds for which 16 clients change one item", minimum=4),
           Parameter("UNKNOWN_PERCENT", number, 1.0, "allowed unknown outcomes of these changes; 0: no limit"),
           Parameter("NODES", list_of(whole_number(1)), "1,3", "sizes of the clusters")), setup=("faults",)),
-    Test("examples", "examples", "the programs in examples/ lose no edit, however many clients there are",
+    Test("examples", "examples", "the programs in examples/ work on three nodes, and lose no edit",
          setup=("examples", "venv"), needs_packages=True),
     Test("skew", "skew", "eventual writes through nodes with wrong clocks: their versions show the right time",
          (count("PAIRS", 200, "pairs of writes in each row of the table"),), setup=("faults",)),

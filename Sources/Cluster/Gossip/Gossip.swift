@@ -175,6 +175,11 @@ final class Gossip {
         }
     }
 
+    /// Whether a member's last heartbeat has reported the catalog that this node has.
+    func sharesCatalog(withOneOf members: [NodeID]) -> Bool {
+        members.contains { digests[$0] == tables.catalog.digest }
+    }
+
     /// Returns the table creations and deletions to include in the next heartbeat to `target`. Returns none if `target`
     /// last reported the same table catalog digest as this node has. Also returns none after a restart, until this node
     /// knows whether its disk was rolled back. [Otherwise: a disk restored from an old copy brings back a deleted table

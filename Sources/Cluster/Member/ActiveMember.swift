@@ -319,7 +319,11 @@ extension ActiveMember {
         return true
     }
 
-    var knowsCatalog: Bool { policy.knowsCatalog }
+    /// A node that joins gets the record before the tables.
+    var knowsCatalog: Bool {
+        let isJoining = roster.selfIndex.map { !record.current.members.contains($0) } ?? false
+        return policy.knowsCatalog && (!isJoining || gossip.sharesCatalog(withOneOf: record.nodeIDs))
+    }
 
     func setHandingOver(_ isHandingOver: Bool, isStoreGivenUp: Bool) {
         if !isHandingOver {

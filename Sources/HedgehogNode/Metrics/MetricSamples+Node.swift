@@ -99,6 +99,7 @@ extension MetricSamples {
         gauge(.rocksDBBackgroundErrors, value: Int64(gauges.backgroundErrors))
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))
         gauge(.backfills, value: Int64(services.store.backfills.count))
+        gauge(.receiptBytes, value: Int64(services.store.total(of: TableState.receipts.id).bytes))
         gauge(.tables, value: Int64(services.tables.all.count))
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }

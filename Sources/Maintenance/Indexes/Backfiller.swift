@@ -1,5 +1,5 @@
-/// Drives the backfills of this node's store, one step at a time and in turns, so that one which waits at a damaged item
-/// does not hold up the others.
+/// Drives the backfills of this node's store, one step at a time and in turns, so that one which waits at a damaged
+/// item does not hold up the others.
 package final class Backfiller: BackgroundTask {
     private let dependencies: MemberDependencies
     private let pacer: Pacer

@@ -32,6 +32,11 @@ package final class ExpirySweep: BackgroundTask {
             turns = []
             return
         }
+        // A handover ends only when the store no longer changes.
+        guard replica.handover?.refusesWrites != true else {
+            turns = []
+            return
+        }
         resumesAt = clock.monotonicMilliseconds + ExpiryLimits.sweepMilliseconds
         if turns.isEmpty { (turns, horizon) = (replica.store.expiries.filter { $0.value <= now }.keys.sorted(), now) }
         guard let table = turns.popLast() else { return }

@@ -1,7 +1,9 @@
 // The metrics of indexes, expiry and receipts.
 
 extension MetricFamily {
-    static let indexes: [MetricFamily] = [expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts]
+    static let indexes: [MetricFamily] = [
+        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes,
+    ]
 
     package static let expiredItems: MetricFamily = counter(
         "hedgehog_expired_items_total", "Items and receipts that the sweep of this replica has replaced by tombstones.")
@@ -20,4 +22,6 @@ extension MetricFamily {
         "hedgehog_idempotency_receipts_total",
         "Receipts of idempotency keys that this node has stored, found, or looked for in vain (absent).",
         labels: ["result"])
+    package static let receiptBytes: MetricFamily = gauge(
+        "hedgehog_idempotency_receipt_bytes", "Keys and values of the receipts on this replica, tombstones included.")
 }

@@ -387,6 +387,9 @@ extension FencedWrite {
         case .ineffective, .open: if PlantedFault.attemptsForgotten.isPlanted { sent = [] }
         }
         if let answer = earlierRequest(in: base) { return send(copy, answering: answer) }
+        if goal.kind == .change, let base, context.services.time.current(base) == nil {
+            return send(copy, answering: failure(.uncertainTime))
+        }
         let decision = decide(on: base)
         guard decision != .nothing else { return send(copy, answering: .unchanged(copy.live)) }
         let (table, time) = ((fenceRound?.replicas ?? replicas).table, context.services.time)

@@ -1,8 +1,8 @@
 /// Lets one conditional write recognise requests of the last ten minutes that have left its item's lineage.
 ///
 /// Invariant: the step of a request that may still be repeated is in the lineage, or W replicas hold its receipt. A
-/// receipt is an item of a reserved table that expires. So only items that change more than 32 times in ten minutes pay:
-/// one read for each request with an idempotency key, and one round of writes for every 16.
+/// receipt is an item of a reserved table that expires. So only items that change more than 32 times in ten minutes
+/// pay: one read for each request with an idempotency key, and one round of writes for every 16.
 final class Receipts {
     private let identity: OperationIdentity
     private let place: RowPlace

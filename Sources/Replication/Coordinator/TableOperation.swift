@@ -1,6 +1,6 @@
 /// The creation, configuration or deletion of a table: reads its state from a majority of the members and makes the
-/// next one durable at a quorum of them. Then it waits a little longer for the other live members, so that a client that
-/// next uses another node does not find the old state there.
+/// next one durable at a quorum of them. Then it waits a little longer for the other live members, so that a client
+/// that next uses another node does not find the old state there.
 final class TableOperation: Operation {
     enum Kind {
         case create(createdAtMilliseconds: UInt64)

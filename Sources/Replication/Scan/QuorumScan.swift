@@ -87,8 +87,8 @@ final class QuorumScan: Operation {
         }
     }
 
-    /// `listed` has each member's row at the position. Only the key's replicas count. [Otherwise: a former replica lists
-    /// an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
+    /// `listed` has each member's row at the position. Only the key's replicas count. [Otherwise: a former replica
+    /// lists an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
     /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
     private func judge(_ position: ItemKey, _ listed: [StoredItem?], hasAnswered: (MemberIndex) -> Bool) -> Row {
         guard let key = request.key(at: position) else { preconditionFailure("a page has a position without a key") }

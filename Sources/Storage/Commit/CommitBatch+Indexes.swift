@@ -30,10 +30,10 @@ extension CommitBatch {
             // An old value that cannot be read must not hold up the write that replaces it.
             do { old = try database.item(item, tier: .disk)?.value } catch { damage.note(error) }
         }
-        for index in indexes {
-            move(
-                from: index.position(of: old ?? [], key: item.key), to: index.position(of: value, key: item.key),
-                IndexPlace(item.table, index.id), database)
+        guard old != value else { return }
+        let before = old.map { IndexDefinition.positions(of: $0, key: item.key, in: indexes) }
+        for (number, position) in IndexDefinition.positions(of: value, key: item.key, in: indexes).enumerated() {
+            move(from: before?[number], to: position, IndexPlace(item.table, indexes[number].id), database)
         }
     }
 

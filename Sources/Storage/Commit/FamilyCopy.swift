@@ -16,7 +16,8 @@ struct FamilyCopy {
     }
 
     /// The column families that can be rebuilt when one of their table files is damaged. Both have a row for each item,
-    /// so the keys of unreadable rows in one can be found in the other. `secondary` begins empty, and backfills fill it.
+    /// so the keys of unreadable rows in one can be found in the other. `secondary` begins empty, and backfills fill
+    /// it.
     static let possibleFamilies: Set<Family> = [.items, .index, .secondary]
 
     let family: Family

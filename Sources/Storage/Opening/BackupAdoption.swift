@@ -35,7 +35,7 @@ package struct BackupAdoption {
                 directory: directory, stored: Int(format), supported: Int(StoreIdentity.supportedFormat))
         }
         nodeID = String(decoding: try meta.bytes(MetaRow.node) ?? [], as: UTF8.self)
-        liveTables = Catalog(try meta.tables()).liveIDs.count
+        liveTables = Catalog(try meta.tables()).liveTables.count { !$0.name.isReserved }
         do throws(RocksFailure) {
             try database.write(Self.changes(of: database), synced: true)
         } catch {

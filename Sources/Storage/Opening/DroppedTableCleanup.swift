@@ -4,7 +4,7 @@ internal import Model
 /// ranges of its rows; then the files that held only such rows are unlinked. If a crash comes in between, the next
 /// opening removes what remains.
 enum DroppedTableCleanup {
-    private static func families(of database: Database) -> [Family] {
+    static func families(of database: Database) -> [Family] {
         [.leaves, .index, .items] + (database.hasSecondary ? [.secondary] : [])
     }
 

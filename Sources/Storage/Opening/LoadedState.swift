@@ -54,6 +54,7 @@ extension MetaSnapshot {
             if !backfill.isComplete { backfills[place] = backfill }
         }
         let start = Expiry(milliseconds: 0)
-        noteExpiry((try? database.due(in: table.id, from: start, to: start, DamageRegister()).first) ?? start, in: table.id)
+        let due = try? database.due(in: table.id, from: start, to: start, DamageRegister())
+        noteExpiry(due?.first ?? start, in: table.id)
     }
 }

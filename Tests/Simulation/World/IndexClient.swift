@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Items
 
-/// Writes, reads, scans and queries the indexed table, and drops and defines its indexes meanwhile. Of each four keys,
+/// Writes, reads, scans and queries the indexed table, and drops and defines its indexes meanwhile. Among four keys,
 /// one keeps its position, one moves, one expires, and one does all that and is deleted, too.
 final class IndexClient {
     private static let keys = 8
