@@ -6,6 +6,7 @@ extension TableRoutes {
         try exchange.rejectConditions()
         let members = JSONMembers(try checkedObject(exchange.takeBody())[...])
         _ = try BodyMembers.only(Self.optionNames).check(members.all)
+        guard !members.all.isEmpty else { throw .missingInBody(#""ttl" or "consistency""#) }
         items.configure(table, try Self.options(in: members), trace: exchange.trace) {
             guard let table = exchange.unwrap($0) else { return }
             exchange.answer {

@@ -156,7 +156,7 @@ private let none = Pieces()
         let at = start + 2 + 6
         #expect(calls(none.u16(1).table(generation: 0).u16(0)) == .invalid(.generation, offset: at))
         #expect(calls(none.u16(1).table(generation: .max).u16(0)) == .invalid(.generation, offset: at))
-        #expect(calls(none.u16(1).table(flags: 2).u16(0)) == .invalid(.flags, offset: at + 8))
+        #expect(calls(none.u16(1).table(flags: 4).u16(0)) == .invalid(.flags, offset: at + 8))
         #expect(calls(none.u16(1).table(createdAt: 1 << 48).u16(0)) == .invalid(.wallTime, offset: at + 9))
     }
 
@@ -208,7 +208,7 @@ private let none = Pieces()
         #expect(calls(put.u8(2).u32(0)) == .invalid(.flags, offset: at))
         #expect(answers(none.answer(2).u64(0).version().u8(3).u64(0)) == .invalid(.flags, offset: start + 29))
         let page = none.call(6)
-        #expect(calls(page.u8(32).u32(1).u32(1).u16(0)) == .invalid(.flags, offset: start + page.bytes.count))
+        #expect(calls(page.u8(64).u32(1).u32(1).u16(0)) == .invalid(.flags, offset: start + page.bytes.count))
     }
 
     @Test("Page limits of zero or beyond the maximum are rejected")
@@ -312,7 +312,7 @@ private let none = Pieces()
         }
         #expect(answers(list.u16(2).row(0, of: 5, "b").row(0, of: 6, "a")) == nil)
         #expect(answers(list.u16(1).row(0, "a").u64(0)) == .invalid(.rows, offset: start + 8))
-        #expect(answers(list.u16(1).row(4, of: 1, "a")) == .invalid(.flags, offset: start + 8))
+        #expect(answers(list.u16(1).row(16, of: 1, "a")) == .invalid(.flags, offset: start + 8))
         #expect(answers(none.answer(15).u8(2).u16(0)) == .invalid(.flags, offset: start + 5))
     }
 

@@ -101,7 +101,7 @@ import Testing
         let node = try TestNode(settings)
         for row in Self.rows {
             let isOpen = row.admits(.none)
-            let listsTables = row.route.template == "/api/v1/tables"
+            let listsTables = ["/api/v1/tables", "/openapi.json"].contains(row.route.template)
             let admitted = [
                 "guessed": isOpen, "other": isOpen || listsTables,
                 "own": isOpen || listsTables || row.name.contains("{name}"),

@@ -85,7 +85,7 @@ import Testing
         for target in targets.sorted() {
             let answer = client.ask(method, target, [], method == "HEAD" ? [] : body)
             guard method != "HEAD", isTable(target) else { continue }
-            #expect(answer?.status == 405, "\(method) \(target)")
+            #expect(answer?.status == (method == "PATCH" ? 400 : 405), "\(method) \(target)")
         }
         let listed = client.get("/api/v1/tables")?.json["tables"] as? [[String: Any]] ?? []
         #expect(listed.compactMap { $0["name"] as? String } == Self.guarded.sorted())

@@ -59,7 +59,7 @@ import Testing
             #"""
             PUT /api/v1/tables/inconsistent/items/k?consistancy=strong {"n":1}
             400 invalid_parameter
-            {"error":"\"consistancy\" is not a parameter of this path; allowed: consistency"}
+            {"error":"\"consistancy\" is not a parameter of this path; allowed: consistency, ttl, expires_at"}
             PUT /api/v1/tables/inconsistent/items/k?consistency=quorum {}
             400 invalid_parameter
             {"error":"consistency: \"quorum\" was given; strong or eventual is allowed"}

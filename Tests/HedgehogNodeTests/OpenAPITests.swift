@@ -17,7 +17,8 @@ import Testing
         let scan = try #require(paths["/api/v1/tables/{name}/items"]?["get"] as? [String: Any])
         let names = (scan["parameters"] as? [[String: Any]] ?? []).compactMap { $0["name"] as? String }
         #expect(
-            names == ["name", "limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter"])
+            names == ["name", "limit", "prefix", "start", "end", "after", "keys_only", "reverse", "versions", "filter"]
+                + ["fields", "count_only", "consistency", "X-Consistency"])
     }
 
     @Test("The OpenAPI document lists 403 for exactly the routes that refuse a foreign Host")

@@ -83,7 +83,7 @@ import Testing
             {"node_id":"node-1","bind_addr":"ADDRESS","formed":true,"cluster_id":"HEX","replication_n":1,\#
             "read_quorum":1,"write_quorum":1,"gc_grace_ms":86400000,\#
             "expected_nodes":1,"total_nodes":1,"ring_size":256,\#
-            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":2,\#
+            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":3,\#
             "feature_level_waits_for":[],"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
             "clock_offset_ms":0,"version":"0.2.0"}]}
@@ -209,7 +209,7 @@ import Testing
         ("/metrics", "GET, HEAD, OPTIONS"),
         ("/sd/prometheus", "GET, HEAD, OPTIONS"),
         ("/api/v1/tables", "GET, HEAD, POST, OPTIONS"),
-        ("/api/v1/tables/t", "GET, HEAD, DELETE, OPTIONS"),
+        ("/api/v1/tables/t", "GET, HEAD, PATCH, DELETE, OPTIONS"),
         ("/api/v1/tables/t/count", "GET, HEAD, OPTIONS"),
         ("/api/v1/tables/t/items", "GET, HEAD, POST, DELETE, OPTIONS"),
         ("/api/v1/tables/t/items/k", "GET, HEAD, PUT, PATCH, DELETE, OPTIONS"),
@@ -352,7 +352,7 @@ import Testing
     @Test("OPTIONS answers the methods of every path, without a word for pages of other origins", arguments: [
         ("/", "GET, HEAD, OPTIONS"),
         ("/api/v1/tables", "GET, HEAD, POST, OPTIONS"),
-        ("/api/v1/tables/t", "GET, HEAD, DELETE, OPTIONS"),
+        ("/api/v1/tables/t", "GET, HEAD, PATCH, DELETE, OPTIONS"),
         ("/api/v1/tables/t/items", "GET, HEAD, POST, DELETE, OPTIONS"),
         ("/api/v1/tables/t/items/k", "GET, HEAD, PUT, PATCH, DELETE, OPTIONS"),
         ("/api/v1/debug/replay-hints/node-2", "POST, OPTIONS"),

@@ -65,7 +65,7 @@ import Testing
             let format = try database.get(.meta, MetaRow.format, tier: .disk, failed: { $0 }) {
                 (value: Span<UInt8>) throws(RocksFailure) in value.bigEndian(at: 0, as: UInt32.self)
             }
-            #expect(format == StoreIdentity.supportedFormat)
+            #expect(format == StoreIdentity.initialFormat)
         }
     }
 }

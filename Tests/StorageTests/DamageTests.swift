@@ -283,7 +283,7 @@ import Testing
     @Test("Of several copies of a column family, the one with the lowest number is complete")
     func names() {
         let names = FamilyNames(present: ["default", "meta", "items.12", "items.3", "index.1", "hints", "leaves"])
-        #expect(names.complete == ["default", "meta", "items.3", "index.1", "leaves", "hints"])
+        #expect(names.complete == ["default", "meta", "items.3", "index.1", "leaves", "hints", "secondary"])
         #expect(names.unfinishedCopies == ["items.12"])
         #expect(names.nextName(of: .items) == "items.4" && names.nextName(of: .meta) == "meta.1")
         #expect(names.family(named: "items.3") == .items && names.family(named: "items") == nil)

@@ -61,10 +61,10 @@ import Testing
         let directory = try closedStore()
         try withDatabase(directory) { database in
             let batch = WriteBatch()
-            batch.put(database.handle(.meta), key: MetaRow.format, value: MetaRow.number(4 as UInt32))
+            batch.put(database.handle(.meta), key: MetaRow.format, value: MetaRow.number(5 as UInt32))
             try database.write(batch, synced: true)
         }
-        #expect(failure(directory) == .otherFormat(directory: directory, stored: 4, supported: 3))
+        #expect(failure(directory) == .otherFormat(directory: directory, stored: 5, supported: 4))
     }
 
     @Test("A path to a file or through a file is refused")

@@ -94,7 +94,7 @@ struct Mutants {
         (.overtakenCounts, .editOnLeavingMember), (.promisesNotInherited, .acceptorsLoseDisksInTurn),
         (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
         (.changeEndsEarly, .keptReplicaMissedWrite), (.scanTrustsNewest, .queryOfMovedItem),
-        (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems), (.tombstoneAtExpiry, .indexedItems),
+        (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

@@ -378,7 +378,7 @@ extension SimulatedStore {
             batch.changes += 1
         case .purge(let purge): apply(purge, &batch)
         case .backfill(let place):
-            guard !disk.delaysBackgroundWork else { return .refused(.queueFull) }
+            if disk.delaysBackgroundWork || world.random.chance(memoryMissPercent) { return .refused(.queueFull) }
             batch.backfills[place] = disk.nextStep(of: place)
         case .storeID(let storeID): batch.storeID = storeID
         case .table(let state):
