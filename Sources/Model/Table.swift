@@ -62,7 +62,13 @@ package struct TableID: Hashable, Comparable, Sendable {
 /// create, and an earlier create over a later one. So concurrent creates of a name make the same table, and an older
 /// create never undoes a delete.
 package struct TableState: Hashable, Sendable {
-    package let name: TableName
+    /// Each request copies the state of its table many times. Without options, no copy counts a reference for them.
+    private enum Description: Hashable {
+        case plain(TableName)
+        indirect case configured(TableName, TableOptions)
+    }
+
+    private var description: Description
     /// The generation of the table: a number that tells tables of the same name apart. It is at least 1, and higher
     /// each time the table is created again after a delete.
     package let generation: UInt64
@@ -76,15 +82,24 @@ package struct TableState: Hashable, Sendable {
     /// The table's id, derived from `name` and `generation`. A table that is deleted and created again has a higher
     /// generation, and so a new id.
     package let id: TableID
+
+    package var name: TableName {
+        switch description {
+        case .plain(let name), .configured(let name, _): name
+        }
+    }
+
     /// A deleted table has none.
-    package var options: TableOptions
+    package var options: TableOptions {
+        get { if case .configured(_, let options) = description { options } else { TableOptions() } }
+        set { description = newValue.isEmpty ? .plain(name) : .configured(name, newValue) }
+    }
 
     package init(
         name: TableName, generation: UInt64, isDeleted: Bool, createdAtMilliseconds: UInt64,
         options: TableOptions = TableOptions()
     ) {
-        self.options = options
-        self.name = name
+        description = options.isEmpty ? .plain(name) : .configured(name, options)
         self.generation = generation
         self.isDeleted = isDeleted
         self.createdAtMilliseconds = createdAtMilliseconds
@@ -126,8 +141,9 @@ package struct TableState: Hashable, Sendable {
 
     /// The state with only those options that calls for items carry.
     package var brief: TableState {
+        guard case .configured(_, let options) = description else { return self }
         var brief = self
-        if !options.isEmpty { brief.options = options.defaults }
+        brief.options = options.defaults
         return brief
     }
 }

@@ -39,7 +39,7 @@ package struct TableOptions: Hashable, Sendable {
         let version: Version
     }
 
-    /// One reference keeps the state of a table small, which each request copies many times.
+    /// The options, and what is parsed from them once.
     private final class Contents: Sendable {
         let entries: [Entry]
         let encoded: [UInt8]

@@ -21,7 +21,9 @@ final class FenceRound {
         let isRecovering: Bool
     }
 
-    private(set) var replicas: ReplicaSet
+    private let replicas: ReplicaSet
+    /// The table with a newer default TTL, if a replica has answered with one.
+    private(set) var newerTable: TableState?
     private let context: OperationContext
     private let request: FenceRequest
     /// The item that the coordinator read at the start of the conditional write; nil if it read none. It is used in
@@ -54,7 +56,7 @@ final class FenceRound {
     }
 
     private func ask(_ member: MemberIndex) {
-        context.call(member, .fence(replicas.table, replicas.key, request), over: .writes) {
+        context.call(member, .fence(newerTable ?? replicas.table, replicas.key, request), over: .writes) {
             self.answered($0, by: member)
         }
     }
@@ -64,7 +66,11 @@ final class FenceRound {
     func cancel() { completion = nil }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
-        if !isFinished, replicas.adoptDefaults(from: answer, context.services.tables) { return ask(member) }
+        if case .success(.table(let newer?)) = answer, !isFinished {
+            newerTable = newer.merged(with: newerTable)
+            context.services.tables.adopt(newer) { _ in }
+            return ask(member)
+        }
         pending.removeAll { $0 == member }
         switch answer {
         case .success(.granted(let grant)):

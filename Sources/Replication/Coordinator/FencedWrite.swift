@@ -392,7 +392,7 @@ extension FencedWrite {
         }
         let decision = decide(on: base)
         guard decision != .nothing else { return send(copy, answering: .unchanged(copy.live)) }
-        let (table, time) = ((fenceRound?.replicas ?? replicas).table, context.services.time)
+        let (table, time) = (fenceRound?.newerTable ?? replicas.table, context.services.time)
         guard let item = goal.change.result(of: decision, as: version, on: base, in: table, receipts, time) else {
             return send(copy, answering: failure(.uncertainTime))
         }

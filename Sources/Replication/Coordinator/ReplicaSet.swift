@@ -1,6 +1,6 @@
 /// The replicas of one key, and which of them are quorums.
 package struct ReplicaSet {
-    package private(set) var table: TableState
+    package let table: TableState
     package let key: ItemKey
     package let partition: PartitionID
     private let replicas: PartitionReplicas
@@ -10,14 +10,6 @@ package struct ReplicaSet {
         self.key = key
         partition = KeyPlace(key: key, partitions: roster.partitions).partition
         replicas = roster.replicas(of: partition)
-    }
-
-    /// Takes the newer default TTL with which a replica has answered, and returns whether the answer had one.
-    mutating func adoptDefaults(from answer: Result<PeerAnswer, PeerFailure>, _ tables: DurableCatalog) -> Bool {
-        guard case .success(.table(let newer?)) = answer, newer.id == table.id else { return false }
-        table = newer.merged(with: table)
-        tables.adopt(newer) { _ in }
-        return !PlantedFault.callsWithoutDefaults.isPlanted
     }
 
     /// The preference list of the key's partition: N members, the primary first.

@@ -32,7 +32,9 @@ final class VersionRound {
     /// The timestamp that a new write's version must exceed. Each replica rejects writes up to a cutoff time, so that
     /// it can safely purge older tombstones. This is the highest cutoff among the replicas that answered.
     private(set) var floor = HybridTimestamp(rawValue: 0)
-    private(set) var replicas: ReplicaSet
+    private let replicas: ReplicaSet
+    /// The table with a newer default TTL, if a replica has answered with one.
+    private(set) var newerTable: TableState?
     private let context: OperationContext
     private(set) var quorum: Quorum
     private let exempt: MemberIndex?
@@ -163,12 +165,18 @@ final class VersionRound {
             asksForItem = false
             context.call(member, .get(replicas.table, replicas.key), over: .reads) { self.answered($0, by: member) }
         } else {
-            context.call(member, .version(replicas.table, replicas.key), over: .reads) { self.answered($0, by: member) }
+            context.call(member, .version(newerTable ?? replicas.table, replicas.key), over: .reads) {
+                self.answered($0, by: member)
+            }
         }
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
-        if !isFinished, replicas.adoptDefaults(from: answer, context.services.tables) { return ask(member) }
+        if case .success(.table(let newer?)) = answer, !isFinished {
+            newerTable = newer.merged(with: newerTable)
+            context.services.tables.adopt(newer) { _ in }
+            return ask(member)
+        }
         pending.remove(member)
         switch answer {
         case .success(.version(let version, let floor)):

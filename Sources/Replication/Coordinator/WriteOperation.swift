@@ -290,7 +290,7 @@ extension WriteOperation {
     private func takeItem(_ version: Version) -> StoredItem? {
         guard case .put(let value) = kind else { return StoredItem(tombstone: version) }
         kind = .put([])
-        let expiry = context.services.time.expiry(after: lifetime, in: versions?.replicas.table ?? replicas.table)
+        let expiry = context.services.time.expiry(after: lifetime, in: versions?.newerTable ?? replicas.table)
         return expiry.map { StoredItem(version: version, isTombstone: false, value: value, expiry: $0) }
     }
 
