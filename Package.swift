@@ -199,6 +199,17 @@ let package = Package(
     cxxLanguageStandard: .cxx20
 )
 
+// A module is compiled again only when one that it names has changed, but it also uses the types that those export.
+// So each names all modules below it. [Otherwise: a type changes its layout, and the next build mixes old and new.]
+var modulesBelow: [String: [String]] = [:]
+for target in package.targets where target.swiftSettings != nil {
+    var named: [String] = []
+    for case .byNameItem(let name, _) in target.dependencies where modulesBelow[name] != nil { named.append(name) }
+    let further = Set(named.flatMap { modulesBelow[$0] ?? [] }).subtracting(named).sorted()
+    target.dependencies += further.map { .byName(name: $0) }
+    modulesBelow[target.name] = named + further
+}
+
 // `swift build` takes only one product. ONLY_TARGETS names several targets, so that they and what they need are
 // compiled side by side, and nothing else is. A target must stand below its dependencies in the list above.
 if let names = Context.environment["ONLY_TARGETS"] {
