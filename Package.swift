@@ -138,7 +138,9 @@ let package = Package(
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
-            swiftSettings: compositionSettings),
+            swiftSettings: compositionSettings,
+            // With the layout of this linker, which comes with Swift, an idle node has 0.7 MiB less resident.
+            linkerSettings: [.unsafeFlags(["-use-ld=lld"], .when(platforms: [.linux], configuration: .release))]),
         .executableTarget(
             name: "hedgehogctl",
             dependencies: [

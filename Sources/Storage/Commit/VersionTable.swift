@@ -26,6 +26,8 @@ struct VersionTable {
 
     private static let ways = 4
     private var tags: [Tag]
+    /// For each set, whether its tags are initialized.
+    private var hasTags: [Bool]
     private var slots: [Slot]
     /// The keys of the slots, at equal distances. They are copies, because releasing the key of an evicted slot, which
     /// another thread has allocated, is slow.
@@ -36,9 +38,10 @@ struct VersionTable {
     init(sets: Int = StorageLimits.versionTableSets) {
         precondition(sets > 0, "a version table needs at least one set")
         self.sets = sets
-        tags = Array(repeating: Tag(), count: sets * Self.ways)
-        // A slot and its key are read only after they were written. Until then their pages take no memory.
-        let (count, keyBytes) = (tags.count, tags.count * StorageLimits.versionTableKeyBytes)
+        // Tags, slots and keys are read only after they were written. Until then their pages take no memory.
+        let (count, keyBytes) = (sets * Self.ways, sets * Self.ways * StorageLimits.versionTableKeyBytes)
+        hasTags = Array(repeating: false, count: sets)
+        tags = Array(unsafeUninitializedCapacity: count) { $1 = count }
         slots = Array(unsafeUninitializedCapacity: count) { $1 = count }
         keys = Array(unsafeUninitializedCapacity: keyBytes) { $1 = keyBytes }
     }
@@ -63,6 +66,7 @@ struct VersionTable {
         let key = address.key.bytes
         guard key.count <= StorageLimits.versionTableKeyBytes else { return (address, header) }
         var slot = set(of: hash).lowerBound
+        if !exchange(&hasTags[slot / Self.ways], with: true) { for other in set(of: hash) { tags[other] = Tag() } }
         for other in set(of: hash) where tags[other].batch < tags[slot].batch { slot = other }
         let lost = tags[slot].batch == batch ? entry(in: slot) : nil
         tags[slot] = Tag(hash: hash, batch: batch)
@@ -77,7 +81,7 @@ struct VersionTable {
         if let slot = slot(of: address, hash: hash) { tags[slot] = Tag() }
     }
 
-    mutating func removeAll() { tags = Array(repeating: Tag(), count: tags.count) }
+    mutating func removeAll() { hasTags = Array(repeating: false, count: sets) }
 
     private func set(of hash: UInt64) -> Range<Int> {
         let first = Int(hash % UInt64(sets)) * Self.ways
@@ -96,7 +100,9 @@ struct VersionTable {
     }
 
     private func slot(of address: ItemAddress, hash: UInt64) -> Int? {
-        for slot in set(of: hash) where tags[slot].hash == hash && tags[slot].batch > 0 {
+        let set = set(of: hash)
+        guard hasTags[set.lowerBound / Self.ways] else { return nil }
+        for slot in set where tags[slot].hash == hash && tags[slot].batch > 0 {
             if slots[slot].table == address.table, key(in: slot) == address.key.bytes[...] { return slot }
         }
         return nil
