@@ -56,7 +56,10 @@ extension Coordinator {
     ) {
         let replicas = replicas(of: key, in: table)
         let context = context(trace).coordinating(.put, on: replicas, consistency)
-        admit(WriteOperation(.put(value), replicas, consistency, context, lifetime: lifetime, completion: completion))
+        admit(
+            WriteOperation(
+                .put(value), consume replicas, consistency, consume context, lifetime: lifetime, completion: completion)
+        )
     }
 
     package func delete(

@@ -80,10 +80,11 @@ final class WriteOperation: Operation {
     }
 
     /// Begins the write, now that admission control has let it pass. Nothing of the write was sent before.
+    /// Passes `replicas` on, because each read of the property makes a copy.
     private func begin() {
         switch consistency {
-        case .strong: startStrong()
-        case .eventual: startEventual()
+        case .strong: startStrong(replicas)
+        case .eventual: startEventual(replicas)
         }
     }
 
@@ -143,9 +144,9 @@ final class WriteOperation: Operation {
 
 // The first round of a write: reads the versions that replicas hold, so that the new version can be above them.
 extension WriteOperation {
-    private func startStrong() {
+    private func startStrong(_ replicas: ReplicaSet) {
         if PlantedFault.oneRoundStrongWrite.isPlanted, case .put = kind { return write(above: nil) }
-        let own = floorCoversOwnReplica() ? context.ownReplica(in: replicas) : nil
+        let own = floorCoversOwnReplica(in: replicas) ? context.ownReplica(in: replicas) : nil
         let quorum = PlantedFault.firstRoundOfR.isPlanted ? Quorum.read : .fence
         if replicas.isQuorum(quorum, where: { $0 == own }) { return write(above: nil) }
         var others = context.strongReaders(of: replicas)
@@ -156,7 +157,7 @@ extension WriteOperation {
     /// Returns whether this write can skip reading the key's version from the local replica. A put can, by choosing a
     /// version above the highest timestamp in the local store. This requires that the replica counts in quorums and
     /// that the timestamp is not too far in the future.
-    private func floorCoversOwnReplica() -> Bool {
+    private func floorCoversOwnReplica(in replicas: ReplicaSet) -> Bool {
         guard case .put = kind, context.ownReplicaVotes(in: replicas) else { return false }
         ownFloor = context.services.stamper.ownFloor
         return ownFloor != nil
@@ -164,12 +165,12 @@ extension WriteOperation {
 
     /// Starts a write with the consistency level `eventual`. The write gets a version above the key's current version,
     /// which is taken from just one replica: this node if possible, otherwise the first replica to answer.
-    private func startEventual() {
+    private func startEventual(_ replicas: ReplicaSet) {
         if let first = context.firstEventualReader(of: replicas), !context.services.slowReaders.contains(first) {
             awaited = first
             context.scheduler.limitReaderWait(of: self)
         }
-        if floorCoversOwnReplica() { return write(above: nil) }
+        if floorCoversOwnReplica(in: replicas) { return write(above: nil) }
         ask(context.eventualReaders(of: replicas), for: .anyReader)
     }
 
@@ -229,7 +230,7 @@ extension WriteOperation {
         let read = StrongRead(replicas, context, deadline: deadline) { [self] outcome in
             guard state == .confirming else { return }
             switch outcome {
-            case .item(let item): if item?.live == nil { answer(.noItem) } else { startStrong() }
+            case .item(let item): if item?.live == nil { answer(.noItem) } else { startStrong(replicas) }
             case .noTable: answer(.noTable)
             case .unavailable(let unavailable): fail(unavailable.reason)
             case .undecided: preconditionFailure("a read that settles its key was answered as undecided")

@@ -82,8 +82,8 @@ final class WriteRound {
     /// Sends the item to all replicas of its key, except those that are known to hold it.
     func start() {
         let members = replicas.members(except: holders.map(\.member))
-        let (table, key) = (replicas.table, replicas.key)
-        let operation: PeerCall.Operation = isRepair ? .repair(table, key, item) : .put(table, key, item)
+        let operation: PeerCall.Operation =
+            isRepair ? .repair(replicas.table, replicas.key, item) : .put(replicas.table, replicas.key, item)
         sentAt = context.services.nowNanoseconds
         pending = MemberMask(context.roster.takingWrites(of: members))
         room?.leaveAll(except: pending)
@@ -94,7 +94,7 @@ final class WriteRound {
             } else {
                 if member == awaited { awaited = nil }
                 failures.add(silence: context.explain("dead", of: member))
-                context.count(item, of: table, to: member, .nodeDown, sentAt: nil)
+                context.count(item, of: replicas.table, to: member, .nodeDown, sentAt: nil)
                 context.note(.targetDown(member))
                 missed.append((member, .nodeDown))
             }
