@@ -3,7 +3,7 @@
 The node runs under callgrind, which counts the instructions outside the kernel, and then under strace, which counts the
 system calls. A strong PUT is counted on its coordinator, one of three nodes. 16 connections send their requests while
 the node is paused, so that it handles all of them in one iteration of its event loop. Periodic work is left out, and
-traces are off, because their amount follows the time and not the number of requests.
+traces and the log of slow requests are off, because their amount follows the time and not the number of requests.
 
 The numbers are compared with those in request_cost.json. WRITE=1 stores the new ones there: an improvement updates the
 file in the same commit.
@@ -37,7 +37,7 @@ PERIODIC = ["*Reactor5TimerC5start*To", "*Storage9CommitterC4tick*F"]
 UNCOUNTED_CALLS = "%%stat,%statfs,%fstatfs,%file,getdents64,close,futex,restart_syscall,epoll_wait,epoll_pwait"
 # With these settings, a node sends hardly any message that no request has caused.
 QUIET = ["--heartbeat-interval-ms", "5000", "--failure-timeout-ms", "60000", "--anti-entropy-interval-ms", "3600000",
-         "--scrub-rate", "0", *PATIENT]
+         "--scrub-rate", "0", "--slow-ms", "0", *PATIENT]
 # The size of the messages between nodes follows the timing of three processes. So the counts of a strong PUT differ by
 # a tenth between a quiet and a busy machine, and get this many percent in addition to TOLERANCE.
 STRONG_PUT_PERCENT = 15

@@ -8,8 +8,7 @@ import Testing
     /// Creates a table whose keys are all deleted except the last one, so that a scan must pass many tombstones to find
     /// an item.
     private static func fill(_ node: TestNode) {
-        let client = node.client()
-        client.makeTable("t")
+        node.client().makeTable("t")
         for method in ["PUT", "DELETE"] {
             let answers = node.askAll((0..<count).map {
                 .init(
@@ -17,7 +16,8 @@ import Testing
             })
             #expect(answers.allSatisfy { $0.status == 200 })
         }
-        #expect(client.put("\(path)/last")?.status == 200)
+        // An earlier connection may have reached the idle timeout by now.
+        #expect(node.client().put("\(path)/last")?.status == 200)
     }
 
     private static func pagesRead(_ client: TestClient) -> Int {
