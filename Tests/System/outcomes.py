@@ -23,7 +23,7 @@ REFUSED = [
     ("POST tables/t/batch", PUT, {"atomic": True}),
     ("POST tables/t/batch", PUT, {"dryRun": True}),
     ("POST tables/t/batch", PUT, {"consistency": "all"}),
-    ("POST tables", {"name": "u"}, {"ttl": 60}),
+    ("POST tables", {"name": "u"}, {"ttl": "soon"}),
     ("POST tables", {"name": "u"}, {"dry_run": True}),
     ("DELETE tables/t/items?prefix=k", {}, {"dry_run": True}),
     ("DELETE tables/t/items/k", {}, {"dry_run": True}),
