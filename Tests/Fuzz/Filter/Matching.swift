@@ -5,8 +5,8 @@ import Items
 /// The input has a filter, an item and an operand, one in each line. Requires that a filter and its negation differ,
 /// and that a range of an index has the item exactly if the filter with the same term admits it.
 func checkFilter(_ bytes: Span<UInt8>) {
-    let lines = Array(copying: bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(
-        Array.init)
+    let lines = Array(copying: bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        .map { [UInt8]($0) }
     _ = IndexDefinition.key(at: lines[0])
     let filter = try? ItemFilter(parsing: lines[0])
     guard lines.count == 3, let item = try? JSONObject.check(lines[1]) else { return }
