@@ -17,8 +17,13 @@ func checkRecords(_ bytes: Span<UInt8>) {
 private func checkItem(_ record: Span<UInt8>) {
     if let header = try? ItemRecord.header(record), !header.isConditional {
         var again: [UInt8] = []
-        again.append(addingCapacity: ItemRecord.headerBytes) { ItemRecord.appendHeader(header, to: &$0) }
-        require(again == Array(copying: record.extracting(0..<ItemRecord.headerBytes)), "a header has two encodings")
+        if header.expiry == .never {
+            again.append(addingCapacity: ItemRecord.headerBytes) { ItemRecord.appendHeader(header, to: &$0) }
+        } else {
+            ItemRecord.append(StoredItem(tombstone: header.version), header: header, to: &again)
+        }
+        let end = ItemRecord.headerBytes + header.expiry.encodedBytes
+        require(again == Array(copying: record.extracting(0..<end)), "a header has two encodings")
     }
     if let item = try? ItemRecord.item(record) {
         var again: [UInt8] = []
