@@ -328,6 +328,8 @@ package enum PurgeLimits {
     package static let againMilliseconds: UInt64 = 10_000
     package static let minimumIntervalMilliseconds: UInt64 = 200
     package static let rowsPerList = 1024
+    /// A batch is committed once it has this many tombstones.
+    package static let rowsPerBatch: Int = 512
 }
 
 /// Limits of the recovery of a node whose disk was lost or rolled back, and of the repair of damaged rows.

@@ -97,6 +97,7 @@ extension MemoryReplica {
     }
 
     func submit(_ purge: Purge, completion: @escaping (WriteResult) -> Void) {
+        purgeCount += 1
         highestClock = max(highestClock, purge.mark)
         change(completion) { replica in
             replica.state.marks[purge.partition] = purge.mark(after: replica.mark(of: purge.partition))

@@ -30,6 +30,7 @@ final class MemoryReplica: ReplicaStore {
     private(set) var committed: [ReplicaWrite] = []
     /// How often the rows of a Merkle tree leaf were listed.
     var listCount = 0
+    var purgeCount = 0
     var partitions = 16
     var answersFromMemory = true
     var highestClock = HybridTimestamp(rawValue: 0)

@@ -1,5 +1,5 @@
 /// Removes the tombstones up to the timestamp `mark` from this node's replica of a partition. All replicas are known to
-/// hold these tombstones. Each Merkle tree leaf is purged in a batch of its own. The first batch also stores `mark`;
+/// hold these tombstones. Each batch costs a sync, so it takes those of many leaves. The first batch stores `mark`;
 /// from then on a key without a row counts as deleted at that time, so removing a tombstone does not undo its delete.
 package final class LocalPurge {
     private let store: any ReplicaStore
@@ -7,6 +7,8 @@ package final class LocalPurge {
     private let mark: HybridTimestamp
     private var place: KeyPlace
     private var after: RowPlace?
+    /// Tombstones that are listed and wait for a batch.
+    private var old: [Purge.Row] = []
     private var completion: ((PeerAnswer) -> Void)?
 
     /// Prepares the removal of old tombstones from this node's replica of a partition; `start` begins it. `completion`
@@ -23,7 +25,7 @@ package final class LocalPurge {
     }
 
     package func start() {
-        guard store.tombstones(of: partition) > 0 else { return remove([]) { self.finish(.stored) } }
+        guard store.tombstones(of: partition) > 0 else { return remove { self.finish(.stored) } }
         list()
     }
 
@@ -32,17 +34,19 @@ package final class LocalPurge {
             switch result {
             case .failure(let error): finish(PeerAnswer(error))
             case .success(let list):
-                let old = list.rows.filter { $0.held.isPurged(at: mark) }
-                let isFirst = place.leaf == 0 && after == nil
-                guard !old.isEmpty || isFirst else { return next(behind: list) }
-                remove(old.map { Purge.Row(table: $0.place.table, key: $0.place.key, version: $0.held.version) }) {
-                    self.next(behind: list)
+                for row in list.rows where row.held.isPurged(at: mark) {
+                    old.append(Purge.Row(table: row.place.table, key: row.place.key, version: row.held.version))
                 }
+                let isFirst = place.leaf == 0 && after == nil
+                guard old.count >= PurgeLimits.rowsPerBatch || isFirst else { return next(behind: list) }
+                remove { self.next(behind: list) }
             }
         }
     }
 
-    private func remove(_ rows: [Purge.Row], then go: @escaping () -> Void) {
+    private func remove(then go: @escaping () -> Void) {
+        let rows = old
+        old = []
         let kept = PlantedFault.noMemoryOfPurge.isPlanted ? HybridTimestamp(rawValue: 0) : mark
         store.submit(Purge(partition: partition, mark: kept, rows: rows)) { [self] result in
             if result == .committed { go() } else { finish(PeerAnswer(result)) }
@@ -56,7 +60,7 @@ package final class LocalPurge {
             place = KeyPlace(partition: partition, leaf: UInt8(leaf))
             after = nil
         } else {
-            return finish(.stored)
+            return old.isEmpty ? finish(.stored) : remove { self.finish(.stored) }
         }
         self.list()
     }
