@@ -1,6 +1,8 @@
 import Cluster
 import Testing
 
+@testable import Model
+
 @Suite struct TableOptionTests {
     private func table(_ clock: UInt64, _ options: TableOption...) -> TableState {
         var table = WireSamples.users
@@ -27,6 +29,20 @@ import Testing
         let page = BackupPage(table: merged, rows: Page(entries: [], next: nil))
         #expect(try BackupPage(decoding: page.encoded) == page)
         #expect(WireSamples.usersAgain.merged(with: merged).options.isEmpty)
+    }
+
+    @Test("A call for items whose table has more options than its defaults is refused")
+    func briefTable() throws {
+        var tables = BatchTables()
+        tables.index(of: table(1, .noIndex("i")))
+        let message = WireFormat.message(.calls, reserving: 0) {
+            WireSamples.envelope.append(to: &$0)
+            tables.append(to: &$0)
+            $0.appendBigEndian(UInt16(1))
+            PeerCall.appendHead(.sums, 9, .none, to: &$0)
+            $0.appendBigEndian(UInt16(0))
+        }
+        #expect(throws: WireError.invalid(.tableIndex, offset: message.count - 10)) { try CallBatch(decoding: message) }
     }
 
     @Test("A composite key is in the partition of its partition key, and only its exact form is accepted")

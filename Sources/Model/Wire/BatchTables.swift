@@ -57,6 +57,13 @@ struct ReadBatchTables {
         return states[index]
     }
 
+    /// Reads the table of a request for items, which carries only the defaults among its options.
+    mutating func briefTable(reading reader: inout WireReader) throws(WireError) -> TableState {
+        let (start, state) = (reader.offset, try table(reading: &reader))
+        guard state.options.isEmpty || state == state.brief else { throw .invalid(.tableIndex, offset: start) }
+        return state
+    }
+
     func finish(_ reader: WireReader) throws(WireError) {
         guard used == states.count else { throw .invalid(.tables, offset: reader.offset) }
     }

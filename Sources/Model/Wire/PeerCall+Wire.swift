@@ -153,15 +153,15 @@ extension PeerCall.Operation {
         _ code: CallCode, reading reader: inout WireReader, tables: inout ReadBatchTables
     ) throws(WireError) {
         switch code {
-        case .version: self = .version(try tables.table(reading: &reader), try reader.key())
-        case .get: self = .get(try tables.table(reading: &reader), try reader.key())
+        case .version: self = .version(try tables.briefTable(reading: &reader), try reader.key())
+        case .get: self = .get(try tables.briefTable(reading: &reader), try reader.key())
         case .put:
-            self = .put(try tables.table(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
+            self = .put(try tables.briefTable(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
         case .repair:
-            self = .repair(try tables.table(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
+            self = .repair(try tables.briefTable(reading: &reader), try reader.key(), try StoredItem(reading: &reader))
         case .writeTable: self = .writeTable(try tables.table(reading: &reader))
-        case .page: self = .page(try PageRequest(of: try tables.table(reading: &reader), reading: &reader))
-        case .sums: self = .sums(try tables.table(reading: &reader))
+        case .page: self = .page(try PageRequest(of: try tables.briefTable(reading: &reader), reading: &reader))
+        case .sums: self = .sums(try tables.briefTable(reading: &reader))
         case .readTable: self = .readTable(try reader.tableName())
         case .readCatalog: self = .readCatalog
         case .compare: self = .compare(try TreeDigest(reading: &reader))
@@ -172,7 +172,7 @@ extension PeerCall.Operation {
         case .promise: self = .promise(partition: try reader.partition(), try reader.mark())
         case .purge: self = .purge(partition: try reader.partition(), try reader.mark())
         case .fence:
-            self = .fence(try tables.table(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
+            self = .fence(try tables.briefTable(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
         case .settleFences: self = .settleFences(olderThanMilliseconds: try reader.integer(UInt32.self, .number))
         case .change: self = .change(try ChangeCall(reading: &reader))
         }
