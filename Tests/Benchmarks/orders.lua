@@ -20,9 +20,4 @@ function request()
     return string.format(form, key, math.random(100000) * 20000, 1100000000 + sent, fill:sub(start, start + 134))
 end
 
-function done(summary, latency)
-    local errors = summary.errors
-    print(string.format("%d %d %d %d %d %d", summary.requests,
-        errors.connect + errors.read + errors.write + errors.status + errors.timeout, summary.duration,
-        latency:percentile(50), latency:percentile(99), latency:percentile(99.9)))
-end
+dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "summary.lua")

@@ -33,9 +33,4 @@ if path then
     end
 end
 
-function done(summary, latency)
-    local errors = summary.errors
-    print(string.format("%d %d %d %d %d %d", summary.requests,
-        errors.connect + errors.read + errors.write + errors.status + errors.timeout, summary.duration,
-        latency:percentile(50), latency:percentile(99), latency:percentile(99.9)))
-end
+dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "summary.lua")
