@@ -5,8 +5,8 @@ package struct InputRow: Equatable, Sendable {
         /// A valid JSON object.
         package var value: ArraySlice<UInt8>
         /// The JSON text of the members `ttl` and `expires_at` beside the key and the item. The node checks them.
-        var ttl: ArraySlice<UInt8>?
-        var expiresAt: ArraySlice<UInt8>?
+        package var ttl: ArraySlice<UInt8>?
+        package var expiresAt: ArraySlice<UInt8>?
 
         package var lifetime: [(name: String, text: ArraySlice<UInt8>)] {
             guard ttl != nil || expiresAt != nil else { return [] }

@@ -17,8 +17,11 @@ struct BatchRequest: Sendable {
         let value = { (name: String) in members.last { isJSONString($0.quotedName, of: name.utf8) }?.value }
         operations = try BatchOperation.list(in: value("operations"), maximumItemBytes: maximumItemBytes)
         warnings = try BodyMembers.atLeast(["operations", "consistency", "ttl", "expires_at"]).check(members)
+        var ignoredExpiry = false
         lifetime = try Lifetime(
-            ttl: value("ttl").flatMap { $0.asksForNothing ? nil : $0 }, expiresAt: value("expires_at"))
+            ttl: value("ttl").flatMap { $0.asksForNothing ? nil : $0 }, expiresAt: value("expires_at"),
+            ignoredExpiry: &ignoredExpiry)
+        if ignoredExpiry { warnings.append(Expiry.otherFormWarning) }
         guard let given = value("consistency"), !given.elementsEqual("null".utf8) else { return }
         guard let consistency = jsonString(given).flatMap(Consistency.init) else {
             throw Failure(.invalidBody, #""consistency" is "strong" or "eventual"; nothing was changed"#)

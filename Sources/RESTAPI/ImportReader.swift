@@ -23,6 +23,7 @@ struct ImportReader: Sendable {
     struct Rows: Sendable {
         var good: [Row] = []
         var bad: [BadLine] = []
+        var ignoredExpiry: Bool = false
         /// Whether received bytes of a compressed import remain to be unpacked. If so, reading can continue without
         /// more input from the client.
         var hasMore = false
@@ -122,7 +123,7 @@ struct ImportReader: Sendable {
             switch parsed {
             case .row(let key, let item, let ttl, let expiresAt):
                 var row = try row(key, item)
-                row.lifetime = try Lifetime(ttl: ttl, expiresAt: expiresAt)
+                row.lifetime = try Lifetime(ttl: ttl, expiresAt: expiresAt, ignoredExpiry: &rows.ignoredExpiry)
                 rows.good.append(row)
             case .end(let isComplete): if !isComplete { throw .rowOfIncompleteExport }
             case .withoutKey: throw .rowWithoutKey

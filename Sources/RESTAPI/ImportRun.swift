@@ -40,6 +40,7 @@ final class ImportRun {
     private let retry: Timer
 
     private var reader: ImportReader
+    private var warnings: [String] = []
     /// Unpacks the body of the import; nil if the body is not compressed.
     private let gzip: Locked<GzipReader>?
     /// Bytes of the import's body that have arrived and were not searched for rows yet.
@@ -150,6 +151,7 @@ final class ImportRun {
                 isReading = false
                 self.reader = reader
                 rows = found.good[...]
+                if found.ignoredExpiry { warnings = [Expiry.otherFormWarning] }
                 (hasMoreLines, hasReadEnd) = (found.hasMore, isLast && !found.hasMore)
                 for line in found.bad { fail(line.line, column: line.column, line.failure) }
                 obstacle = obstacle ?? found.failure
@@ -233,6 +235,7 @@ extension ImportRun {
         send {
             $0.member("complete", obstacle == nil)
             writeTotals(to: &$0)
+            $0.warnings(warnings)
             obstacle?.writeMembers(to: &$0)
         }
         exchange.finishStream()

@@ -32,12 +32,25 @@ extension Lifetime {
             }
             self = lifetime
         case (nil, let text?):
-            guard let expiry = jsonStringContent(text).flatMap(Expiry.init(timestamp:)) else {
+            guard let expiry = Expiry(json: text) else {
                 throw Failure(
                     .invalidBody, #""expires_at" is a time such as "2030-01-31T12:00:00Z", from 1970 to 2499"#)
             }
             self = .until(expiry)
         }
+    }
+
+    /// Takes the members of an imported line or of the body of a batch, where release 0.1.0 ignored both. Programs
+    /// may send an `expires_at` of another form there, which is still ignored. A time wins over a `ttl`.
+    init?(ttl: ArraySlice<UInt8>?, expiresAt: ArraySlice<UInt8>?, ignoredExpiry: inout Bool) throws(Failure) {
+        if let text = expiresAt?.unlessNull {
+            if let expiry = Expiry(json: text) {
+                self = .until(expiry)
+                return
+            }
+            ignoredExpiry = true
+        }
+        try self.init(ttl: ttl)
     }
 
     private static func parse(_ text: ArraySlice<UInt8>, never: String) -> Lifetime? {
@@ -50,39 +63,6 @@ extension Lifetime {
 }
 
 extension Expiry {
-    /// Parses a time of RFC 3339. Digits beyond the millisecond are dropped.
-    init?(timestamp: ArraySlice<UInt8>) {
-        var rest = timestamp
-        func number(_ digits: Int, below limit: UInt64, after signs: String = "") -> UInt64? {
-            guard signs.isEmpty || rest.popFirst().map(signs.utf8.contains) == true, rest.count >= digits else {
-                return nil
-            }
-            defer { rest.removeFirst(digits) }
-            return rest.prefix(digits).wholeNumber.flatMap { $0 < limit ? $0 : nil }
-        }
-        guard let year = number(4, below: 2_500), let month = number(2, below: 13, after: "-"),
-            let day = number(2, below: 32, after: "-"), let hour = number(2, below: 24, after: "Tt "),
-            let minute = number(2, below: 60, after: ":"), let second = number(2, below: 61, after: ":"),
-            let days = CivilDate.daysSince1970(year: year, month: month, day: day)
-        else { return nil }
-        var time = (((days * 24 + hour) * 60 + minute) * 60 + second) * 1_000
-        if rest.first == UInt8(ascii: ".") {
-            let fraction = rest.dropFirst().prefix { $0 &- UInt8(ascii: "0") < 10 }
-            guard !fraction.isEmpty else { return nil }
-            time += (fraction + "00".utf8).prefix(3).wholeNumber ?? 0
-            rest = rest[fraction.endIndex...]
-        }
-        if !rest.elementsEqual("Z".utf8), !rest.elementsEqual("z".utf8) {
-            let isAhead = rest.first == UInt8(ascii: "+")
-            guard let hours = number(2, below: 24, after: "+-"), let minutes = number(2, below: 60, after: ":"),
-                rest.isEmpty
-            else { return nil }
-            let offset = (hours * 60 + minutes) * 60_000
-            time = isAhead ? time.subtractingToZero(offset) : time + offset
-        }
-        self.init(milliseconds: time)
-    }
-
     func appendTimestamp(to bytes: inout [UInt8]) {
         bytes.appendTimestamp(wallNanoseconds: min(milliseconds, .max / 1_000_000) * 1_000_000)
     }
@@ -106,9 +86,4 @@ extension JSONWriter {
 
 extension ArraySlice<UInt8> {
     var unlessNull: Self? { elementsEqual("null".utf8) ? nil : self }
-
-    /// Nil unless these are decimal digits.
-    var wholeNumber: UInt64? {
-        allSatisfy { $0 &- UInt8(ascii: "0") < 10 } ? UInt64(String(decoding: self, as: UTF8.self)) : nil
-    }
 }

@@ -25,6 +25,7 @@ final class ImportInput {
     private var keyHashes: Set<UInt64> = []
     private var leadingRefusals: (reason: String, count: Int, lines: ClosedRange<Int>?) = ("", 0, nil)
     private var repetitions: (count: Int, first: InputPlace)?
+    private var ignoredExpiry: Bool = false
     private(set) var refusedCount: Int = 0
     /// The line in which the row that was read last begins.
     private(set) var line: Int
@@ -53,7 +54,8 @@ final class ImportInput {
             case .failure(let refusal): refuse(row.place, refusal.description)
             case .success(let item) where !Self.isKey(item.key):
                 refuse(row.place, "its key is empty, is . or .., or is longer than \(ItemKey.maximumBytes) bytes")
-            case .success(let item):
+            case .success(var item):
+                chooseLifetime(of: &item)
                 watch(item.key, at: row.place)
                 return Row(place: row.place, item: item)
             }
@@ -80,6 +82,7 @@ final class ImportInput {
     func finish() {
         progress.end()
         for note in reader.notes { Output.complain(note) }
+        if ignoredExpiry { Output.complain(Expiry.otherFormWarning) }
         guard let (count, first) = repetitions else { return }
         Output.complain(
             "\(keyHashes.count < Limits.watchedKeys ? "" : "at least ")\(count) rows have the key of an earlier row, "
@@ -94,6 +97,12 @@ final class ImportInput {
             failure = .unreadableInput(file.name, reason: printable(error.description))
         }
         return nil
+    }
+
+    /// Treats `expires_at` as a node does in the lines of an import.
+    private func chooseLifetime(of item: inout InputRow.Item) {
+        guard let text = item.expiresAt, !text.elementsEqual("null".utf8) else { return }
+        if Expiry(json: text) == nil { (item.expiresAt, ignoredExpiry) = (nil, true) } else { item.ttl = nil }
     }
 
     private static func isKey(_ key: [UInt8]) -> Bool {

@@ -163,6 +163,20 @@ import Testing
         #expect(try send("GET", "lifetimes/items").text == before.text)
     }
 
+    @Test("An expires_at of another program is still ignored, with a warning")
+    func foreignExpiry() throws {
+        client.makeTable("foreign")
+        for (path, body) in [
+            ("import", #"{"key":"a","item":{},"expires_at":1700000000}"#),
+            ("batch", #"{"operations":[{"op":"put","key":"b","item":{}}],"expires_at":"soon"}"#),
+        ] {
+            #expect(try send("POST", "foreign/" + path, body).json["warnings"] != nil)
+        }
+        _ = try send("POST", "foreign/import", #"{"key":"c","item":{},"ttl":1,"expires_at":"2130-01-31T12:00:00Z"}"#)
+        let items = try send("GET", "foreign/items")
+        #expect(try keys(items) == ["a", "b", "c"] && items.text.contains("2130"))
+    }
+
     @Test(
         "A filter with and, or, not and parentheses has the value of its terms",
         arguments: 1...20 as ClosedRange<UInt64>)
