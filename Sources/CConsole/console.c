@@ -75,6 +75,12 @@ static const unsigned char options_js[] = {
 static const unsigned char expiry_js[] = {
 #embed "page/expiry.js"
 };
+static const unsigned char attributes_js[] = {
+#embed "page/attributes.js"
+};
+static const unsigned char dynamodb_js[] = {
+#embed "page/dynamodb.js"
+};
 
 #define FILE(name, bytes) {name, bytes, sizeof bytes}
 
@@ -103,6 +109,8 @@ static const hedgehog_console_file files[] = {
     FILE("indexes.js", indexes_js),
     FILE("options.js", options_js),
     FILE("expiry.js", expiry_js),
+    FILE("attributes.js", attributes_js),
+    FILE("dynamodb.js", dynamodb_js),
 };
 
 size_t hedgehog_console_file_count(void) { return sizeof files / sizeof *files; }

@@ -12,6 +12,7 @@ import statistics
 import timeit
 from urllib.parse import quote
 
+import console_dynamodb
 import console_tables
 from harness.browser import Browser
 from harness.checks import wait_until
@@ -70,6 +71,7 @@ def run(test):
     show_hostile_contents(test, user, cluster)
     browse(test, user, cluster)
     console_tables.use_table(test, user)
+    console_dynamodb.use_table(test, user)
     lose_nodes(test, user, cluster)
     foreign = [url for url in user.browser.requests if not url.startswith(cluster.node(1).url + "/")]
     test.checks.expect(not foreign, f"all {len(user.browser.requests)} requests went to the page's own node: {foreign}")

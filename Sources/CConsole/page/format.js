@@ -37,5 +37,8 @@ export const timeOf = (version) => parseInt(version.slice(0, 12), 16);
 export const attribute = (span, key) => span.attributes.find((one) => one.key === key)?.value ?? "";
 
 /** The method and the path of the client's request that a span records; empty for a span of other work. */
-export const requestOf = (span) =>
-  `${attribute(span, "http.request.method")} ${attribute(span, "url.path") || attribute(span, "http.route")}`.trim();
+export function requestOf(span) {
+  const route = attribute(span, "http.route");
+  const target = route.startsWith("DynamoDB.") ? route : attribute(span, "url.path") || route;
+  return `${attribute(span, "http.request.method")} ${target}`.trim();
+}

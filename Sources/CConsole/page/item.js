@@ -25,28 +25,36 @@ export async function showItem(place, {names: [name, key], until}) {
 async function open(content, item, ...notices) {
   if (notices.length > 0) item.refresh();
   const {answer, isCertain} = await readItem(item);
-  if (!answer) return show(content, notices, element("p", {class: "lead"}, "There is no item with this key."));
+  if (!answer) return show(content, notices, missingItem());
   const seen = {...item, etag: answer.etag};
   const raw = itemText(answer.text);
   const text = indented(raw);
-  const pre = element("pre", {class: "item", tabindex: 0}, text.slice(0, SHOWN));
-  const rest = text.length > SHOWN && element("button", {class: "quiet", onclick: () => {
-    pre.textContent = text;
-    rest.remove();
-  }}, `Show all ${bytes(new Blob([raw]).size)}`);
   const edit = () => show(content, editor({
     text, expiresAt: answer.expiresAt, action: "Save", item: () => seen, cancel: () => open(content, item),
     done: (trace) => open(content, item, trace && saved("Saved.", trace)),
   }));
-  show(content, notices,
-    !isCertain && element("p", {class: "notice"},
-      "Too few nodes answer to know the newest version. This is that of one copy."),
-    pre, rest, element("p", {}, expiryText(answer.expiresAt)),
+  show(content, notices, !isCertain && uncertainty(),
+    longText(text, raw), element("p", {}, expiryText(answer.expiresAt)),
     element("p", {class: "lead viewing"}, "To change this item, turn on Editing at the top of the page."),
     element("p", {class: "change actions"},
       element("button", {class: "main", onclick: edit}, "Edit"),
       element("button", {class: "danger", onclick: () => remove(content, seen)}, "Delete")));
 }
+
+/** Shows the beginning of `text`, the indented form of the item `raw`, and a button for the rest. */
+export function longText(text, raw) {
+  const pre = element("pre", {class: "item", tabindex: 0}, text.slice(0, SHOWN));
+  const rest = text.length > SHOWN && element("button", {class: "quiet", onclick: () => {
+    pre.textContent = text;
+    rest.remove();
+  }}, `Show all ${bytes(new Blob([raw]).size)}`);
+  return [pre, rest];
+}
+
+export const missingItem = () => element("p", {class: "lead"}, "There is no item with this key.");
+
+export const uncertainty = () => element("p", {class: "notice"},
+  "Too few nodes answer to know the newest version. This is that of one copy.");
 
 const saved = (text, trace) => element("p", {class: "notice good", role: "status"}, text, " ",
   element("a", {class: "cluster-wide", href: `#/traces/${trace}`}, "Trace of this change"));
@@ -67,7 +75,7 @@ async function remove(content, item, isForced = false) {
   }
 }
 
-async function showCopies(place, name, key) {
+export async function showCopies(place, name, key) {
   if (place.closest(".limited")) return; // Each request would be refused, and counted as a refusal.
   const query = new URLSearchParams({table: name, key});
   const found = await read(`api/v1/debug/replica-nodes?${query}`, {isPolling: true}).catch(() => null);

@@ -11,6 +11,11 @@ export function itemText(answer) {
 // Characters that change the direction of the text behind them, and so would make an item look like another one.
 const DIRECTIONS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+export const withoutDirections = (text) => text.replace(DIRECTIONS, escaped);
+
+/** Cuts a text after `length` characters, but not within a surrogate pair. */
+export const shortened = (text, length) =>
+  text.length > length ? `${text.slice(0, length).replace(/[\ud800-\udbff]$/, "")}…` : text;
 
 /** Returns the same JSON with line breaks and indents. Characters that change the direction of text are escaped. */
 export function indented(text) {
@@ -28,7 +33,7 @@ export function indented(text) {
     if (token === "{" || token === "[") depth += 1;
     previous = token;
   }
-  return lines.join("").replace(DIRECTIONS, escaped);
+  return withoutDirections(lines.join(""));
 }
 
 /** Parses the answer to a scan or a query. Each `item` becomes its text on one line, cut after `length` characters. */
@@ -41,8 +46,7 @@ export function parsePage(text, length) {
     else if (item.length <= length) item += token === ":" || token === "," ? `${token} ` : token;
     if (token === "}" || token === "]") depth -= 1;
     if (item === "" || depth >= itemDepth) continue;
-    if (item.length > length) item = `${item.slice(0, length).replace(/[\ud800-\udbff]$/, "")}…`;
-    page += JSON.stringify(item.replace(DIRECTIONS, escaped));
+    page += JSON.stringify(withoutDirections(shortened(item, length)));
     item = "";
   }
   return JSON.parse(page);

@@ -9,7 +9,7 @@ import {parsePage} from "./json.js";
 import {isAddressable, path} from "./server.js";
 
 export const PAGE = 50;
-const PREVIEW_CHARACTERS = 160;
+export const PREVIEW_CHARACTERS = 160;
 
 /** Splits a list such as "/city, /age". */
 export const pointers = (text) => text.split(",").map((pointer) => pointer.trim()).filter(Boolean);
@@ -30,15 +30,16 @@ export function searchForm(query, ...content) {
 }
 
 /** Shows the answer that `ask` returns, or its error, so that the search above it can be corrected. */
-export async function showListing(place, {name, query, ask, whenEmpty}) {
+export async function showListing(place, {name, query, ask, whenEmpty,
+  parse = (text) => parsePage(text, PREVIEW_CHARACTERS), tabulate = (items) => itemTable(name, items)}) {
   let page;
   try {
-    page = parsePage((await ask()).text, PREVIEW_CHARACTERS);
+    page = parse((await ask()).text);
   } catch (error) {
     return show(place, problem(error));
   }
   const examined = page.scanned === undefined ? "The search" : `After ${plural(page.scanned, "item")}, the search`;
-  show(place, page.items.length > 0 && itemTable(name, page.items),
+  show(place, page.items.length > 0 && tabulate(page.items),
     page.items.length === 0 && !page.next
       && element("p", {class: "lead"}, query.has("after") ? "There are no further items." : whenEmpty),
     page.items.length < PAGE && page.next

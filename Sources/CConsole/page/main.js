@@ -2,7 +2,7 @@
 // notice that the node does not answer.
 
 import {element, show} from "./element.js";
-import {allowChanges, hasToken, read, removeToken, setToken} from "./server.js";
+import {allowChanges, hasToken, path, read, removeToken, setToken} from "./server.js";
 import {showCluster} from "./cluster.js";
 import {showTables} from "./tables.js";
 import {showNewItem, showTable} from "./table.js";
@@ -10,18 +10,25 @@ import {showItem} from "./item.js";
 import {showIndexes} from "./indexes.js";
 import {showQuery} from "./query.js";
 import {showOptions} from "./options.js";
+import {showDynamoItem, showDynamoTable} from "./dynamodb.js";
 import {showActivity} from "./activity.js";
 import {showTraces} from "./traces.js";
+
+/** Makes a view that reads its table first, and passes it as `entry` to the view for that kind of table. */
+const ofTable = (native, dynamo = showDynamoTable) => async (place, context) => {
+  const entry = await read(`api/v1/tables/${path(context.names[0])}`);
+  await (entry.key_schema ? dynamo : native)(place, {...context, entry});
+};
 
 const views = [
   [/^$/, showCluster],
   [/^tables$/, showTables],
-  [/^tables\/([^/]+)$/, showTable],
-  [/^tables\/([^/]+)\/new$/, showNewItem],
-  [/^tables\/([^/]+)\/items\/([^/]+)$/, showItem],
-  [/^tables\/([^/]+)\/indexes$/, showIndexes],
-  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, showQuery],
-  [/^tables\/([^/]+)\/options$/, showOptions],
+  [/^tables\/([^/]+)$/, ofTable(showTable)],
+  [/^tables\/([^/]+)\/new$/, ofTable(showNewItem)],
+  [/^tables\/([^/]+)\/items\/([^/]+)$/, ofTable(showItem, showDynamoItem)],
+  [/^tables\/([^/]+)\/indexes$/, ofTable(showIndexes)],
+  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery)],
+  [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
   [/^activity$/, showActivity],
   [/^traces(?:\/([^/]+))?$/, showTraces],
 ];

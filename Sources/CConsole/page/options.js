@@ -2,20 +2,20 @@
 
 import {choice, element, field, problem, show, table} from "./element.js";
 import {count, duration, plural} from "./format.js";
-import {path, read, send} from "./server.js";
+import {path, send} from "./server.js";
 import {tableHeading} from "./trail.js";
 
 const ttlText = (seconds) => `${count(seconds)} s${seconds < 120 ? "" : ` (${duration(seconds * 1_000)})`}`;
 
 /** Returns a phrase for each option that is set. */
-export const optionPhrases = ({ttl, consistency, indexes}) => [
+export const optionPhrases = ({ttl, consistency, indexes, key_schema, deletion_protection}) => [
+  key_schema && `DynamoDB table with the key ${key_schema.map(({name, type}) => `${name} (${type})`).join(" and ")}`,
+  deletion_protection && "protected from deletion",
   ttl && `TTL ${ttlText(ttl)}`, consistency && `${consistency} consistency`,
   indexes && plural(indexes.length, "index", "indexes"),
 ].filter(Boolean);
 
-export async function showOptions(place, {names: [name]}) {
-  present(place, await read(`api/v1/tables/${path(name)}`));
-}
+export const showOptions = (place, {entry}) => present(place, entry);
 
 function present(place, {name, ttl = null, consistency = "eventual"}, ...notices) {
   const notice = element("div", {}, notices);

@@ -8,23 +8,23 @@ import {PAGE, pointers, searchForm, showListing} from "./listing.js";
 import {optionPhrases} from "./options.js";
 import {tableHeading, trail} from "./trail.js";
 
-export async function showTable(place, {names: [name], query}) {
-  const facts = element("p", {class: "lead"}, "\u00a0");
+export const factsOf = (entry) =>
+  [plural(entry.item_count, "item"), bytes(entry.bytes), ...optionPhrases(entry)].join(", ");
+
+export async function showTable(place, {names: [name], query, entry}) {
+  const facts = element("p", {class: "lead"}, factsOf(entry));
   const list = element("div", {});
   show(place, tableHeading(name, "Items"),
     element("div", {class: "bar"}, facts,
       element("span", {class: "change actions"},
-        element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"),
-        element("button", {class: "danger", onclick: () => drop(name, facts)}, "Delete table"))),
+        element("a", {class: "button", href: `#/tables/${path(name)}/new`}, "New item"), dropButton(name, facts))),
     searchForm(query, field("Keys that begin with", {type: "search", name: "prefix"})), list);
-  read(`api/v1/tables/${path(name)}`).then((entry) => show(facts,
-    [plural(entry.item_count, "item"), bytes(entry.bytes), ...optionPhrases(entry)].join(", ")), () => {});
   const whenEmpty = query.get("filter") ? "No item matches."
     : query.get("prefix") ? "No key begins so." : "This table has no items yet.";
   await showListing(list, {name, query, whenEmpty, ask: () => scan(name, query)});
 }
 
-function scan(name, query) {
+export function scan(name, query) {
   const wanted = new URLSearchParams({limit: PAGE, versions: true});
   for (const parameter of ["prefix", "filter", "after"]) {
     if (query.get(parameter)) wanted.set(parameter, query.get(parameter));
@@ -32,6 +32,10 @@ function scan(name, query) {
   if (query.get("fields")) wanted.set("fields", pointers(query.get("fields")).join());
   return send("GET", `api/v1/tables/${path(name)}/items?${wanted}`);
 }
+
+/** Makes the button that deletes a table. An error replaces the content of `facts`. */
+export const dropButton = (name, facts) =>
+  element("button", {class: "danger", onclick: () => drop(name, facts)}, "Delete table");
 
 async function drop(name, facts) {
   const {count: items, exact} = await read(`api/v1/tables/${path(name)}/count`).catch(() => ({count: null}));
