@@ -4,6 +4,7 @@ import os
 import random
 import threading
 
+from harness.dynamo import CONTENT_TYPE, TARGET_PREFIX
 from harness.http_client import Connection, Malformed, Unanswered
 
 CLIENTS_PER_NODE = 2
@@ -13,7 +14,7 @@ TABLES = ("users", "orders")
 KEYS = 500
 # The kinds of requests that the test sends, and the share of each. The remaining requests read keys that exist.
 KINDS = [("put", 0.28), ("delete", 0.04), ("miss", 0.05), ("scan", 0.02), ("count", 0.02), ("list", 0.02),
-         ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02)]
+         ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02), ("dynamodb", 0.02)]
 INVALID = [b"GET / HTTP/9.9\r\n\r\n", b"\x16\x03\x01 not http\r\n\r\n", b"GET /" + b"x" * 9000 + b" HTTP/1.1\r\n\r\n",
          b"GET /livez HTTP/1.1\r\nHost: h\r\nX-Request-ID: not an id\r\nConnection: close\r\n\r\n"]
 
@@ -86,9 +87,13 @@ class LoadClient:
     def _make_table(self):
         return "POST", "/api/v1/tables", b'{"name":"users"}'  # the table exists, so the response is 409
 
-    def _ask(self, method, target, body):
+    def _dynamodb(self):
+        operation = self.chance.choice(("ListTables", "GetItem"))  # GetItem without a table is a ValidationException
+        return "POST", "/", b"{}", f"Content-Type: {CONTENT_TYPE}\r\nX-Amz-Target: {TARGET_PREFIX}{operation}\r\n"
+
+    def _ask(self, method, target, body, fields=""):
         trace = None
-        head = f"{method} {target} HTTP/1.1\r\nHost: hedgehog\r\n"
+        head = f"{method} {target} HTTP/1.1\r\nHost: hedgehog\r\n{fields}"
         if self.chance.random() < 0.1:
             trace = os.urandom(16).hex()
             head += f"traceparent: 00-{trace}-{os.urandom(8).hex()}-01\r\n"

@@ -3,7 +3,7 @@
 from board.client_requests import CLIENTS, DURATION, FAST_BURN, ratio_per, request_rate_per, requests_of
 from board.dashboard import Board, table_variable, variables
 from board.panels import series
-from board.queries import per, per_node, quantile_per, rate
+from board.queries import per, per_node, quantile_per, rate, total
 
 TABLES = ',table!=""'
 
@@ -164,8 +164,29 @@ def indexes(board: Board) -> None:
     )
 
 
+def dynamodb(board: Board) -> None:
+    board.row("DynamoDB API", leads_to="overview")
+    board.add(
+        12,
+        8,
+        series(
+            "DynamoDB requests by operation and result",
+            "Requests per second, over all tables. ThrottlingException is a 400, so no 5xx rate includes it.",
+            "reqps",
+            per("operation, result", rate("hedgehog_dynamodb_requests_total")),
+        ),
+        series(
+            "DynamoDB re-executions and TTL deletes",
+            "Retried writes that are executed a second time, and items that TTL deletes, per second; all tables.",
+            "ops",
+            total(rate("hedgehog_dynamodb_reexecutions_total"), "executed again"),
+            total(rate("hedgehog_dynamodb_expired_total"), "deleted by TTL"),
+        ),
+    )
+
+
 def make():
     board = Board("hedgehog-tables", "HedgehogDB tables", __doc__.strip(), variables(table_variable()))
-    for section in (traffic, operations, contents, indexes):
+    for section in (traffic, operations, contents, indexes, dynamodb):
         section(board)
     return board
