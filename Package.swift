@@ -106,6 +106,7 @@ let package = Package(
         .target(name: "HTTP", dependencies: ["Base"], swiftSettings: pureSettings),
         .target(name: "Document", dependencies: ["Base", "CRapidJSON"], swiftSettings: edgeSettings),
         .target(name: "Model", dependencies: ["Base", "Document"], swiftSettings: pureSettings + inlinedElsewhere),
+        .target(name: "Attributes", dependencies: ["Model"], swiftSettings: pureSettings),
         .target(name: "Replication", dependencies: ["Base", "Model", collections], swiftSettings: pureSettings),
         .target(name: "Maintenance", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
         .target(name: "Cluster", dependencies: ["Base", "Maintenance"], swiftSettings: pureSettings),
@@ -132,9 +133,11 @@ let package = Package(
         .target(
             name: "Gateway", dependencies: ["Authentication", "HTTPServer", "Items", "Telemetry"],
             swiftSettings: compositionSettings),
-        .target(name: "RESTAPI", dependencies: ["Gateway", "Importing"], swiftSettings: compositionSettings),
         .target(
-            name: "HedgehogNode", dependencies: ["Cluster", "RESTAPI", "Storage", "TLS", "CConsole"],
+            name: "RESTAPI", dependencies: ["Attributes", "Gateway", "Importing"], swiftSettings: compositionSettings),
+        .target(name: "DynamoAPI", dependencies: ["Attributes", "Gateway"], swiftSettings: compositionSettings),
+        .target(
+            name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Storage", "TLS", "CConsole"],
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
@@ -145,7 +148,7 @@ let package = Package(
             name: "hedgehogctl",
             dependencies: [
                 "Authentication", "Base", "Model", "Compression", "Document", "HTTP", "HTTPClient", "Importing",
-                "Reactor", argumentParser,
+                "Attributes", "Reactor", argumentParser,
             ],
             swiftSettings: compositionSettings),
 

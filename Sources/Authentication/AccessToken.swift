@@ -23,12 +23,15 @@ package final class AccessToken: Sendable {
     package let role: Role
     /// The client may use only tables whose names begin with this prefix; nil if it may use all tables.
     package let tablePrefix: [UInt8]?
-    let digest: Digest
+    /// A client has either a token or a key for signatures.
+    let digest: Digest?
+    package let signingKey: SigningKey?
 
     private static let maximumNameBytes = 64
     private static let format = "NAME ROLE SHA256-OF-THE-TOKEN [TABLE-PREFIX]"
 
-    package init(name: String, role: Role, tablePrefix: [UInt8]? = nil, digest: Digest) {
+    package init(name: String, role: Role, tablePrefix: [UInt8]? = nil, digest: Digest?, key: SigningKey? = nil) {
+        signingKey = key
         self.name = name
         self.role = role
         self.tablePrefix = tablePrefix
@@ -41,25 +44,31 @@ package final class AccessToken: Sendable {
         guard (3...4).contains(words.count) else {
             throw CredentialError("there are \(words.count) words; \(Self.format) is allowed")
         }
+        // The errors below quote these words, and must not show a secret.
+        guard !words.prefix(2).contains(where: { $0.hasPrefix(SigningKey.prefix) }) else {
+            throw CredentialError("a name and a role must stand before aws:KEY-ID:SECRET")
+        }
         guard let role = Role(rawValue: String(words[1])) else {
             throw CredentialError("\"\(words[1])\" is not a role; metrics, read, write or admin is allowed")
         }
-        guard let digest = Digest(hex: Array(words[2].utf8)[...]) else {
+        let key = words[2].hasPrefix(SigningKey.prefix) ? try SigningKey(parsing: words[2]) : nil
+        let digest = Digest(hex: Array(words[2].utf8)[...])
+        guard digest != nil || key != nil else {
             throw CredentialError(
                 "the third word is not a SHA-256 digest; 64 hexadecimal digits in lower case are allowed, as "
                     + "`hedgehogctl token` prints them")
         }
-        try self.init(name: String(words[0]), role: role, prefix: words.count == 4 ? words[3] : nil, digest: digest)
+        try self.init(name: String(words[0]), role: role, prefix: words.dropFirst(3).first, digest: digest, key: key)
     }
 
     private convenience init(
-        name: String, role: Role, prefix: Substring?, digest: Digest
+        name: String, role: Role, prefix: Substring?, digest: Digest?, key: SigningKey?
     ) throws(CredentialError) {
         guard Self.isName(name) else {
             throw CredentialError(
                 "\"\(name)\" is not a name; 1 to \(Self.maximumNameBytes) letters, digits and . _ @ - are allowed")
         }
-        self.init(name: name, role: role, tablePrefix: prefix.map { Array($0.utf8) }, digest: digest)
+        self.init(name: name, role: role, tablePrefix: prefix.map { Array($0.utf8) }, digest: digest, key: key)
     }
 
     /// Returns a new random token or cluster secret: 256 bits as hexadecimal digits.
@@ -94,6 +103,6 @@ package final class AccessToken: Sendable {
     /// The line that describes this client in a token file: its name, role, token digest and prefix of table names.
     package var line: String {
         let prefix = tablePrefix.map { " " + String(decoding: $0, as: UTF8.self) } ?? ""
-        return "\(name) \(role.rawValue) \(digest)\(prefix)"
+        return "\(name) \(role.rawValue) \(digest?.description ?? signingKey?.word ?? "")\(prefix)"
     }
 }

@@ -30,7 +30,8 @@ package struct AccessTokens: Sendable {
             } catch {
                 throw CredentialError("\(path), line \(index + 1): \(error)")
             }
-            if let earlier = lineNumbers.updateValue(index + 1, forKey: String(words[2])) {
+            let credential = tokens.last?.signingKey?.id ?? String(words[2])
+            if let earlier = lineNumbers.updateValue(index + 1, forKey: credential) {
                 warnings.append(
                     "\(path), line \(earlier) has no effect, because line \(index + 1) has the same token; make a "
                         + "token for each line")
@@ -46,6 +47,8 @@ package struct AccessTokens: Sendable {
         }
         self.tokens = tokens
     }
+
+    package func client(withKeyID id: String) -> AccessToken? { tokens.last { $0.signingKey?.id == id } }
 
     /// Returns the client that has this token, or nil. Takes equally long for every token of the same length, so that
     /// an attacker learns nothing from the time.

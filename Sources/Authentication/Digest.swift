@@ -39,6 +39,8 @@ package struct Digest: Equatable, Sendable {
         self.words = words
     }
 
+    var bytes: [UInt8] { (0..<4).reduce(into: []) { $0.appendBigEndian(words[$1]) } }
+
     package func appendHex(to bytes: inout [UInt8]) {
         for index in 0..<4 { bytes.appendHex(words[index]) }
     }

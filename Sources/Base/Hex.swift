@@ -98,6 +98,9 @@ extension UInt64 {
 }
 
 extension Array where Element == UInt8 {
+    /// The bytes as text, with two lowercase hexadecimal digits for each.
+    package var hexDigits: [UInt8] { reduce(into: []) { $0.appendHex(UInt64($1), digitCount: 2) } }
+
     /// Decodes bytes from text that has two lowercase hexadecimal digits for each byte. Nil if the text has another
     /// form.
     package init?(lowercaseHex digits: ArraySlice<UInt8>) {

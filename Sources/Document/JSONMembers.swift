@@ -48,11 +48,11 @@ package struct JSONMembers {
 
 /// Returns the text of each element of a JSON array, which must have been validated before; nil if the text is not an
 /// array.
-package func jsonElements(of text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>]? {
+package func jsonElements(of text: ArraySlice<UInt8>, atMost count: Int = .max) -> [ArraySlice<UInt8>]? {
     var elements: [ArraySlice<UInt8>] = []
     var scanner = JSONScanner(text)
     guard scanner.take(UInt8(ascii: "[")) else { return nil }
-    while let element = scanner.takeValue() {
+    while elements.count < count, let element = scanner.takeValue() {
         elements.append(element)
         guard scanner.take(UInt8(ascii: ",")) else { break }
     }

@@ -5,25 +5,30 @@ package struct JSONNumber: Hashable, Comparable, Sendable {
     private static let maximumExponent: Int = 1 << 56
 
     /// -1, 0 or 1. The value is `sign` × 0.`digits` × 10^`exponent`.
-    let sign: Int
+    package let sign: Int
     /// The significant digits in ASCII, without zeros at either end.
-    let digits: [UInt8]
-    let exponent: Int
+    package let digits: [UInt8]
+    package let exponent: Int
+
+    /// `digits` may have zeros at either end.
+    package init(isNegative: Bool, digits: ArraySlice<UInt8>, exponent: Int) {
+        var significant = digits.drop { $0 == UInt8(ascii: "0") }
+        self.exponent = significant.isEmpty ? 0 : exponent - (digits.count - significant.count)
+        while significant.last == UInt8(ascii: "0") { significant.removeLast() }
+        self.digits = Array(significant)
+        sign = significant.isEmpty ? 0 : isNegative ? -1 : 1
+    }
 
     /// Returns nil unless `text` is a decimal number.
     package init?(_ text: ArraySlice<UInt8>) {
         guard let parts = NumberParts(text) else { return nil }
-        var significant = (parts.whole + parts.fraction).drop { $0 == UInt8(ascii: "0") }
-        let point = significant.count - parts.fraction.count
-        while significant.last == UInt8(ascii: "0") { significant.removeLast() }
         var power = 0
         for byte in parts.exponent where byte.isDigit {
             power = min(power * 10 + Int(byte - UInt8(ascii: "0")), Self.maximumExponent)
         }
         if parts.exponent.contains(UInt8(ascii: "-")) { power = -power }
-        digits = Array(significant)
-        sign = digits.isEmpty ? 0 : parts.isNegative ? -1 : 1
-        exponent = digits.isEmpty ? 0 : point + power
+        self.init(
+            isNegative: parts.isNegative, digits: parts.whole + parts.fraction, exponent: parts.whole.count + power)
     }
 
     package static func < (left: JSONNumber, right: JSONNumber) -> Bool {

@@ -91,6 +91,22 @@ extension JSONScalar {
         }
     }
 
+    /// Takes the encoded number or string at the front of `bytes`; nil if none is there.
+    package init?(takingOrdered bytes: inout ArraySlice<UInt8>) {
+        guard let rest = Self.skippingOrdered(bytes), let tag = bytes.first.flatMap(Tag.init) else { return nil }
+        let body = bytes[(bytes.startIndex + 1)..<rest.startIndex].map { tag == .negative ? ~$0 : $0 }
+        bytes = rest
+        switch tag {
+        case .null, .no, .yes: return nil
+        case .string:
+            self = .string(body.indices.dropLast(2).filter { $0 == 0 || body[$0 - 1] != 0 }.map { body[$0] }[...])
+        case .zero, .negative, .positive:
+            let exponent = Int(body.span.bigEndian(at: 0, as: UInt32.self) ?? 0) - 1 << 31
+            self = .number(
+                JSONNumber(isNegative: tag == .negative, digits: body.dropFirst(4).dropLast(), exponent: exponent))
+        }
+    }
+
     /// Returns the bytes after the encoded value at the front; nil if none is there.
     package static func skippingOrdered(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         let last: Int? =

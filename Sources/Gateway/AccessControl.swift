@@ -4,7 +4,7 @@ package final class AccessControl {
     package typealias Settings = (isEnforced: Bool, opensMetrics: Bool, hasSecret: Bool)
 
     /// The clients that may use the API; nil if there is no token file, so that everybody may.
-    private var tokens: AccessTokens?
+    package private(set) var tokens: AccessTokens?
     private let browsers: BrowserPolicy
     private let settings: Settings
     private let recorder: ClusterEventRecorder
@@ -35,12 +35,23 @@ package final class AccessControl {
     /// request.
     package func admit(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         if let tokens { context.client = client(exchange.head, tokens) }
+        try authorize(exchange, context)
+    }
+
+    package var isEnforced: Bool { tokens != nil && settings.isEnforced }
+
+    /// Throws unless `context.client`, which is nil for an unknown one, may use the route.
+    package func authorize(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         // The checks of the Host and Origin fields keep foreign web pages from using the node through a browser. A
         // request with a valid token skips them, because a foreign page has no token. So do health checks, and the
         // routes for nodes and operators, whose handlers refuse all browsers.
         if context.client == nil, context.route.checksBrowsers { try browsers.check(exchange.head) }
         guard tokens != nil, exchange.head.method != .options else { return }
         guard let failure = refusal(exchange.head, context) else { return }
+        try enforce(failure, exchange)
+    }
+
+    package func enforce(_ failure: Failure, _ exchange: Exchange) throws(Failure) {
         if settings.isEnforced { throw failure }
         tolerate(failure, exchange)
     }

@@ -282,6 +282,10 @@ extension Failure {
                 .tooManyIndexes,
                 "table \"\(name)\" may have \(TableOptions.maximumIndexes) indexes, and \(TableOptions.maximumBytes) "
                     + "bytes of definitions and names of deleted indexes; delete one, or use a former name")
+        case .tableProtected(let name):
+            Failure(
+                .wrongState,
+                "table \"\(name)\" is protected against deletion; turn off DeletionProtectionEnabled with UpdateTable")
         case .tableNotEmpty(let name):
             Failure(.tableNotEmpty, "table \"\(name)\" is not empty; \(Self.howToConfirm(name))")
         case .tableMayHaveItems(let name): .tableMayHaveItems(name)

@@ -23,15 +23,16 @@ package final class LateWrites {
         tickedAt = now
     }
 
-    package func check(_ exchange: Exchange) throws(Failure) {
+    /// `isRepeated` is for clients that repeat a request unasked, perhaps behind a proxy that keeps the connection.
+    package func check(_ exchange: Exchange, isRepeated: Bool = false) throws(Failure) {
         tick()
-        guard let resumedAt, exchange.head.method != .head, exchange.hasClientClosed else { return }
+        guard let resumedAt, exchange.head.method != .head, isRepeated || exchange.hasClientClosed else { return }
         // The kernel knows only the age of the last bytes: the rest of a large body, or the closing alert of TLS.
         let hidesAge = exchange.isEncrypted || exchange.outcome.requestBytes > Self.windowBytes
         let wasWaiting = exchange.receivedAtNanoseconds / 1_000_000 < resumedAt + Self.lateMilliseconds
         guard hidesAge && wasWaiting || exchange.millisecondsUnread >= Self.lateMilliseconds else { return }
-        var failure = Failure(
-            .notReady, "the write is not applied: this node was stalled, and the client has closed its connection")
+        let sign = isRepeated ? "may have repeated it" : "has closed its connection"
+        var failure = Failure(.notReady, "the write is not applied: this node was stalled, and the client \(sign)")
         failure.unavailable = Unavailable(notBegun: .notReady(failure.message))
         failure.shed = .late
         throw failure

@@ -1,11 +1,14 @@
 /// A table that exists, with the metric series that count the requests for it.
 package final class LiveTable {
-    package fileprivate(set) var state: TableState
+    package fileprivate(set) var state: TableState { didSet { hasKeySchema = state.options.keySchema != nil } }
+    /// Whether the table belongs to the DynamoDB API.
+    package private(set) var hasKeySchema: Bool
     package let id: TableID
     package let series: TableSeries
 
     init(state: TableState, series: TableSeries) {
         self.state = state
+        hasKeySchema = state.options.keySchema != nil
         id = state.id
         self.series = series
     }

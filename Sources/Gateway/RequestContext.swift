@@ -62,6 +62,9 @@ package final class RequestContext {
         return steps <= Self.recordedSteps ? requestTrace : requestTrace.unrecorded
     }
 
+    /// Keeps an error for the log and the metrics.
+    package func note(_ error: Failure) { (failure, shed) = (error.message, error.shed) }
+
     /// Appends the header fields that every answer of the API has. `contentType` is nil for an answer without a body.
     func appendFields(to fields: inout [UInt8], contentType: StaticString? = "application/json") {
         fields.write(atMost: 128 + (contentType?.utf8CodeUnitCount ?? 0) + identity.requestID.textByteCount) { lines in
@@ -140,8 +143,7 @@ extension Exchange {
     }
 
     package func fail(_ failure: Failure) {
-        context.failure = failure.message
-        context.shed = failure.shed
+        context.note(failure)
         let body = failure.body(context.identity)
         answer(failure.status, body) { fields in
             if !failure.allow.isEmpty { fields.appendList("Allow", of: failure.allow) }

@@ -18,7 +18,19 @@ package struct TableLookup {
             table = try self.table(named: name)
         }
         exchange.context.table = table
+        if table.hasKeySchema { try Self.requireNeutral(exchange.context.operation, on: table.state.name) }
         return table.state
+    }
+
+    /// [Otherwise: a native write stores an item that contradicts its key.]
+    private static func requireNeutral(_ operation: RequestOperation, on name: TableName) throws(Failure) {
+        guard ![.getItem, .scanItems, .tableCount, .exportItems, .importItems, .deleteTable].contains(operation) else {
+            return
+        }
+        throw Failure(
+            .wrongState,
+            "table \"\(name)\" belongs to the DynamoDB API; here you can get, scan, count, export and import its "
+                + "items, and delete it")
     }
 
     package func table(named name: [UInt8]) throws(Failure) -> LiveTable {

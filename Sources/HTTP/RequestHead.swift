@@ -67,6 +67,23 @@ package struct RequestHead: Sendable {
         }
     }
 
+    /// Passes the name and the value of each header field to `body`, also of those that are no `KnownHeader`.
+    package func forEachField(_ body: (_ name: Range<Int>, _ value: Range<Int>) -> Void) {
+        let span = bytes.span
+        guard var lineEnd = span.firstIndex(of: .lineFeed, in: target.upperBound..<span.count) else { return }
+        while let next = span.firstIndex(of: .lineFeed, in: (lineEnd + 1)..<span.count),
+            let colon = span.firstIndex(of: UInt8(ascii: ":"), in: (lineEnd + 1)..<next), colon + 1 < next
+        {
+            body((lineEnd + 1)..<colon, span.trimming((colon + 1)..<(next - 1)))
+            lineEnd = next
+        }
+    }
+
+    /// Like `matches`, for the name of a header field in any case.
+    package func matches(_ range: Range<Int>, lowercase name: StaticString) -> Bool {
+        bytes.span.extracting(range).equals(lowercase: name)
+    }
+
     /// Whether the bytes of the request head in `range` equal `text`. This compares a part of the request, such as its
     /// path, without copying it.
     package func matches(_ range: Range<Int>, _ text: StaticString) -> Bool {

@@ -11,6 +11,16 @@ package enum ExportLine {
     package static let incompleteExplanation: String =
         "the export that wrote this file ended here before it was complete; export the rest, too"
 
+    package static let untypedExplanation: String =
+        #"the table belongs to the DynamoDB API, so each line is like {"Item":{"id":{"S":"a"}}}"#
+    package static let typedLifetimeExplanation: String =
+        "the table belongs to the DynamoDB API, so its items expire by an attribute, and take no ttl or expires_at"
+
+    /// Returns the item for a table of the DynamoDB API, from a line of our export or of DynamoDB's.
+    package func typedItem(in text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+        if case .row(_, let item, _, _) = self { item } else { JSONMembers(text)["Item"] }
+    }
+
     /// Parses a line such as `{"key":"a","item":{}}`. Other members are ignored.
     package init(_ text: ArraySlice<UInt8>) throws(JSONObject.Problem) {
         var key: ArraySlice<UInt8>?

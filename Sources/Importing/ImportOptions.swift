@@ -15,6 +15,8 @@ package struct ImportOptions: Sendable {
 
     /// The field or column that holds each row's key; nil if the rows are those of an export.
     package var keyField: String?
+    /// Whether the items go into a table of the DynamoDB API. They keep their types, and have no keys beside them.
+    package var keepsTypes: Bool = false
     package var format: Format?
     package var encoding: Encoding?
     package var delimiter: UInt8?

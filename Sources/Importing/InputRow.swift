@@ -1,7 +1,7 @@
 /// One row of a file: an item to store, or the reason why it is none.
 package struct InputRow: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
-        package let key: [UInt8]
+        package var key: [UInt8]
         /// A valid JSON object.
         package var value: ArraySlice<UInt8>
         /// The JSON text of the members `ttl` and `expires_at` beside the key and the item. The node checks them.

@@ -8,19 +8,34 @@ struct JSONRowDecoder {
     ]
 
     let keyField: String?
+    let keepsTypes: Bool
 
     /// Returns nil for the last line of a complete export.
     func row(of piece: JSONSplitter.Piece) -> InputRow? {
         do throws(RowRefusal) {
             if let refusal = piece.text.refusal { throw refusal }
             let text = piece.text.bytes[...]
-            let found = if let keyField { try item(text, in: piece.list, keyField) } else { try exportedItem(text) }
+            let found =
+                if keepsTypes { try typedItem(text, in: piece.list) } else if let keyField {
+                    try item(text, in: piece.list, keyField)
+                } else { try exportedItem(text) }
             guard var found else { return nil }
             // The indentation of a row belongs to its file, and would take space in every replica.
             if piece.place.lines.count > 1 { found.value = compactJSON(found.value)[...] }
             return InputRow(place: piece.place, content: .success(found))
         } catch {
             return InputRow(place: piece.place, content: .failure(error))
+        }
+    }
+
+    private func typedItem(_ text: ArraySlice<UInt8>, in list: JSONList?) throws(RowRefusal) -> InputRow.Item? {
+        try checkObject(text)
+        if list == .dynamoItems { return InputRow.Item(key: [], value: text) }
+        switch try? ExportLine(text) {
+        case .row?, .end?: return try exportedItem(text)
+        default:
+            let members = JSONMembers(text)
+            return InputRow.Item(key: [], value: members.hasOnly(["Item"]) ? members["Item"] ?? text : text)
         }
     }
 

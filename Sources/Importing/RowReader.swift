@@ -20,14 +20,15 @@ package final class RowReader {
     /// Reads the beginning of the file to recognise its format. `name` decides only where the content does not.
     package init(name: String, _ options: ImportOptions, source: @escaping Source) throws(InputError) {
         input = TextInput(try TextDecoder(source, encoding: options.encoding).next)
-        if let key = options.keyField, Self.isTable(input, name: name.lowercased(), options) {
+        if let key = options.keyField, !options.keepsTypes, Self.isTable(input, name: name.lowercased(), options) {
             rows = .table(try TableReader(input, keyColumn: key, options))
             return
         }
         guard options.types == nil, options.delimiter == nil, options.headerLine == nil else {
             throw InputError("--types, --delimiter and --header-line are for CSV and TSV, and this is read as JSON")
         }
-        rows = .json(JSONSplitter(input, options), JSONRowDecoder(keyField: options.keyField))
+        let decoder = JSONRowDecoder(keyField: options.keyField, keepsTypes: options.keepsTypes)
+        rows = .json(JSONSplitter(input, options), decoder)
     }
 
     private static func isTable(_ input: TextInput, name: String, _ options: ImportOptions) -> Bool {

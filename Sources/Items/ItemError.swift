@@ -15,6 +15,7 @@ package indirect enum ItemError: Error, Sendable {
     case tableNotCreated(TableName, Catalog.CreateError)
     case noIndex(String, TableName)
     case tooManyOptions(TableName)
+    case tableProtected(TableName)
     case tableNotEmpty(TableName)
     case tableMayHaveItems(TableName)
 }

@@ -16,7 +16,7 @@ package protocol ItemHost: AnyObject {
     /// Runs `work` on another thread and then `complete` on the loop. Returns false if too many jobs wait.
     func offload<Value: Sendable>(_ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void) -> Bool
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64)
-    func count(_ edit: ItemEdit.Action, _ answer: Coordinator.ChangeAnswer)
+    func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer)
 }
 
 /// A timer of the loop. A node that stops closes all of them.

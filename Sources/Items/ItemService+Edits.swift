@@ -30,7 +30,7 @@ extension ItemService {
             }
         }
         host.coordinator.change(key, in: table, change, trace: trace) { [self] in
-            host.count(action, $0)
+            host.count(EditKind(action), $0)
             completion(counted(result(of: edit, $0, refusal, table), action.isDelete ? .delete : .put, .strong, began))
         }
     }
@@ -39,7 +39,7 @@ extension ItemService {
         of edit: ItemEdit, _ answer: Coordinator.ChangeAnswer, _ refusal: ItemEdit.Refusal?, _ table: TableState
     ) -> Result<Edited, ItemError> {
         switch answer {
-        case .written(let item): return .success((item.version, edit.earlierResult(in: item)))
+        case .written(let item, _): return .success((item.version, edit.earlierResult(in: item)))
         case .repeated(let version, let current):
             let item = current?.equivalentVersions.contains(version) == true ? current : nil
             return .success((version, item.map(edit.earlierResult)))

@@ -2,11 +2,14 @@ extension ItemService {
     package typealias Index = (table: TableState, definition: IndexDefinition)
 
     /// The reason why the cluster has no table options, expiry and indexes yet; nil once it has.
-    package var optionsRefusal: ItemError? {
-        guard host.coordinator.services.roster.record.level < .tableOptions else { return nil }
-        let obstacles = host.obstacles(to: .tableOptions)
+    package var optionsRefusal: ItemError? { refusal(below: .tableOptions, of: "table options, expiry and indexes") }
+    package var keySchemaRefusal: ItemError? { refusal(below: .keySchemas, of: "the tables of the DynamoDB API") }
+
+    private func refusal(below level: FeatureLevel, of features: String) -> ItemError? {
+        guard host.coordinator.services.roster.record.level < level else { return nil }
+        let obstacles = host.obstacles(to: level)
         let text =
-            "table options, expiry and indexes need feature level \(FeatureLevel.tableOptions): "
+            "\(features) need feature level \(level): "
             + (obstacles.isEmpty ? "it is being raised; try again shortly" : obstacles.joined(separator: "; "))
         return .unavailable(Unavailable(notBegun: .notReady(text)), .write, missing: [])
     }

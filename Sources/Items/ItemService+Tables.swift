@@ -6,8 +6,17 @@ extension ItemService {
         host.coordinator.createTable(name, options: options, trace: trace) { [self] in completion(result($0, name)) }
     }
 
-    package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<Void>) {
-        host.coordinator.deleteTable(name, trace: trace) { [self] in completion(result($0, name)) }
+    /// Returns a table as a majority of the members know it; nil if there is none.
+    package func readTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<TableState?>) {
+        host.coordinator.readTable(name, trace: trace) { [self] in
+            completion(result($0, name).map { host.coordinator.services.tables.catalog.live(name) })
+        }
+    }
+
+    package func deleteTable(
+        _ name: TableName, only id: TableID? = nil, trace: RequestTrace, completion: @escaping Completion<Void>
+    ) {
+        host.coordinator.deleteTable(name, only: id, trace: trace) { [self] in completion(result($0, name)) }
     }
 
     /// Deletes a table if all its replicas confirm that it has no items.
@@ -53,6 +62,8 @@ extension ItemService {
         case .done: .success(())
         case .noTable: .failure(.noTable(name))
         case .tooManyOptions: .failure(.tooManyOptions(name))
+        case .protected: .failure(.tableProtected(name))
+        case .unsupported(let reason): .failure(.editsNotSupported(reason))
         case .refused(let error): .failure(.tableNotCreated(name, error))
         case .unavailable(let unavailable): .failure(error(unavailable, .write))
         }

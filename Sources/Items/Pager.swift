@@ -27,7 +27,9 @@ package final class Pager {
 
     /// The key after which another request can continue.
     package var cursor: [UInt8]? { scan.round.after }
-    var hasBegun: Bool { deliveredAt != nil }
+    package var hasBegun: Bool { deliveredAt != nil }
+    /// A range in one partition is admitted like the read of an item. [Otherwise: the 73rd concurrent one is refused.]
+    private var takesTurns: Bool { scan.round.neighbour == nil }
     private var now: UInt64 { service.host.monotonicNanoseconds / 1_000_000 }
 
     fileprivate init(
@@ -62,7 +64,8 @@ package final class Pager {
         if closeIfAbandoned() { return }
         let left = deadline.subtractingToZero(now)
         alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in fail(.tooManyScans) }
-        if left > 0 || !hasBegun { service.scans.enqueue(read) }
+        guard left > 0 || !hasBegun else { return }
+        if takesTurns { service.scans.enqueue(read) } else { _ = read() }
     }
 
     private func read() -> Bool {
@@ -88,7 +91,7 @@ package final class Pager {
     }
 
     private func take(_ answer: Coordinator.PageAnswer) {
-        service.scans.endPage()
+        if takesTurns { service.scans.endPage() }
         if closeIfAbandoned() { return }
         alarm.stop()
         switch answer {
@@ -114,6 +117,6 @@ extension ItemService {
         _ range: PageRequest, _ level: Consistency, for caller: any Caller, timing: Pager.Timed,
         transform: Pager.Transform? = nil
     ) -> Pager? {
-        scans.isFull ? nil : Pager(self, range, level, caller, timing, transform)
+        scans.isFull && range.neighbour == nil ? nil : Pager(self, range, level, caller, timing, transform)
     }
 }

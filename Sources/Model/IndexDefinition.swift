@@ -9,6 +9,8 @@ package struct IndexID: Hashable, Comparable, Sendable {
 
     package init(rawValue: UInt64) { self.rawValue = rawValue }
 
+    fileprivate init(hash: UInt64) { rawValue = hash >> 2 | 1 << 62 }
+
     package static func < (left: IndexID, right: IndexID) -> Bool { left.rawValue < right.rawValue }
 }
 
@@ -50,6 +52,13 @@ package struct IndexDefinition: Equatable, Sendable {
     package let id: IndexID
     let encoded: [UInt8]
     private let pointers: [JSONPointer]
+    /// Nil for an index on `fields`.
+    package let attributes: AttributeIndex?
+
+    package init(_ index: AttributeIndex) {
+        (name, fields, pointers, encoded, attributes) = (index.shortName, [], [], index.encoded, index)
+        id = IndexID(hash: xxh3(encoded))
+    }
 
     /// Returns nil unless the fields are JSON pointers within the limits.
     package init?(name: String, fields: [String]) {
@@ -59,12 +68,16 @@ package struct IndexDefinition: Equatable, Sendable {
         guard pointers.count == fields.count, (1...Self.maximumFields).contains(fields.count) else { return nil }
         var encoded = [Self.pointersKind]
         for field in fields { encoded.appendText(field, limit: Self.maximumFieldBytes) }
-        (self.name, self.fields, self.encoded) = (name, fields, encoded)
+        (self.name, self.fields, self.encoded, attributes) = (name, fields, encoded, nil)
         let hash = xxh3(Array(name.utf8) + (PlantedFault.indexIDOfName.isPlanted ? [] : encoded))
-        id = IndexID(rawValue: hash >> 2 | 1 << 62)
+        id = IndexID(hash: hash)
     }
 
     init?(name: String, decoding bytes: [UInt8]) {
+        if let index = AttributeIndex(decoding: bytes) {
+            self.init(index)
+            return
+        }
         var reader = WireReader(bytes, end: bytes.count)
         guard (try? reader.integer(UInt8.self, .options)) == Self.pointersKind else { return nil }
         var fields: [String] = []
@@ -77,14 +90,18 @@ package struct IndexDefinition: Equatable, Sendable {
 
     /// Returns nil unless each field of the item is a scalar. The empty value of a tombstone has no position.
     package func position(of value: [UInt8], key: ItemKey) -> [UInt8]? {
-        value.isEmpty ? nil : position(key) { $0.value(in: value[...]) }
+        if let attributes { return attributes.position(among: JSONMembers(value[...]).all, key: key) }
+        return value.isEmpty ? nil : position(key) { $0.value(in: value[...]) }
     }
 
     /// Returns the position of an item in each of the indexes.
     package static func positions(of value: [UInt8], key: ItemKey, in indexes: [IndexDefinition]) -> [[UInt8]?] {
         if indexes.count == 1 { return [indexes[0].position(of: value, key: key)] }
         let members = JSONMembers(value[...]).all
-        return indexes.map { $0.position(key) { $0.value(among: members) } }
+        return indexes.map { index in
+            if let attributes = index.attributes { return attributes.position(among: members, key: key) }
+            return index.position(key) { $0.value(among: members) }
+        }
     }
 
     private func position(_ key: ItemKey, _ value: (JSONPointer) -> ArraySlice<UInt8>?) -> [UInt8]? {

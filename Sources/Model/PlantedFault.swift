@@ -135,6 +135,10 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case copyDropsExpiry = "copy-drops-expiry"
     case receiptsNotStored = "receipts-not-stored"
     case receiptsNotRead = "receipts-not-read"
+    case nameNotClaimed = "name-not-claimed"
+    case lastBaseReported = "last-base-reported"
+    case extendedItemDeleted = "extended-item-deleted"
+    case disabledTTLApplied = "disabled-ttl-applied"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

@@ -1,15 +1,20 @@
 /// The name of a table: 1 to 128 characters of `[A-Za-z0-9_.-]`.
 package struct TableName: Hashable, Comparable, Sendable, CustomStringConvertible {
     package static let maximumBytes = 128
+    /// The length up to which the DynamoDB API allows names.
+    package static let maximumStoredBytes: Int = 255
 
     package let description: String
 
-    package init(validating bytes: [UInt8]) throws(NameError) {
+    package init(validating bytes: [UInt8], maximumBytes: Int = maximumBytes) throws(NameError) {
         guard !bytes.isEmpty else { throw .empty }
-        guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes: bytes.count) }
+        guard bytes.count <= maximumBytes else { throw .tooLong(bytes: bytes.count) }
         for byte in bytes where !Self.isAllowed(byte) { throw .notAllowed(byte: byte) }
         description = String(decoding: bytes, as: UTF8.self)
     }
+
+    /// Returns nil unless a table of either API can have the name.
+    package init?(stored bytes: [UInt8]) { try? self.init(validating: bytes, maximumBytes: Self.maximumStoredBytes) }
 
     private static let reservedPrefix = "..hedgehogdb."
 

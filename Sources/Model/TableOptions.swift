@@ -3,6 +3,9 @@ package struct TableOption: Hashable, Sendable {
     fileprivate static let ttlName: String = "ttl"
     fileprivate static let consistencyName: String = "consistency"
     fileprivate static let indexPrefix: String = "index/"
+    fileprivate static let keySchemaName: String = "key"
+    fileprivate static let protectionName: String = "protected"
+    fileprivate static let notePrefix: String = "note/"
 
     package let name: String
     package let value: [UInt8]?
@@ -20,6 +23,21 @@ package struct TableOption: Hashable, Sendable {
     }
 
     package static func noIndex(_ name: String) -> TableOption { TableOption(name: indexPrefix + name, value: nil) }
+
+    /// Only the creation of a table sets it.
+    package static func keySchema(_ schema: KeySchema) -> TableOption {
+        TableOption(name: keySchemaName, value: schema.encoded)
+    }
+
+    /// A protected table cannot be deleted.
+    package static func protection(_ isOn: Bool) -> TableOption {
+        TableOption(name: protectionName, value: isOn ? [1] : nil)
+    }
+
+    /// A value that an API keeps with the table, and that has no effect, such as a tag.
+    package static func note(_ name: String, _ value: [UInt8]?) -> TableOption {
+        TableOption(name: notePrefix + name, value: value)
+    }
 
     package var isTTL: Bool { name == Self.ttlName }
 
@@ -47,6 +65,7 @@ package struct TableOptions: Hashable, Sendable {
         let ttlVersion: Version
         let consistency: Consistency?
         let indexes: [IndexDefinition]
+        let keySchema: KeySchema?
         /// Nil if all options are defaults.
         let defaults: TableOptions?
 
@@ -57,7 +76,10 @@ package struct TableOptions: Hashable, Sendable {
             (ttlSeconds, ttlVersion) = (ttl.flatMap { UInt32($0.option.text) }, ttl?.version ?? .zero)
             consistency = level.flatMap { Consistency(rawValue: $0.option.text) }
             indexes = entries.compactMap(\.option.index)
-            let kept = [level, ttl].compactMap(\.self)
+            let key = entries.first { $0.option.name == TableOption.keySchemaName }
+            var schema = key?.option.value?[...] ?? []
+            keySchema = KeySchema(taking: &schema)
+            let kept = [level, key, ttl].compactMap(\.self)
             defaults = kept.count == entries.count ? nil : TableOptions(sorted: kept)
         }
     }
@@ -93,6 +115,12 @@ package struct TableOptions: Hashable, Sendable {
     package var consistency: Consistency? { contents?.consistency }
     /// In the order of their names.
     package var indexes: [IndexDefinition] { contents?.indexes ?? [] }
+    /// Only the tables of the DynamoDB API have one.
+    package var keySchema: KeySchema? { contents?.keySchema }
+    package var expiryIndex: IndexDefinition? { indexes.first { $0.attributes?.kind == .expiry } }
+    /// The number of indexes that count towards `maximumIndexes`.
+    package var visibleIndexCount: Int { indexes.count { $0.attributes?.kind != .expiry } }
+    package var isProtected: Bool { all.contains(.protection(true)) }
     package var highestClock: HybridTimestamp? { entries.map(\.version.clock).max() }
     /// The options with their values, and those that were removed.
     package var all: [TableOption] { entries.map(\.option) }
@@ -101,6 +129,12 @@ package struct TableOptions: Hashable, Sendable {
     /// TTL.]
     package var defaults: TableOptions {
         PlantedFault.callsWithoutDefaults.isPlanted ? TableOptions() : contents?.defaults ?? self
+    }
+
+    package func note(_ name: String) -> [UInt8]? { all.first { $0.name == TableOption.notePrefix + name }?.value }
+
+    package func notes(under prefix: String) -> [[UInt8]] {
+        all.filter { $0.name.hasPrefix(TableOption.notePrefix + prefix) }.compactMap(\.value)
     }
 
     package func index(_ id: IndexID) -> IndexDefinition? { indexes.first { $0.id == id } }

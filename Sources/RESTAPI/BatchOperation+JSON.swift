@@ -107,6 +107,18 @@ extension BatchOperation {
 }
 
 extension ItemKey {
+    /// The keys of a table of the DynamoDB API are given in hexadecimal.
+    package init(ofRequest bytes: [UInt8], in table: TableState) throws(Failure) {
+        guard table.options.keySchema != nil else {
+            try self.init(ofRequest: bytes)
+            return
+        }
+        guard let key = Array(lowercaseHex: bytes[...]).flatMap(ItemKey.init(ofAnyForm:)), key.isComposite else {
+            throw Failure(.invalidKey, "a key of this table is hexadecimal, as a scan shows it")
+        }
+        self = key
+    }
+
     /// Creates a key from the bytes that a client sent. Throws an error answer for the client if they are not a valid
     /// key.
     package init(ofRequest bytes: [UInt8]) throws(Failure) {

@@ -15,7 +15,7 @@ package struct BulkRoutes {
 
     package func scan(_ exchange: Exchange, table: Range<Int>, as form: ScanForm) throws(Failure) {
         let table = try tables.table(table, exchange)
-        var query = try ScanQuery(exchange.context.query, cursor: form == .lines ? "from" : "after")
+        var query = try ScanQuery(exchange.context.query, cursor: form == .lines ? "from" : "after", of: table)
         if form == .lines { (query.limit, query.versions) = (.max / 2, true) }
         query.consistency = try consistency(ofScan: exchange, table)
         try ScanResponse(exchange, query, as: form, table: table, items, workers).start()
@@ -29,7 +29,8 @@ package struct BulkRoutes {
 
     package func countRange(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
         let table = try tables.table(table, exchange)
-        let (query, level) = (try ScanQuery(exchange.context.query), try consistency(ofScan: exchange, table))
+        let query = try ScanQuery(exchange.context.query, of: table)
+        let level = try consistency(ofScan: exchange, table)
         items.count(query.request(for: table), level, filter: query.filter, for: exchange) {
             guard let (count, next) = exchange.unwrap($0) else { return }
             exchange.answer {
@@ -69,8 +70,12 @@ package struct BulkRoutes {
         let name = Array(table.name.description.utf8)
         if name.isDotSegment { throw .dotSegment(tableName: name) }
         let isGzip = try exchange.isCompressed()
+        let (lifetime, isTyped) = (try exchange.lifetime(), table.options.keySchema != nil)
+        if isTyped, lifetime != nil { throw .typedItemWithLifetime }
+        // An eventual write would lose to a conditional one that has not seen it.
+        let level = isTyped ? .strong : consistency ?? table.consistency
         ImportRun(
-            items, workers, exchange, table, consistency ?? table.consistency, try exchange.lifetime() ?? .standard,
+            items, workers, exchange, table, level, lifetime ?? .standard,
             maximumFailures: failures, isCompressed: isGzip
         ).start()
     }

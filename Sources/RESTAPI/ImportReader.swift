@@ -1,3 +1,4 @@
+internal import Attributes
 internal import Compression
 internal import Importing
 
@@ -36,6 +37,9 @@ struct ImportReader: Sendable {
     private static let lineOverheadBytes = 16 * 1024
 
     private let maximumItemBytes: Int
+    /// Only a table of the DynamoDB API has one.
+    private let schema: KeySchema?
+    private let indexes: [IndexDefinition]
     /// The number of lines of the import that have been read completely. The answer to the import reports it.
     private(set) var lineCount = 0
     /// The incomplete last line of the request body received so far. It is kept until the rest of the line arrives.
@@ -43,8 +47,9 @@ struct ImportReader: Sendable {
     /// Whether the current line of the import is too long, so that the bytes up to its end are discarded.
     private var isSkipping = false
 
-    init(maximumItemBytes: Int) {
-        self.maximumItemBytes = maximumItemBytes
+    init(maximumItemBytes: Int, options: TableOptions = TableOptions()) {
+        self.maximumItemBytes = options.keySchema == nil ? maximumItemBytes : AttributeLimits.itemTextBytes
+        (schema, indexes) = (options.keySchema, options.indexes)
     }
 
     /// Parses `bytes`, the next part of an import's body, and returns the key and item of each line that is now
@@ -120,7 +125,12 @@ struct ImportReader: Sendable {
     private func read(_ line: ArraySlice<UInt8>, _ rows: inout Rows) throws(JSONObject.Problem) {
         let parsed = try ExportLine(line)
         do throws(Failure) {
+            if let schema, let item = parsed.typedItem(in: line) {
+                if case .row(_, _, let ttl, let time) = parsed, ttl ?? time != nil { throw .typedItemWithLifetime }
+                return rows.good.append(try typedRow(item, schema))
+            }
             switch parsed {
+            case .withoutKey where schema != nil: throw Failure(.invalidBody, ExportLine.untypedExplanation)
             case .row(let key, let item, let ttl, let expiresAt):
                 var row = try row(key, item)
                 row.lifetime = try Lifetime(ttl: ttl, expiresAt: expiresAt, ignoredExpiry: &rows.ignoredExpiry)
@@ -131,6 +141,16 @@ struct ImportReader: Sendable {
             }
         } catch {
             rows.bad.append(BadLine(line: lineCount, failure: error))
+        }
+    }
+
+    /// Checks an item as PutItem does. Its key follows from its attributes.
+    private func typedRow(_ text: ArraySlice<UInt8>, _ schema: KeySchema) throws(Failure) -> Row {
+        do {
+            let item = try AttributeMap(item: text)
+            return Row(line: lineCount, key: try schema.key(of: item, indexes: indexes), value: item.json)
+        } catch {
+            throw Failure(.invalidBody, error.message)
         }
     }
 
@@ -153,6 +173,8 @@ extension Failure {
 
     static let rowWithZeroBytes = Failure(
         .invalidBody, "it has zero bytes: the file is damaged, or is UTF-16, which `hedgehogctl import` reads")
+
+    static let typedItemWithLifetime: Failure = Failure(.invalidBody, ExportLine.typedLifetimeExplanation)
 
     static let rowWithoutKey = Failure(.invalidBody, #""key" is missing or no string; \#(row)"#)
     static let rowWithoutItem = Failure(.invalidBody, #""item" is missing or no object; \#(row)"#)

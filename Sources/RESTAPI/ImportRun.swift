@@ -77,7 +77,7 @@ final class ImportRun {
         self.maximumFailures = maximumFailures
         progress = Timer(loop: workers.loop)
         retry = Timer(loop: workers.loop)
-        reader = ImportReader(maximumItemBytes: items.maximumItemBytes)
+        reader = ImportReader(maximumItemBytes: items.maximumItemBytes, options: table.options)
         gzip = isCompressed ? Locked(GzipReader(maximumRatio: Limits.unpackingRatio)) : nil
     }
 
@@ -206,7 +206,7 @@ extension ImportRun {
         send {
             $0.member("line", line)
             if let column { $0.member("column", column) }
-            if let key { $0.member("key") { $0.text(key.bytes.span) } }
+            if let key { $0.member("key") { $0.raw { $0.appendJSONString(key.text) } } }
             failure.writeMembers(to: &$0)
         }
         if failed == maximumFailures { obstacle = obstacle ?? .tooManyFailedRows(failed) }

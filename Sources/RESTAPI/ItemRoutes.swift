@@ -19,7 +19,12 @@ package final class ItemRoutes {
         if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
         let (named, lifetime) = (try exchange.consistency(), try exchange.lifetime())
         let table = try tables.table(table, exchange)
-        let key = try exchange.head.method == .get ? readKey(key, exchange) : itemKey(key, exchange)
+        let key =
+            if table.options.keySchema != nil {
+                try ItemKey(ofRequest: try exchange.decode(key, "key", .invalidKey), in: table)
+            } else {
+                try exchange.head.method == .get ? readKey(key, exchange) : itemKey(key, exchange)
+            }
         let request = ItemRequest(
             exchange: exchange, table: table, key: key, consistency: named ?? table.consistency, lifetime: lifetime)
         switch exchange.head.method {
@@ -109,7 +114,7 @@ extension ItemRoutes {
         swap(&body, &spareBody)
         body.removeAll(keepingCapacity: true)
         body.append(#"{"key":"#)
-        body.appendJSONString(key.bytes)
+        body.appendJSONString(key.text)
         body.write(atMost: text.utf8CodeUnitCount + value.count + 2) { rest in
             rest.append(text)
             rest.append(value)

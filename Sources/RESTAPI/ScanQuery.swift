@@ -28,13 +28,14 @@ struct ScanQuery {
     init(index: IndexID) { self.index = index }
 
     /// Parses the query parameters of a scan. `cursor` is the name of the parameter that says where the scan continues.
-    init(_ query: Query, cursor: StaticString = "after") throws(Failure) {
+    init(_ query: Query, cursor: StaticString = "after", of table: TableState? = nil) throws(Failure) {
+        let isHex = table?.options.keySchema != nil
         countOnly = try query.flag("count_only")
         limit = try query.limit(default: countOnly ? .max / 2 : Self.standardLimit, maximum: Self.maximumLimit)
-        prefix = try Self.bound("prefix", query) ?? []
-        start = try Self.bound("start", query)
-        end = try Self.bound("end", query)
-        if let text = try query.single(cursor) { after = try ScanCursor(parsing: text, of: cursor).key }
+        prefix = try Self.bound("prefix", query, isHex: isHex) ?? []
+        start = try Self.bound("start", query, isHex: isHex)
+        end = try Self.bound("end", query, isHex: isHex)
+        if let text = try query.single(cursor) { after = try ScanCursor(parsing: text, of: cursor, isHex: isHex).key }
         keysOnly = try query.flag("keys_only")
         reverse = try query.flag("reverse")
         versions = try query.flag("versions")
@@ -74,8 +75,12 @@ struct ScanQuery {
 
     /// Returns a bound of a scan (`prefix`, `start` or `end`), or nil if it is absent. Throws if it is longer than any
     /// key, because such a bound is a mistake.
-    private static func bound(_ name: StaticString, _ query: Query) throws(Failure) -> [UInt8]? {
+    private static func bound(_ name: StaticString, _ query: Query, isHex: Bool) throws(Failure) -> [UInt8]? {
         guard let bound = try query.single(name) else { return nil }
+        if isHex {
+            if let bytes = Array(lowercaseHex: bound[...]) { return bytes }
+            throw .badParameter("\(name)", given: bound, allowed: "in this table, whole bytes of a key in hexadecimal")
+        }
         guard bound.count <= ItemKey.maximumBytes else {
             throw .parameterTooLong("\(name)", bytes: bound.count, maximum: ItemKey.maximumBytes)
         }
@@ -108,14 +113,16 @@ struct ScanCursor {
 
     /// Parses the cursor of a scan: one digit for the cursor's format, then the key in hexadecimal. Throws if the text
     /// is not a valid cursor.
-    init(parsing text: [UInt8], of parameter: StaticString = "after") throws(Failure) {
+    init(parsing text: [UInt8], of parameter: StaticString = "after", isHex: Bool = false) throws(Failure) {
+        let maximumBytes = isHex ? 2 * ItemKey.maximumStoredBytes : ItemKey.maximumBytes
         guard text.first == Self.format, text.count % 2 == 1, text.count > 1,
-            let key = Array(lowercaseHex: text.dropFirst()), key.count <= ItemKey.maximumBytes
+            let key = Array(lowercaseHex: text.dropFirst()), key.count <= maximumBytes
         else {
             throw .badParameter(
                 "\(parameter)", given: text, allowed: #"a cursor from "next" of an earlier page"#)
         }
-        self.key = key
+        // `hedgehogctl export` makes a cursor from the text of the last key that it has printed.
+        self.key = isHex ? Array(lowercaseHex: key[...]) ?? key : key
     }
 
     func append(to bytes: inout [UInt8]) {

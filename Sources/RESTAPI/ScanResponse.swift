@@ -114,7 +114,7 @@ final class ScanResponse {
         if sentCount > 0, form == .page { bytes.append(",") }
         sentCount += 1
         bytes.append(#"{"key":"#)
-        bytes.appendJSONString((request.key(at: entry.key) ?? entry.key).bytes)
+        bytes.appendJSONString((request.key(at: entry.key) ?? entry.key).text)
         if !query.keysOnly {
             bytes.append(#","item":"#)
             bytes.append(contentsOf: entry.item.value)

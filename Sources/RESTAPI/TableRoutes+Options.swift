@@ -35,10 +35,19 @@ extension TableRoutes {
 }
 
 extension JSONWriter {
+    private mutating func key(_ attribute: KeyAttribute) {
+        member("name", String(decoding: attribute.name, as: UTF8.self))
+        member("type", attribute.kind.rawValue)
+    }
+
     /// Writes the options that are set.
     mutating func options(_ options: TableOptions) {
         if let seconds = options.ttlSeconds { member("ttl", Int(seconds)) }
         if let level = options.consistency { member("consistency", level.rawValue) }
+        if options.isProtected { member("deletion_protection", true) }
+        if let schema = options.keySchema {
+            return array("key_schema", schema.attributes) { json, attribute in json.object { $0.key(attribute) } }
+        }
         guard !options.indexes.isEmpty else { return }
         array("indexes", options.indexes) { json, index in json.object { $0.definition(index) } }
     }

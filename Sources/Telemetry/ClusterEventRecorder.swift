@@ -148,6 +148,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         case .backfilled(let rows): indexes.countBackfilled(rows)
         case .indexBuilt(let table, let index):
             log.info("index built", [LogField("table", .text(table.description)), LogField("index", .text(index))])
+        case .expiredByAttribute(let items): indexes.countExpiredByAttribute(items)
         case .scanRead: indexes.countScanRead()
         case .hedged: coordinator.countHedge()
         case .quorumFailed: break

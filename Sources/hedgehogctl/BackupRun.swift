@@ -100,8 +100,7 @@ final class BackupRun {
             if !items.isEmpty { try writer.append(content) }
             progress.show(writer.part.rows, share: expectedRows.map { Double(writer.part.rows) / Double(max($0, 1)) })
             guard let next = page.rows.next else {
-                var hex: [UInt8] = []
-                for byte in options.encoded { hex.appendHex(UInt64(byte), digitCount: 2) }
+                let hex = options.encoded.hexDigits
                 return BackupManifest.Table(
                     name: name, generation: generation, rows: writer.part.rows - first,
                     options: hex.isEmpty ? nil : String(decoding: hex, as: UTF8.self))

@@ -32,7 +32,7 @@ final class BackupSources {
     /// answer within gc-grace. [Otherwise: one node is read, then an item is deleted, and the others are read after its
     /// tombstone was purged.]
     func page(of table: String, after: ItemKey?) throws -> BackupPage? {
-        let call = Call.backUp(table, after: after.map { String(decoding: $0.bytes, as: UTF8.self) }, secret: secret)
+        let call = Call.backUp(table, after: after, secret: secret)
         let graceMilliseconds = cluster.gcGraceMs ?? .max
         var elapsed: Duration = .zero
         for _ in 0..<Self.attempts {

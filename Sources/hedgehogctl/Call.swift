@@ -147,6 +147,16 @@ extension Call {
     }
 
     /// The request that sends several operations on items at once, each as a JSON object.
+    /// Saves items with typed attributes in a table of the DynamoDB API.
+    static func importTyped(_ table: String, _ items: [ArraySlice<UInt8>]) -> Call {
+        let lines = items.flatMap { Array(#"{"Item":"#.utf8) + $0 + Array("}\n".utf8) }
+        var call = Call(.post, tables + [table, "import"], body: lines)
+        call.addParameter("max_errors", "\(items.count + 1)")
+        return call
+    }
+
+    static func describe(_ table: String) -> Call { Call(.get, tables + [table]) }
+
     static func batch(_ table: String, _ operations: [[UInt8]], _ consistency: ConsistencyOption?) -> Call {
         let body = Array(#"{"operations":["#.utf8) + Array(operations.joined(separator: [UInt8(ascii: ",")]))
         var call = Call(.post, tables + [table, "batch"], body: body + Array("]}".utf8))
@@ -265,12 +275,13 @@ extension Call {
 
     /// Builds the request that reads the next page of a table's rows from one node, for a backup. The page has keys
     /// greater than `after`, or starts at the first key if `after` is nil.
-    static func backUp(_ table: String, after: String?, secret: ClusterSecret?) -> Call {
+    static func backUp(_ table: String, after: ItemKey?, secret: ClusterSecret?) -> Call {
         var body = Array(#"{"table":"#.utf8)
         body.appendJSONString(table)
         if let after {
             body += Array(#","after":"#.utf8)
-            body.appendJSONString(after)
+            body.appendJSONString(after.text)
+            if after.isComposite { body.append(#","hex":true"#) }
         }
         body.append(UInt8(ascii: "}"))
         return admin("backup", body, secret)

@@ -100,6 +100,7 @@ final class Import {
 
     private func call(for batch: [Row]) -> Call {
         let items = batch.map(\.last.item)
+        if input.schema != nil { return .importTyped(table, items.map(\.value)) }
         if Self.isPut(batch) {
             let key = String(decoding: items[0].key, as: UTF8.self)
             var call = Call.put(table, key, Array(items[0].value), consistency)
@@ -161,6 +162,7 @@ final class Import {
         }
         lazy var refusal = ServerRefusal(status: response.status, body: response.body)
         switch response.status {
+        case 200 where input.schema != nil: return try typedResults(batch, response.body)
         case 200 where Self.isPut(batch):
             savedCount += 1 + batch[0].earlier.count
             return .next([])
@@ -182,10 +184,14 @@ final class Import {
         guard let list = JSONMembers(body[...])["results"], let results = jsonElements(of: list),
             results.count == batch.count
         else { throw ControlFailure.invalidAnswer("it has no \"results\" for each operation") }
+        let statuses = results.map { JSONMembers($0)["status"].flatMap { Int(String(decoding: $0, as: UTF8.self)) } }
+        return try verdict(batch, zip(statuses, results).map { ($0 ?? 0, $1) })
+    }
+
+    private func verdict(_ batch: [Row], _ results: [(status: Int, text: ArraySlice<UInt8>)]) throws -> Verdict {
         var again: [Row] = []
         var reason: ControlFailure?
-        for (row, result) in zip(batch, results) {
-            let status = JSONMembers(result)["status"].flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
+        for (row, (status, result)) in zip(batch, results) {
             lazy var refusal = ServerRefusal(status: status, body: Array(result))
             switch status {
             case 200: savedCount += 1 + row.earlier.count
@@ -197,6 +203,21 @@ final class Import {
             }
         }
         return reason.map { .later(again, $0) } ?? .next(Self.batches(of: again))
+    }
+
+    /// Like `results`, for the answer of an import: a line for each row that has failed, and a last one.
+    private func typedResults(_ batch: [Row], _ body: [UInt8]) throws -> Verdict {
+        let lines = body.split(separator: UInt8(ascii: "\n"))
+        guard let last = lines.last, JSONMembers(last)["complete"].flatMap(JSONScalar.init) == .flag(true) else {
+            return .later(batch, .refused(ServerRefusal(status: 503, body: Array(lines.last ?? []))))
+        }
+        var outcomes: [(status: Int, text: ArraySlice<UInt8>)] = batch.map { _ in (200, []) }
+        for line in lines {
+            let number = JSONMembers(line)["line"].flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
+            guard (1...batch.count).contains(number) else { continue }
+            outcomes[number - 1] = (JSONMembers(line)["outcome"] == nil ? 400 : 503, line)
+        }
+        return try verdict(batch, outcomes)
     }
 
     /// Reports a row that a node has refused. Returns the row before it with the same key, if there is one.

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Attributes
 internal import Base
 internal import Importing
 
@@ -8,7 +9,8 @@ struct ImportCommand: ParsableCommand {
         abstract: "Store the rows of an export, or with --key those of a JSON, CSV or TSV file.",
         discussion: """
             Without --key, each line is {"key":"...","item":{...}}. With it, each row is an item: of JSON lines, a \
-            JSON array, CSV, TSV, or an export of MongoDB, CouchDB or DynamoDB. Files may have gzip or UTF-16.
+            JSON array, CSV, TSV, or an export of MongoDB, CouchDB or DynamoDB. Files may have gzip or UTF-16. A table \
+            of the DynamoDB API takes DynamoDB's export without --key, and keeps its types.
 
             An item that exists is replaced, so an import can be repeated. Rows that are refused are named on standard \
             error; the others are stored. If several rows have the same key, the last one wins. The table must exist.
@@ -37,10 +39,36 @@ struct ImportCommand: ParsableCommand {
     func run() throws {
         let options = try reading.options()
         try server.run { session in
-            let input = try ImportInput(path: file, options, fromLine: fromLine, maximumRefusals: maxErrors)
+            let schema = keySchema(session)
+            let input = try ImportInput(
+                path: file, try schema.map { try typed(options, $0) } ?? options, schema: schema, fromLine: fromLine,
+                maximumRefusals: maxErrors)
             try dryRun ? check(input, session) : store(input, session)
             if input.refusedCount > 0 { throw ControlFailure.linesRefused(input.refusedCount) }
         }
+    }
+
+    /// Returns the schema of a table of the DynamoDB API. If no node tells it, the first batch reports the reason.
+    private func keySchema(_ session: Session) -> KeySchema? {
+        guard let body = try? session.answer(to: .describe(place.table)).body,
+            let list = JSONMembers(body[...])["key_schema"].flatMap({ jsonElements(of: $0) })
+        else { return nil }
+        let attributes = list.map(JSONMembers.init).compactMap { members -> KeyAttribute? in
+            guard let kind = members["type"].flatMap(jsonString).flatMap(KeyAttribute.Kind.init) else { return nil }
+            return members["name"].flatMap(jsonStringContent).map { KeyAttribute($0, kind) }
+        }
+        return attributes.isEmpty ? nil : KeySchema(attributes)
+    }
+
+    private func typed(_ options: ImportOptions, _ schema: KeySchema) throws -> ImportOptions {
+        let key = schema.attributes[0].name.shown
+        guard lifetime.ttl == nil else { throw ValidationError(ExportLine.typedLifetimeExplanation) }
+        guard options.keyField ?? key == key, options.format != .csv, options.format != .tsv else {
+            throw ValidationError(ExportLine.untypedExplanation + ", and needs no --key")
+        }
+        var options = options
+        (options.keyField, options.keepsTypes) = (key, true)
+        return options
     }
 
     private func store(_ input: ImportInput, _ session: Session) throws {
@@ -66,7 +94,7 @@ struct ImportCommand: ParsableCommand {
         while let row = input.next() {
             count += 1
             input.showProgress(count)
-            if row.item.value.count > Self.standardItemBytes {
+            if input.schema == nil, row.item.value.count > Self.standardItemBytes {
                 Output.complain("\(row.place): the item is larger than a node takes without --max-item-bytes")
                 continue
             }

@@ -1,3 +1,4 @@
+internal import Attributes
 internal import Base
 internal import Importing
 internal import Model
@@ -20,6 +21,8 @@ final class ImportInput {
     private let file: InputFile
     private let reader: RowReader
     private let firstLine: Int
+    /// Only a table of the DynamoDB API has one.
+    let schema: KeySchema?
     private let maximumRefusals: Int
     private let progress: TransferProgress = TransferProgress()
     private var keyHashes: Set<UInt64> = []
@@ -32,7 +35,10 @@ final class ImportInput {
     /// The reason why the input has ended before the file.
     private(set) var failure: ControlFailure?
 
-    init(path: String, _ options: ImportOptions, fromLine: Int, maximumRefusals: Int) throws(ControlFailure) {
+    init(path: String, _ options: ImportOptions, schema: KeySchema? = nil, fromLine: Int, maximumRefusals: Int)
+        throws(ControlFailure)
+    {
+        self.schema = schema
         let file = try InputFile(path: path)
         do {
             reader = try RowReader(name: path, options, source: file.next)
@@ -52,10 +58,14 @@ final class ImportInput {
             line = row.place.lines.lowerBound
             switch row.content {
             case .failure(let refusal): refuse(row.place, refusal.description)
-            case .success(let item) where !Self.isKey(item.key):
+            case .success(let item) where schema == nil && !Self.isKey(item.key):
                 refuse(row.place, "its key is empty, is . or .., or is longer than \(ItemKey.maximumBytes) bytes")
             case .success(var item):
                 chooseLifetime(of: &item)
+                if let reason = takeTypedKey(of: &item) {
+                    refuse(row.place, reason)
+                    continue
+                }
                 watch(item.key, at: row.place)
                 return Row(place: row.place, item: item)
             }
@@ -97,6 +107,19 @@ final class ImportInput {
             failure = .unreadableInput(file.name, reason: printable(error.description))
         }
         return nil
+    }
+
+    /// Gives a typed item the key that its attributes make. Returns the reason if it is no such item.
+    private func takeTypedKey(of item: inout InputRow.Item) -> String? {
+        guard let schema else { return nil }
+        guard item.lifetime.isEmpty else { return ExportLine.typedLifetimeExplanation }
+        do {
+            let attributes = try AttributeMap(item: item.value)
+            (item.key, item.value) = (try schema.key(of: attributes, indexes: []).text, attributes.json[...])
+            return nil
+        } catch {
+            return error.message + (error.kind == .serialization ? "; " + ExportLine.untypedExplanation : "")
+        }
     }
 
     /// Treats `expires_at` as a node does in the lines of an import.

@@ -15,7 +15,7 @@ enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
 /// Returns a JSON answer as lines with one JSON value each: the elements of its member `list`, or the whole answer if
 /// `list` is nil.
 func jsonLines(of answer: some Collection<UInt8>, list: String? = nil) -> [UInt8] {
-    let elements = list.flatMap { JSONMembers(Array(answer)[...])[$0] }.flatMap(jsonElements(of:))
+    let elements = list.flatMap { JSONMembers(Array(answer)[...])[$0] }.flatMap { jsonElements(of: $0) }
     if let elements { return elements.flatMap { jsonLines(of: $0) } }
     var line: [UInt8] = []
     line.reserveCapacity(answer.count + 1)

@@ -11,7 +11,17 @@ final class RestoreRun {
     /// A table of the cluster, and the number of the backup's items that go into it.
     private struct Target {
         let name: TableName
+        let options: TableOptions
         var items: Int = 0
+
+        func page(_ rows: [Page.Entry], with options: TableOptions) -> [UInt8] {
+            let table = TableState(
+                name: name, generation: 1, isDeleted: false, createdAtMilliseconds: 0, options: options)
+            return BackupPage(table: table, rows: Page(entries: rows, next: nil)).encoded
+        }
+
+        /// The options that go with rows, so that no node stores them in a table with other keys.
+        var keyOptions: TableOptions { TableOptions(options.keySchema.map { [.keySchema($0)] } ?? [], version: .zero) }
     }
 
     private let session: Session
@@ -46,26 +56,27 @@ final class RestoreRun {
         let names = Set(targets.values.map(\.name.description))
         let filled = known.filter { names.contains($0.name) && $0.itemCount != 0 }.map(\.name)
         guard options.allowsItems || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
-        for table in names.subtracting(known.map(\.name)).sorted() {
+        // A table with a key schema is created by the page with its options.
+        let plain = Set(targets.values.filter { $0.options.keySchema == nil }.map(\.name.description))
+        for table in plain.subtracting(known.map(\.name)).sorted() {
             do {
                 _ = try session.patientAnswer(to: Call.createTable(table).signed(with: secret))
             } catch ControlFailure.refused(let refusal) where refusal.code == "table_exists" {
                 continue
             }
         }
-        for (index, target) in targets where !filled.contains(target.name.description) {
-            try restoreOptions(of: backup.manifest.tables[index], to: target.name)
+        // Options come before the rows, so that an index needs no backfill.
+        for target in targets.values where !target.options.isEmpty && !filled.contains(target.name.description) {
+            _ = try send(target.page([], with: target.options))
         }
     }
 
-    /// Comes before the rows, so that an index needs no backfill.
-    private func restoreOptions(of table: BackupManifest.Table, to name: TableName) throws {
-        guard let hex = table.options else { return }
+    private static func options(of table: BackupManifest.Table) throws(ControlFailure) -> TableOptions {
+        guard let hex = table.options else { return TableOptions() }
         guard let decoded = Array(lowercaseHex: Array(hex.utf8)[...]).flatMap(TableOptions.init(decoding:)) else {
             throw ControlFailure.damagedBackup("the options of \(printable(table.name)) cannot be read")
         }
-        let state = TableState(name: name, generation: 1, isDeleted: false, createdAtMilliseconds: 0, options: decoded)
-        _ = try send(BackupPage(table: state, rows: Page(entries: [], next: nil)).encoded)
+        return decoded
     }
 
     private func chooseTargets() throws(ControlFailure) {
@@ -74,16 +85,16 @@ final class RestoreRun {
             throw .noSuchTable(unknown, in: "the backup", known: names)
         }
         for (index, name) in names.enumerated() where options.tables.isEmpty || options.tables.contains(name) {
-            guard let target = try? TableName(validating: Array((options.newName ?? name).utf8)) else {
+            guard let target = TableName(stored: Array((options.newName ?? name).utf8)) else {
                 throw .damagedBackup("\(printable(name)) is not the name of a table")
             }
-            targets[index] = Target(name: target)
+            targets[index] = Target(name: target, options: try Self.options(of: backup.manifest.tables[index]))
         }
     }
 
     /// A tombstone, which only format 1 has, matters where the newer of two rows stays.
     private func isWanted(_ row: BackupRows.Row) -> Bool {
-        targets[row.table] != nil && row.entry.key.bytes.starts(with: (options.prefix ?? "").utf8)
+        targets[row.table] != nil && row.entry.key.text.starts(with: (options.prefix ?? "").utf8)
             && (!row.entry.item.isTombstone || options.policy == .replaceOlder)
     }
 
@@ -113,8 +124,7 @@ final class RestoreRun {
         var failures = 0
         while !rows.isEmpty, let target = targets[index] {
             if Interruption.hasCome { throw ControlFailure.interrupted }
-            let table = TableState(name: target.name, generation: 1, isDeleted: false, createdAtMilliseconds: 0)
-            guard let body = try send(BackupPage(table: table, rows: Page(entries: rows, next: nil)).encoded) else {
+            guard let body = try send(target.page(rows, with: target.keyOptions)) else {
                 return rows.removeAll()
             }
             let outcomes = try PageAnswer(decodingJSON: body).outcomes.compactMap(RestoreOutcome.init)

@@ -27,6 +27,8 @@ struct TokenCommand: ParsableCommand {
     @Argument(help: "metrics, read, write or admin.") var role: Role
     @Argument(help: "The new file for the token.") var file: String
     @Option(help: "Only tables whose names begin with this may be used.") var tables: String?
+    @Flag(help: "Make an access key for AWS SDKs. The file has two variables, and the line has the secret itself.")
+    var aws: Bool = false
 
     func validate() throws {
         guard AccessToken.isName(name) else {
@@ -38,8 +40,15 @@ struct TokenCommand: ParsableCommand {
         }
     }
 
+    private func makeClient() -> (client: AccessToken, token: String) {
+        let (prefix, key) = (tables.map { Array($0.utf8) }, SigningKey())
+        guard aws else { return AccessToken.make(name: name, role: role, tablePrefix: prefix) }
+        let variables = "AWS_ACCESS_KEY_ID=\(key.id)\nAWS_SECRET_ACCESS_KEY=\(key.secret)"
+        return (AccessToken(name: name, role: role, tablePrefix: prefix, digest: nil, key: key), variables)
+    }
+
     func run() throws {
-        let (client, token) = AccessToken.make(name: name, role: role, tablePrefix: tables.map { Array($0.utf8) })
+        let (client, token) = makeClient()
         do {
             try writePrivateFile(file, token + "\n")
         } catch {

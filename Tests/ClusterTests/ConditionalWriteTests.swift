@@ -184,7 +184,7 @@ import Testing
 
     @Test("[A client repeats an increment whose answer was lost] The second request changes nothing")
     func repeated() {
-        guard case .written(let first) = group.append("a", id: 7).value else { return _ = Issue.record("no answer") }
+        guard case .written(let first, _) = group.append("a", id: 7).value else { return _ = Issue.record("no answer") }
         _ = group.append("b", id: 8)
         guard case .repeated(first.version, let current?) = group.append("a", at: 1, id: 7).value else {
             return _ = Issue.record("the change was made again: \(group.values)")
@@ -340,6 +340,6 @@ extension ReplicaGroup.Message {
 
 extension Coordinator.ChangeAnswer {
     fileprivate var version: Version? {
-        if case .written(let item) = self { item.version } else { nil }
+        if case .written(let item, _) = self { item.version } else { nil }
     }
 }

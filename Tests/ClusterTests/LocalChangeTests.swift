@@ -54,7 +54,7 @@ import Testing
 
     @Test("[A client repeats an increment whose answer was lost] The second request changes nothing")
     func repeated() {
-        guard case .written(let first)? = append("a") else { return _ = Issue.record("no answer") }
+        guard case .written(let first, _)? = append("a") else { return _ = Issue.record("no answer") }
         _ = append("b")
         guard case .repeated(first.version, let current?)? = append("a") else { return _ = Issue.record("made again") }
         #expect(current.value == Array("ab".utf8))

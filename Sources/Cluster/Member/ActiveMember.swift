@@ -11,6 +11,7 @@ final class ActiveMember {
     let antiEntropy: AntiEntropy
     let purger: Purger
     let sweep: ExpirySweep
+    private let attributeExpiry: AttributeExpiry
     private let backfiller: Backfiller
     private let announcements: Announcements
     private let rowRepair: RowRepair
@@ -79,6 +80,8 @@ final class ActiveMember {
         antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
         sweep = ExpirySweep(replica: replica, dependencies: dependencies, pacer: pacer)
+        attributeExpiry = AttributeExpiry(
+            replica: replica, coordinator: coordinator, dependencies: dependencies, pacer: pacer)
         backfiller = Backfiller(dependencies, pacer: pacer)
         announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
@@ -120,6 +123,7 @@ extension ActiveMember {
         let all: [(any BackgroundTask)?] = [
             handoff, announcements, rowRepair, handover, agreement,
             progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger, sweep, backfiller,
+            attributeExpiry,
         ]
         tasks = all.compactMap(\.self)
     }

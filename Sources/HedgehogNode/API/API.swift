@@ -1,4 +1,5 @@
 internal import Compression
+internal import DynamoAPI
 internal import Storage
 
 /// The HTTP API of one node: finds the route of each request, checks it, and calls its handler, which gets only
@@ -9,6 +10,7 @@ final class API: RequestHandler {
     private let bulk: BulkRoutes
     private let tables: TableRoutes
     private let indexes: IndexRoutes
+    private let dynamo: DynamoRoutes
     private let backups: BackupRoutes
     private let changes: MemberChangeRoutes
     private let cluster: ClusterRoutes
@@ -33,6 +35,7 @@ final class API: RequestHandler {
             node.items, lookup, loop: node.loop, partitions: node.partitions,
             confirmsDeletion: configuration.compatibility.confirmsTableDeletion)
         indexes = IndexRoutes(node.items, lookup, node.workers)
+        dynamo = DynamoRoutes(node.items, lookup, node.access, node.lateWrites, node.registry) { node.memberFailure }
         backups = BackupRoutes(member: member, items: node.items, tables: lookup, metrics: node.recorder.coordinator)
         changes = MemberChangeRoutes(member: member, loop: node.loop)
         cluster = ClusterRoutes(
@@ -55,7 +58,7 @@ final class API: RequestHandler {
         // Every route accepts a small body, so the route need not be looked up for it.
         let smallestLimit = min(node.configuration.maximumItemBytes, Self.maximumCommandBytes)
         if case .length(let length) = head.framing, length <= smallestLimit { return smallestLimit }
-        return maximumBodyBytes(of: Route(head))
+        return DynamoHead(head) == nil ? maximumBodyBytes(of: Route(head)) : dynamo.maximumBodyBytes(for: head)
     }
 
     private func maximumBodyBytes(of route: Route) -> Int {
@@ -73,6 +76,10 @@ final class API: RequestHandler {
     }
 
     func handle(_ exchange: Exchange) {
+        if exchange.head.method == .post, let head = DynamoHead(exchange.head) {
+            begin(exchange, head.route, head.counterpart)
+            return dynamo.handle(exchange, head)
+        }
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
         do {
@@ -102,12 +109,16 @@ final class API: RequestHandler {
     }
 
     func refuse(_ exchange: Exchange, _ rejection: Rejection) {
+        observer.rejected(rejection)
+        if let head = DynamoHead(exchange.head) {
+            begin(exchange, head.route, head.counterpart)
+            return dynamo.refuse(exchange, head, rejection)
+        }
         if rejection.leavesRouteKnown {
             begin(exchange, route: Route(exchange.head))
         } else {
             begin(exchange, route: .unknown, as: .invalid)
         }
-        observer.rejected(rejection)
         exchange.fail(.rejected(rejection))
     }
 
@@ -122,12 +133,19 @@ final class API: RequestHandler {
     @discardableResult
     private func begin(_ exchange: Exchange, route: Route, as known: RequestOperation? = nil) -> RequestContext {
         let method = exchange.head.method
+        let operation = known ?? (method == .options ? .preflight : route.operation(method))
+        return begin(exchange, route.description(method), operation)
+    }
+
+    @discardableResult
+    private func begin(
+        _ exchange: Exchange, _ route: RouteDescription, _ operation: RequestOperation
+    ) -> RequestContext {
         let context = RequestContext(
             identity: RequestIdentity(
                 of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
                 readsBaggage: node.configuration.tracing.readsBaggage, using: &random),
-            method: RequestMethod(of: exchange.head), route: route.description(method),
-            operation: known ?? (method == .options ? .preflight : route.operation(method)))
+            method: RequestMethod(of: exchange.head), route: route, operation: operation)
         context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
         context.workers = node.workers
         context.span = spans.begin(exchange, context.identity.trace, route: context.route, operation: context.operation)
@@ -143,9 +161,7 @@ final class API: RequestHandler {
     }
 
     private func requireMembership() throws(Failure) {
-        guard !node.member.isBootstrapped else { return }
-        if node.member.hasLeft, let problem = node.clusterProblem { throw .hasLeft(problem) }
-        throw .notBootstrapped(node.clusterProblem)
+        if let failure = node.memberFailure { throw failure }
     }
 
     private func dispatch(_ exchange: Exchange, _ route: Route) throws(Failure) {
@@ -248,6 +264,15 @@ final class API: RequestHandler {
             throw .unknownParameter(parameter.name, allowed: known.map { "\($0)" })
         }
         return query
+    }
+}
+
+extension NodeServices {
+    /// The answer to requests that need a cluster, while this node is no member of one.
+    fileprivate var memberFailure: Failure? {
+        guard !member.isBootstrapped else { return nil }
+        if member.hasLeft, let problem = clusterProblem { return .hasLeft(problem) }
+        return .notBootstrapped(clusterProblem)
     }
 }
 

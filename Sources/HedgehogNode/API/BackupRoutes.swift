@@ -8,17 +8,20 @@ struct BackupRoutes {
     private struct BackupBody: Decodable {
         let table: String
         let after: String?
+        /// Whether `after` is a composite key in hexadecimal.
+        let hex: Bool?
     }
 
     /// Answers a backup command with one page of the rows that this node holds of a table, beginning after the key
     /// `after`.
     func backUp(_ exchange: Exchange) throws(Failure) {
         let command = try BackupBody(
-            jsonBody: exchange.takeBody(), .atLeast(["table", "after"]),
+            jsonBody: exchange.takeBody(), .atLeast(["table", "after", "hex"]),
             required: #""table" that is a string; an example is {"table":"users"}"#)
         let table = try tables.table(named: Array(command.table.utf8)).state
         var request = PageRequest(table: table)
         request.after = command.after.map { Array($0.utf8) }
+        if command.hex == true { request.after = try ItemKey(ofRequest: request.after ?? [], in: table).bytes }
         request.limit = BackupLimits.rowsPerPage
         request.maximumBytes = BackupLimits.bytesPerPage
         member.readOwnRows(request) { answer in
@@ -66,8 +69,16 @@ struct BackupRoutes {
         } catch {
             throw .notABackupPage(error)
         }
-        let table = try tables.table(named: Array(page.table.name.description.utf8)).state
-        let rows = page.rows.entries
+        let (name, rows) = (Array(page.table.name.description.utf8), page.rows.entries)
+        if page.table.options.keySchema != nil, rows.isEmpty, tables.live[name] == nil {
+            return try create(page.table, exchange) { answer([], nil) }
+        }
+        let table = try tables.table(named: name).state
+        guard table.options.keySchema == page.table.options.keySchema else {
+            throw Failure(
+                .wrongState,
+                "table \"\(table.name)\" and its backup differ in their key schema; delete it, or restore with --as")
+        }
         if rows.contains(where: \.item.needsTableOptionsLevel), let error = items.optionsRefusal {
             throw Failure(error)
         }
@@ -77,6 +88,16 @@ struct BackupRoutes {
         guard !options.isEmpty else { return restore(rows, in: table, policy, exchange, answer: answer) }
         items.configure(table, options, trace: exchange.trace) {
             if let table = exchange.unwrap($0) { restore(rows, in: table, policy, exchange, answer: answer) }
+        }
+    }
+
+    /// A table gets its key schema only when it is created.
+    private func create(_ table: TableState, _ exchange: Exchange, answer: @escaping () -> Void) throws(Failure) {
+        if let error = items.keySchemaRefusal { throw Failure(error) }
+        items.createTable(table.name, options: table.options.all.filter { $0.value != nil }, trace: exchange.trace) {
+            // The next pages are compared with the schema of a table that exists after all.
+            if case .failure(.tableNotCreated(_, .exists)) = $0 { return answer() }
+            if exchange.unwrap($0) != nil { answer() }
         }
     }
 

@@ -80,7 +80,7 @@ struct ClusterRoutes {
         }
         guard let table = tables[name] else { throw .noSuchTable(name) }
         exchange.context.table = table
-        let key = try ItemKey(ofRequest: keyBytes)
+        let key = try ItemKey(ofRequest: keyBytes, in: table.state)
         member.replicaVersions(table: table.state, key: key, trace: exchange.trace) { versions in
             guard exchange.isOpen else { return }
             exchange.answer(.ok, Self.replicas(versions))

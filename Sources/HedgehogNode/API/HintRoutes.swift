@@ -96,7 +96,7 @@ extension JSONWriter {
     fileprivate mutating func hint(_ hint: Hint, table: TableState?) {
         object {
             $0.member("table_name") { if let table { $0.text(table.name.description) } else { $0.null() } }
-            $0.member("key") { $0.text(hint.write.key.bytes.span) }
+            $0.member("key") { $0.raw { $0.appendJSONString(hint.write.key.text) } }
             $0.member("op", hint.write.item.isTombstone ? "delete" : "put")
             $0.member("timestamp") {
                 $0.plain { $0.appendTimestamp(wallNanoseconds: hint.storedAt.wallMilliseconds &* 1_000_000) }

@@ -36,11 +36,11 @@ final class NodeItemHost: ItemHost {
         metrics.countRequest(kind, consistency, error?.outcome ?? .ok, nanoseconds: monotonicNanoseconds - began)
     }
 
-    func count(_ edit: ItemEdit.Action, _ answer: Coordinator.ChangeAnswer) {
+    func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer) {
         switch edit {
         case .put: metrics.countEdit(.put, answer.outcome)
         case .delete: metrics.countEdit(.delete, answer.outcome)
-        case .patch, .touch: metrics.countEdit(.patch, answer.outcome)
+        case .patch: metrics.countEdit(.patch, answer.outcome)
         case .increment: metrics.countEdit(.increment, answer.outcome)
         }
     }

@@ -104,7 +104,8 @@ extension MetricSamples {
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }
         if let other = services.tables.all.first(where: \.series.isShared) {
-            totals.append((other.series, services.store.total(without: labelled.map(\.id) + [TableState.receipts.id])))
+            let reserved = [TableState.receipts.id, TableState.claims.id]
+            totals.append((other.series, services.store.total(without: labelled.map(\.id) + reserved)))
         }
         tableGauges(.storageItems, of: totals) { Int64($0.live) }
         tableGauges(.storageTombstones, of: totals) { Int64($0.tombstones) }

@@ -106,6 +106,8 @@ package struct PageRequest: Equatable, Sendable {
     package var keysOnly = false
     package var limit: Int = 1000
     package var maximumBytes: Int = 1 << 18
+    /// A key in the partition that has all rows of the range; nil if any may have some. It is not sent to members.
+    package var neighbour: ItemKey?
 
     package init(table: TableState) {
         self.table = table

@@ -7,8 +7,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let memberProperties: FeatureLevel = FeatureLevel(2)
     /// All members know table options, expiry, indexes, receipts and composite keys.
     package static let tableOptions: FeatureLevel = FeatureLevel(3)
+    /// All members know tables with a key schema, their indexes and their long names.
+    package static let keySchemas: FeatureLevel = FeatureLevel(4)
     /// The highest level that this program knows.
-    package static let latest: FeatureLevel = tableOptions
+    package static let latest: FeatureLevel = keySchemas
 
     package let number: UInt8
 

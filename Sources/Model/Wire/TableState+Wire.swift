@@ -15,6 +15,17 @@ extension TableState {
         if !options.isEmpty { bytes += options.encoded }
     }
 
+    package var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        append(to: &bytes)
+        return bytes
+    }
+
+    package init?(decoding bytes: [UInt8]) {
+        var reader = WireReader(bytes, end: bytes.count)
+        try? self.init(reading: &reader)
+    }
+
     init(reading reader: inout WireReader) throws(WireError) {
         let name = try reader.tableName()
         let start = reader.offset

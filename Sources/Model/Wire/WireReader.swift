@@ -107,7 +107,7 @@ extension WireReader {
         let length = Int(try integer(UInt8.self, .tableName))
         let bytes = try bytes(length, .tableName)
         do {
-            return try TableName(validating: bytes)
+            return try TableName(validating: bytes, maximumBytes: TableName.maximumStoredBytes)
         } catch {
             throw .invalid(.tableName, offset: start)
         }

@@ -13,7 +13,7 @@ extension [UInt8] {
     }
 
     mutating func appendTableName(_ name: TableName) {
-        appendText(name.description, limit: TableName.maximumBytes)
+        appendText(name.description, limit: TableName.maximumStoredBytes)
     }
 
     mutating func appendKey(_ key: ItemKey) {

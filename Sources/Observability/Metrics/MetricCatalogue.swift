@@ -5,7 +5,7 @@
 
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
-        requests + connections + replication + hints + repair + coordinator + indexes + records + members
+        requests + connections + replication + hints + repair + coordinator + indexes + dynamoDB + records + members
             + eventLoop + storage
         + rocksDB + tracing + node + scrapes + process
 

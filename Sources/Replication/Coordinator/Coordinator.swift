@@ -16,6 +16,9 @@ package final class Coordinator {
         case noTable
         case refused(Catalog.CreateError)
         case tooManyOptions
+        case protected
+        /// The creation needs a conditional write, which this cluster does not support for the given reason.
+        case unsupported(String)
         case unavailable(Unavailable)
     }
 
@@ -196,8 +199,16 @@ extension Coordinator {
             TableOperation(.configure(table.id), table.name, options, context(trace), completion: completion))
     }
 
-    package func deleteTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
-        services.scheduler.start(TableOperation(.delete, name, [], context(trace), completion: completion))
+    /// Stores at this node what a majority of the members know of a name.
+    package func readTable(_ name: TableName, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void) {
+        services.scheduler.start(TableOperation(.read, name, [], context(trace), completion: completion))
+    }
+
+    /// With an `id`, a later table of the name is not deleted.
+    package func deleteTable(
+        _ name: TableName, only id: TableID? = nil, trace: RequestTrace, completion: @escaping (TableAnswer) -> Void
+    ) {
+        services.scheduler.start(TableOperation(.delete(id), name, [], context(trace), completion: completion))
     }
 
     /// Deletes a table if it is empty. All replicas are asked twice whether they hold items of the table. The second

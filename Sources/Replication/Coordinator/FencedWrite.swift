@@ -24,6 +24,11 @@ final class FencedWrite: QueuedChange {
         /// replicas. But an earlier attempt may have stored X, which another write then replaced with Y. In that case
         /// this attempt sends Y again, and the client gets X.
         let result: StoredItem
+        /// The item from which `result` was computed. [With the base of the last attempt: the first has taken effect,
+        /// and the client is told that it has replaced its own item.]
+        var replaced: StoredItem?
+
+        var answer: Coordinator.ChangeAnswer { .written(result, replaced: replaced) }
     }
 
     struct Goal {
@@ -231,7 +236,7 @@ extension FencedWrite {
     private func consider(_ item: StoredItem?) {
         highest = max(highest, item?.version ?? .zero)
         switch fate(in: item, isFenced: false) {
-        case .effective(let version): return finish(.written(result(of: version)))
+        case .effective(let version): return finish(attempt(version).answer)
         case .unknowable: return fail(.contended)
         case .open: return fence(knowing: item)
         // The item just read is newer than all earlier attempts of this write, and was not computed from any of them. W
@@ -261,11 +266,11 @@ extension FencedWrite {
         return fate
     }
 
-    private func result(of version: Version) -> StoredItem {
+    private func attempt(_ version: Version) -> Attempt {
         guard let attempt = sent.first(where: { $0.version == version }) else {
             preconditionFailure("a version took effect that the operation has not sent")
         }
-        return attempt.result
+        return attempt
     }
 
     private func decide(on item: StoredItem?) -> ItemChange.Decision {
@@ -380,9 +385,10 @@ extension FencedWrite {
         let copy = copy(of: base, as: version)
         switch fate(in: base, isFenced: true) {
         case .effective(let earlier):
-            let result = base?.version == earlier ? copy : result(of: earlier)
-            sent.append(Attempt(version: version, result: result))
-            return send(copy, answering: .written(result))
+            let result = base?.version == earlier ? copy : attempt(earlier).result
+            let replaced = PlantedFault.lastBaseReported.isPlanted ? base?.live : attempt(earlier).replaced
+            sent.append(Attempt(version: version, result: result, replaced: replaced))
+            return send(copy, answering: .written(result, replaced: replaced))
         case .unknowable: return send(copy, answering: failure(.contended))
         case .ineffective, .open: if PlantedFault.attemptsForgotten.isPlanted { sent = [] }
         }
@@ -396,8 +402,8 @@ extension FencedWrite {
         guard let item = goal.change.result(of: decision, as: version, on: base, in: table, receipts, time) else {
             return send(copy, answering: failure(.uncertainTime))
         }
-        sent.append(Attempt(version: version, result: item))
-        send(item, answering: .written(item))
+        sent.append(Attempt(version: version, result: item, replaced: base?.live))
+        send(item, answering: .written(item, replaced: base?.live))
     }
 
     /// Returns the key's current item `base` with a new version, or a tombstone if `base` is nil. Storing this copy on

@@ -99,8 +99,8 @@ extension Coordinator {
     package enum ChangeAnswer: Equatable, Sendable {
         /// The conditional write has taken effect. Contains the item that it stored, or a tombstone after a delete. If
         /// the coordinator retried the write, this is the item of the attempt that took effect, which need not be the
-        /// last attempt.
-        case written(StoredItem)
+        /// last attempt. `replaced` is the item from which that attempt was computed.
+        case written(StoredItem, replaced: StoredItem? = nil)
         /// Nothing was written, because the requested change leaves the item as it is. Contains the item; nil if there
         /// is none.
         case unchanged(StoredItem?)

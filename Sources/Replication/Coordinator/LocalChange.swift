@@ -91,7 +91,7 @@ final class LocalChange: Operation, QueuedChange {
             if let failure { return fail(failure) }
             let result = change.result(
                 of: decision, as: version(above: base), on: base, in: replicas.table, receipts, context.services.time)
-            if let result { write(result, replacing: base?.version ?? .zero) } else { fail(.uncertainTime) }
+            if let result { write(result, replacing: base) } else { fail(.uncertainTime) }
         }
     }
 
@@ -104,9 +104,10 @@ final class LocalChange: Operation, QueuedChange {
 
     /// Submits the result of the conditional write to the store at the end of the loop iteration. Unconditional writes
     /// are submitted at the same point, so the store receives all writes of the item in the order of their versions.
-    private func write(_ item: StoredItem, replacing base: Version) {
+    private func write(_ item: StoredItem, replacing base: StoredItem?) {
         mayTakeEffect = true
-        let write = ReplicaWrite(table: replicas.tableID, key: replicas.key, item: item, replaces: base)
+        let write = ReplicaWrite(
+            table: replicas.tableID, key: replicas.key, item: item, replaces: base?.version ?? .zero)
         context.enqueue { [self] in
             if context.services.tables.isSealed(replicas.tableID) {
                 mayTakeEffect = false
@@ -117,7 +118,7 @@ final class LocalChange: Operation, QueuedChange {
                 guard !isFinished else { return }
                 mayTakeEffect = if case .failed = result { true } else { false }
                 switch result {
-                case .committed: finish(.written(item))
+                case .committed: finish(.written(item, replaced: base?.live))
                 case .superseded, .overtaken, .fenced: read()
                 default: fail(after: PeerAnswer(result))
                 }

@@ -5,11 +5,13 @@ final class TableOperation: Operation {
     enum Kind {
         case create(createdAtMilliseconds: UInt64)
         case configure(TableID)
-        case delete
+        case delete(TableID?)
+        /// Only brings this node's state of the name up to date.
+        case read
     }
 
     private enum State {
-        case reading, adopting, writing, finished
+        case reading, adopting, claiming, writing, finished
     }
 
     private let kind: Kind
@@ -36,6 +38,8 @@ final class TableOperation: Operation {
     /// the last beginning are recognised by this number and ignored.
     private var restarts = 0
     private var mayTakeEffect = false
+    /// The answer once the write has its quorum. It is a refusal if the write completes another client's creation.
+    private var success: Coordinator.TableAnswer = .done
     /// The lowest generation of a new table when the first round began.
     private var floor: UInt64 = 0
     /// Whether the first round waits for the other live members, too, once a majority has answered.
@@ -72,7 +76,7 @@ final class TableOperation: Operation {
     func membersChanged() { restart() }
 
     private func restart() {
-        guard state != .adopting else { return }
+        guard state != .adopting, state != .claiming else { return }
         restarts += 1
         mayTakeEffect = mayTakeEffect || undecided > 0
         (answered, holders, undecided, newest) = ([], [], 0, nil)
@@ -82,7 +86,7 @@ final class TableOperation: Operation {
     func expire(afterMilliseconds timeout: UInt64) {
         // If a quorum has stored the creation or deletion of the table, the operation succeeds despite the timeout. It
         // was only waiting for the remaining live members to store the change too.
-        if isStored { return answer(.done) }
+        if isStored { return answer(success) }
         fail(.timedOut(afterMilliseconds: timeout))
     }
 
@@ -90,7 +94,7 @@ final class TableOperation: Operation {
     func endGrace() {
         graces -= 1
         guard graces == 0 else { return }
-        if state == .writing, isStored { return answer(.done) }
+        if state == .writing, isStored { return answer(success) }
         guard state == .reading, isRead else { return }
         silent = pendingReads
         decide()
@@ -108,7 +112,7 @@ final class TableOperation: Operation {
     /// The members that must store that the table was created or deleted, before the client is told.
     private var quorum: CatalogQuorum {
         switch kind {
-        case .create: .majority
+        case .create, .read: .majority
         // Each strong write must meet a replica that has the new default TTL.
         case .configure: options.contains(where: \.isTTL) ? .deletion : .majority
         case .delete: .deletion
@@ -208,7 +212,11 @@ extension TableOperation {
                 return refuse(.noTable)
             }
             if options.isEmpty { refuse(.done) } else { writeWithOptions(table) }
-        case .delete:
+        case .read: refuse(.done)
+        case .delete(let id):
+            let latest = tables.catalog.latestState(of: name, newest)
+            guard id == nil || id == latest?.id else { return refuse(.noTable) }
+            if latest?.options.isProtected == true { return refuse(.protected) }
             let now = services.time.milliseconds
             guard let deleted = services.tables.catalog.deleting(name, after: newest, nowMilliseconds: now) else {
                 return refuse(.noTable)
@@ -224,10 +232,26 @@ extension TableOperation {
         var next = table
         next.options = table.options.merged(with: TableOptions(options, version: version))
         // A merge can exceed the limits. Changes that make nothing worse must still work then.
-        guard next.options.indexes.count <= max(TableOptions.maximumIndexes, table.options.indexes.count),
+        guard next.options.visibleIndexCount <= max(TableOptions.maximumIndexes, table.options.visibleIndexCount),
             next.options.encodedBytes <= max(TableOptions.maximumBytes, table.options.encodedBytes)
         else { return answer(.tooManyOptions) }
-        write(next)
+        guard case .create = kind, next.options.keySchema != nil, !PlantedFault.nameNotClaimed.isPlanted else {
+            return write(next)
+        }
+        claim(next)
+    }
+
+    private func claim(_ table: TableState) {
+        (state, mayTakeEffect) = (.claiming, true)
+        NameClaim(table, after: tables.catalog.latestState(of: name, newest), context).start { [self] outcome in
+            guard !isFinished else { return }
+            switch outcome {
+            case .failed(let failure): answer(failure)
+            case .claimed(let first):
+                if first != table { success = .refused(.exists) }
+                write(first)
+            }
+        }
     }
 
     /// Answers that there is nothing to change, once this node has stored the state that shows it. [Otherwise: a peer
@@ -266,7 +290,7 @@ extension TableOperation {
         }
         guard state == .writing else { return }
         guard isStored else { return failIfQuorumImpossible() }
-        if pendingWrites.allSatisfy(silent.contains) { return answer(.done) }
+        if pendingWrites.allSatisfy(silent.contains) { return answer(success) }
         if !wasStored { startGrace() }
     }
 

@@ -274,7 +274,7 @@ extension WriteOperation {
         ) { [self] outcome in
             guard state == .fencing else { return }
             switch outcome {
-            case .written(let result): answer(.done(result.version))
+            case .written(let result, _): answer(.done(result.version))
             case .noTable: answer(.noTable)
             case .unavailable(let unavailable):
                 context.observer.noted(.quorumFailed(consistency, isWrite: true))

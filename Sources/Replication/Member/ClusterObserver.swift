@@ -100,6 +100,8 @@ package enum ClusterEvent: Equatable, Sendable {
     case optionsChanged(TableState)
     /// Reports that this replica has replaced so many items that were due by tombstones.
     case expired(items: Int)
+    /// This node has deleted items whose TTL attribute had passed.
+    case expiredByAttribute(items: Int)
     /// Reports that a backfill has examined further rows.
     case backfilled(rows: UInt64)
     case indexBuilt(TableName, index: String)

@@ -10,6 +10,8 @@ package final class DurableCatalog {
     private let observer: any ClusterObserver
     /// Whether any table has had a default TTL. If none has, replicas need not compare it with the coordinator's.
     private(set) var hasDefaultTTLs: Bool
+    /// The tables that have a TTL attribute.
+    package private(set) var expiringByAttribute: Set<TableName>
     private var isForgetting = false
     /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
     /// measures the age of table deletions ticks at fixed intervals of uptime. If a crash or a new disk has set the
@@ -25,6 +27,7 @@ package final class DurableCatalog {
         self.catalog = catalog
         changes = catalog.allStates.map(\.name)
         hasDefaultTTLs = catalog.liveTables.contains { $0.options.ttlVersion > .zero }
+        expiringByAttribute = Set(catalog.liveTables.filter { $0.options.expiryIndex != nil }.map(\.name))
         self.store = store
         self.observer = observer
         uptimeAtStart = store.uptimeMilliseconds
@@ -68,6 +71,8 @@ package final class DurableCatalog {
         // done only when the list has about twice as many names as the catalog.
         if changes.count > 2 * catalog.nameCount + 64 { removeRepeatedChanges() }
         let merged = state.merged(with: before)
+        expiringByAttribute.remove(state.name)
+        if merged.options.expiryIndex != nil { expiringByAttribute.insert(state.name) }
         guard !merged.isDeleted, before?.id == merged.id, before?.options != merged.options else {
             return observer.tableChanged(merged)
         }

@@ -14,6 +14,9 @@ final class MemberRound<Value> {
     /// result.
     private let isAllOrNothing: Bool
     private let quorum: Quorum
+    /// The replicas of the only partition that is asked; nil for all partitions. Set before `start`.
+    var replicas: ReplicaSet?
+    var lane: PeerLane = .bulk
     private var answers: [Value?]
     private var holders: [Holder] = []
     /// The live members that are waited for only until a strong quorum of each partition has answered.
@@ -48,7 +51,7 @@ final class MemberRound<Value> {
     /// a lost disk. `completion` may be called before this method returns.
     func start() {
         let roster = context.roster
-        for member in roster.record.memberIndexes {
+        for member in roster.record.memberIndexes where replicas?.contains(member) ?? true {
             let liveness = roster.liveness(of: member)
             if liveness.answersReads { pending.insert(member) }
             if liveness == .alive { awaited.insert(member) }
@@ -59,7 +62,7 @@ final class MemberRound<Value> {
         finishIfDecided()
         guard completion != nil else { return }
         for member in pending.sorted() {
-            context.call(member, operation, over: .bulk) { self.answered($0, by: member) }
+            context.call(member, operation, over: lane) { self.answered($0, by: member) }
         }
     }
 
@@ -126,7 +129,8 @@ final class MemberRound<Value> {
     private func hasAnswered(_ member: MemberIndex) -> Bool { answers[member] != nil }
 
     private func firstPartition(lacking quorum: Quorum, _ isCounted: (MemberIndex) -> Bool) -> PartitionID? {
-        context.roster.firstPartition(lacking: quorum, among: isCounted)
+        guard let replicas else { return context.roster.firstPartition(lacking: quorum, among: isCounted) }
+        return replicas.isQuorum(quorum, where: isCounted) ? nil : replicas.partition
     }
 
     private func reason(_ partition: PartitionID) -> Unavailable.Reason {

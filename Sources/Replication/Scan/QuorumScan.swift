@@ -32,6 +32,8 @@ final class QuorumScan: Operation {
         let quorum: Quorum = PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence
         let round = MemberRound(
             .page(share), context, isAllOrNothing: true, quorum: quorum, value: share.page, completion: listed)
+        round.replicas = request.neighbour.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
+        if request.neighbour != nil, request.after == nil { round.lane = .reads }
         self.round = round
         round.start()
         context.scheduler.limitReaderWait(of: self)

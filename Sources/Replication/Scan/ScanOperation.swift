@@ -78,12 +78,14 @@ extension PageRequest {
     /// that is not enough, the merged page is shorter than the limit.
     func share(of record: ClusterRecord) -> PageRequest {
         var share = self
-        share.limit = Self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
-        share.maximumBytes = Self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
+        share.neighbour = nil
+        share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
+        share.maximumBytes = self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
         return share
     }
 
-    private static func share(_ whole: Int, of record: ClusterRecord, atLeast least: Int) -> Int {
-        min(whole, whole * record.quorums.replicas * 5 / (record.current.members.count * 4) + least)
+    private func share(_ whole: Int, of record: ClusterRecord, atLeast least: Int) -> Int {
+        guard neighbour == nil else { return whole }
+        return min(whole, whole * record.quorums.replicas * 5 / (record.current.members.count * 4) + least)
     }
 }

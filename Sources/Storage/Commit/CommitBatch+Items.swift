@@ -115,7 +115,7 @@ extension StoreError {
     }
 
     init(_ damage: ItemRecord.Damage, of address: ItemAddress) {
-        let key = String(repairing: address.key.bytes.span)
+        let key = String(decoding: address.key.text, as: UTF8.self)
         self = .damaged("the record of key \(key) in table \(address.table.rawValue.hex): \(damage)")
     }
 }

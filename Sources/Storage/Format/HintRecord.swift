@@ -97,7 +97,7 @@ extension StoreError {
             self = .damaged("a hint: \(damage)")
             return
         }
-        let key = String(repairing: place.key.bytes.span)
+        let key = String(decoding: place.key.text, as: UTF8.self)
         self = .damaged("the hint for member \(target) of key \(key) in table \(place.table.rawValue.hex): \(damage)")
     }
 }

@@ -66,7 +66,7 @@ enum MetaRow {
     static func table(key: Span<UInt8>, value: Span<UInt8>) -> TableState? {
         guard key.count > tablePrefix.count, value.count >= 17,
             let options = TableOptions(decoding: Array(copying: value.extracting(17..<value.count))),
-            let name = try? TableName(validating: Array(Array(copying: key).dropFirst(tablePrefix.count))),
+            let name = TableName(stored: Array(Array(copying: key).dropFirst(tablePrefix.count))),
             let generation = value.bigEndian(at: 0, as: UInt64.self),
             let createdAt = value.bigEndian(at: 9, as: UInt64.self),
             value[8] == 0 || value[8] == deletedFlag && options.isEmpty

@@ -56,7 +56,7 @@ struct LeafKeys {
             true
         }
         guard isIndexed != nil else { return nil }
-        let key = String(repairing: place.key.bytes.span)
+        let key = String(decoding: place.key.text, as: UTF8.self)
         throw .damaged("key \(key) of table \(place.table.rawValue.hex) is in the index but has no record")
     }
 }

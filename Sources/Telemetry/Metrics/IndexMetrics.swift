@@ -2,17 +2,21 @@
 struct IndexMetrics {
     private let registry: MetricRegistry
     private let expired: Counter
+    private let expiredByAttribute: Counter
     private let backfilled: Counter
     private let scanReads: Counter
 
     init(registry: MetricRegistry) {
         self.registry = registry
         expired = registry.counter(.expiredItems)
+        expiredByAttribute = registry.counter(.dynamoExpired)
         backfilled = registry.counter(.backfillRows)
         scanReads = registry.counter(.scanReads)
     }
 
     func countExpired(_ items: Int) { registry.increment(expired, by: UInt64(items)) }
+
+    func countExpiredByAttribute(_ items: Int) { registry.increment(expiredByAttribute, by: UInt64(items)) }
 
     func countBackfilled(_ rows: UInt64) { registry.increment(backfilled, by: rows) }
 

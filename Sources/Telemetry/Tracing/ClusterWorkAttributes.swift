@@ -81,7 +81,7 @@ struct ClusterWorkAttributes: SpanAttributeSource {
 
     private func visit(_ key: ItemKey, _ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
         guard showsKeys else { return }
-        body("hedgehog.key", .bytes(key.bytes.prefix(ObservabilityLimits.spanKeyBytes)))
+        body("hedgehog.key", .bytes(key.text.prefix(ObservabilityLimits.spanKeyBytes)))
     }
 
     private func names(_ replicas: [MemberIndex]) -> String {

@@ -53,7 +53,7 @@ final class ScriptedRequests {
                 [self] answer in
                 checker.complete(pending, answer)
                 switch answer {
-                case .written(let item):
+                case .written(let item, _):
                     let value = String(decoding: item.value, as: UTF8.self)
                     let base = value == text ? nil : String(value.dropLast(text.count + 1))
                     end(number, .change(from: base, to: value), .done)

@@ -83,7 +83,7 @@ extension ScriptedRun {
         network.release()
         wait(for: earlier)
         wait(for: later)
-        guard case .written(let result)? = earlier.answer, result.value == Array("a+x".utf8) else {
+        guard case .written(let result, _)? = earlier.answer, result.value == Array("a+x".utf8) else {
             return checker.fail("a conditional write was displaced just before its end")
         }
     }

@@ -166,7 +166,7 @@ extension SimulatedClient {
             checker.complete(pending, answer)
             let observed: Observation =
                 switch answer {
-                case .written(let item): observation(of: item, among: results, request)
+                case .written(let item, _): observation(of: item, among: results, request)
                 case .unchanged(let item):
                     Observation(.read(item.map { String(decoding: $0.value, as: UTF8.self) }), .done)
                 case .repeated, .otherRequest, .noTable: Observation(request.action.recorded, .unknown)

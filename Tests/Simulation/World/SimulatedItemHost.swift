@@ -28,7 +28,7 @@ final class SimulatedItemHost: ItemHost {
     }
 
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64) {}
-    func count(_ edit: ItemEdit.Action, _ answer: Coordinator.ChangeAnswer) {}
+    func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer) {}
 }
 
 final class PatientCaller: Caller {

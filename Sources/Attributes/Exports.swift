@@ -1,0 +1,3 @@
+// The interface of this module is made of the types of those below it.
+@_exported public import Document
+@_exported public import Model

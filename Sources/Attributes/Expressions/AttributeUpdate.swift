@@ -1,0 +1,121 @@
+/// The changes of an UpdateItem. All operands and list positions refer to the item before the update, so
+/// `SET a = b, b = a` swaps two values.
+package struct AttributeUpdate: Sendable {
+    package enum Action: Sendable {
+        case set(Operand)
+        case remove
+        case add(AttributeValue)
+        case delete(AttributeValue)
+    }
+
+    package let paths: PathTree
+    private let actions: [(path: DocumentPath, action: Action)]
+
+    package init(_ actions: [(path: DocumentPath, action: Action)], of parameter: String) throws(DynamoError) {
+        (self.actions, paths) = (actions, try PathTree(actions.map(\.path), of: parameter))
+    }
+
+    /// Whether it can only take something away.
+    package var onlyRemoves: Bool {
+        !actions.isEmpty
+            && actions.allSatisfy {
+                switch $0.action {
+                case .remove, .delete: true
+                case .set, .add: false
+                }
+            }
+    }
+
+    /// Whether its paths may lead to other values afterwards than it has written.
+    package var changesListElements: Bool { actions.contains { $0.path.steps.last?.index != nil } }
+
+    package func applied(to item: AttributeMap) throws(DynamoError) -> AttributeMap {
+        let result = try replace(paths, in: item, by: try results(on: item))
+        guard result.sizeBytes <= AttributeLimits.itemBytes else { throw .updateTooLarge }
+        return result
+    }
+
+    /// Returns only the values that the update has written to `item`. [A projection of the new item shows the element
+    /// that has moved into the place of a removed one.]
+    package func written(to item: AttributeMap) throws(DynamoError) -> AttributeMap {
+        if case .map(let map)? = collect(paths, try results(on: item)) { map } else { AttributeMap() }
+    }
+
+    private func collect(_ tree: PathTree, _ results: [AttributeValue?]) -> AttributeValue? {
+        var (map, list): (AttributeMap, [AttributeValue]) = (AttributeMap(), [])
+        for branch in tree.branches {
+            guard let value = branch.rest.branches.isEmpty ? results[branch.path] : collect(branch.rest, results) else {
+                continue
+            }
+            if case .name(let name) = branch.step { map[name] = value } else { list.append(value) }
+        }
+        return !list.isEmpty ? .list(list) : map.entries.isEmpty ? nil : .map(map)
+    }
+
+    /// Returns the new value at each path; nil removes it.
+    private func results(on item: AttributeMap) throws(DynamoError) -> [AttributeValue?] {
+        var bytes = 0
+        return try actions.map { path, action throws(DynamoError) in
+            guard let value = try action.result(replacing: path.value(in: item), in: item) else { return nil }
+            bytes += value.sizeBytes
+            guard bytes <= AttributeLimits.itemBytes else { throw .updateTooLarge }
+            guard path.steps.count - 1 + value.depth <= AttributeLimits.depth else { throw .tooDeep }
+            return value
+        }
+    }
+
+    private func replace(_ tree: PathTree, in map: AttributeMap, by results: [AttributeValue?]) throws(DynamoError)
+        -> AttributeMap
+    {
+        var changed = map
+        for branch in tree.branches {
+            guard case .name(let name) = branch.step else { throw .invalidPath }
+            changed[name] = try replace(map[name], at: branch, by: results)
+        }
+        return changed
+    }
+
+    private func replace(
+        _ old: AttributeValue?, at branch: PathTree.Branch, by results: [AttributeValue?]
+    ) throws(DynamoError) -> AttributeValue? {
+        guard !branch.rest.branches.isEmpty else { return results[branch.path] }
+        if case .map(let map)? = old { return .map(try replace(branch.rest, in: map, by: results)) }
+        guard case .list(let elements)? = old else { throw .invalidPath }
+        var changed: [AttributeValue?] = elements
+        for inner in branch.rest.branches {
+            guard let index = inner.step.index else { throw .invalidPath }
+            let value = try replace(old?[inner.step], at: inner, by: results)
+            if index < elements.count { changed[index] = value } else { changed.append(value) }
+        }
+        return .list(changed.compactMap(\.self))
+    }
+}
+
+extension AttributeUpdate.Action {
+    fileprivate func result(replacing old: AttributeValue?, in item: AttributeMap) throws(DynamoError)
+        -> AttributeValue?
+    {
+        switch (self, old) {
+        case (.set(let operand), _): return try operand.result(in: item)
+        case (.remove, _), (.delete, nil): return nil
+        case (.add(let value), nil): return value
+        case (.add(.scalar(_, .number(let step))), .scalar(_, .number(let number))?):
+            return .scalar(.number, .number(try number.adding(step)))
+        // Only the legacy parameter adds lists.
+        case (.add(.list(let back)), .list(let front)?): return .list(front + back)
+        case (.add(.set(let kind, let added)), .set(let held, let set)?) where kind == held:
+            return .set(kind, AttributeSet(elements: set.elements + added.subtracting(set)))
+        case (.delete(.set(let kind, let removed)), .set(let held, let set)?) where kind == held:
+            let rest = set.subtracting(removed)
+            return rest.isEmpty ? nil : .set(kind, AttributeSet(elements: rest))
+        default: throw .wrongOperand
+        }
+    }
+}
+
+extension DynamoError {
+    static let wrongOperand: DynamoError = .invalid("An operand in the update expression has an incorrect data type")
+    static let updateTooLarge: DynamoError = .invalid("Item size to update has exceeded the maximum allowed size")
+    fileprivate static let invalidPath: DynamoError = .invalid(
+        "The document path provided in the update expression is invalid for update")
+}

@@ -1,0 +1,74 @@
+// Typed JSON is the form of values in requests and answers, and on disk. [Plain JSON loses sets and binaries.]
+
+extension AttributeMap {
+    /// Requires: the text is valid JSON.
+    package init(json text: ArraySlice<UInt8>) throws(DynamoError) {
+        var reader = AttributeReader(text)
+        self = try reader.map(depth: 0)
+    }
+
+    /// Also checks the size. Requires: the text is valid JSON.
+    package init(item text: ArraySlice<UInt8>) throws(DynamoError) {
+        try self.init(json: text)
+        guard sizeBytes <= AttributeLimits.itemBytes else { throw .itemTooLarge }
+    }
+
+    package var json: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(224)
+        append(to: &bytes)
+        return bytes
+    }
+
+    package func append(to bytes: inout [UInt8]) {
+        bytes.append("{", entries, "}") { bytes, entry in
+            bytes.appendJSONString(entry.name.span)
+            bytes.append(":")
+            entry.value.append(to: &bytes)
+        }
+    }
+}
+
+extension AttributeValue {
+    /// Requires: the text is valid JSON.
+    package init(json text: ArraySlice<UInt8>) throws(DynamoError) {
+        var reader = AttributeReader(text)
+        self = try reader.value(depth: 0)
+    }
+
+    fileprivate func append(to bytes: inout [UInt8]) {
+        bytes.append("{\"")
+        bytes += typeName.utf8
+        bytes.append("\":")
+        switch self {
+        case .null, .flag(true): bytes.append("true")
+        case .flag(false): bytes.append("false")
+        case .scalar(let kind, let scalar): bytes.append(scalar, kind)
+        case .set(let kind, let set): bytes.append("[", set.elements, "]") { $0.append($1, kind) }
+        case .list(let values): bytes.append("[", values, "]") { $1.append(to: &$0) }
+        case .map(let map): map.append(to: &bytes)
+        }
+        bytes.append("}")
+    }
+}
+
+extension [UInt8] {
+    fileprivate mutating func append<Part>(
+        _ open: StaticString, _ parts: [Part], _ close: StaticString, _ write: (inout [UInt8], Part) -> Void
+    ) {
+        append(open)
+        for (index, part) in parts.enumerated() {
+            if index > 0 { append(",") }
+            write(&self, part)
+        }
+        append(close)
+    }
+
+    fileprivate mutating func append(_ scalar: JSONScalar, _ kind: KeyAttribute.Kind) {
+        if case .string(let text) = scalar, kind == .string { return appendJSONString(text.span) }
+        append("\"")
+        if case .string(let bytes) = scalar { appendBase64(bytes) }
+        if case .number(let number) = scalar { number.appendPlain(to: &self) }
+        append("\"")
+    }
+}

@@ -1,0 +1,89 @@
+internal import Compression
+
+/// One request of the DynamoDB API on its way to an answer. Loop thread only.
+package final class DynamoCall {
+    let exchange: Exchange
+    let head: DynamoHead
+    let routes: DynamoRoutes
+
+    init(_ exchange: Exchange, _ head: DynamoHead, _ routes: DynamoRoutes) {
+        (self.exchange, self.head, self.routes) = (exchange, head, routes)
+    }
+
+    var items: ItemService { routes.items }
+
+    /// A number that all attempts of this request share; nil if its client sends no id. [Without it: an answer is
+    /// lost, and the retry fails on its own lock.]
+    var identity: UInt64? {
+        guard let invocation = head.invocation, !invocation.isEmpty else { return nil }
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(128)
+        bytes.appendBigEndian(xxh3(exchange.body))
+        bytes += head.target
+        bytes += invocation
+        bytes += (exchange.context.client?.signingKey?.id ?? "").utf8
+        return xxh3(bytes)
+    }
+
+    func mayUse(_ table: TableName) -> Bool {
+        exchange.context.client?.mayUse(table: Array(table.description.utf8)) ?? true
+    }
+
+    /// Returns a completion handler that answers any error, and otherwise goes on unless the client is gone.
+    func then<Value>(_ proceed: @escaping (Value) throws(DynamoError) -> Void) -> ItemService.Completion<Value> {
+        { [self] result in
+            guard exchange.isOpen else { return }
+            switch result {
+            case .failure(let error): fail(error)
+            case .success(let value): do throws(DynamoError) { try proceed(value) } catch { fail(error) }
+            }
+        }
+    }
+
+    /// Runs `work` on a worker thread if it looks at many bytes, and otherwise at once.
+    func compute<Value: Sendable>(
+        bytes: Int, _ work: @escaping @Sendable () -> Value, then proceed: @escaping (Value) -> Void
+    ) {
+        guard bytes > DynamoLimits.loopBytes else { return proceed(work()) }
+        if !items.host.offload(work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
+            fail(Failure.tooBusy)
+        }
+    }
+
+    func answer(_ members: (inout JSONWriter) -> Void) { send(nil, members) }
+
+    func fail(_ error: DynamoError) {
+        // Messages about requests may quote their values, which do not belong in logs.
+        if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
+        send(error, error.writeMembers)
+    }
+
+    func fail(_ failure: Failure) {
+        exchange.context.note(failure)
+        fail(DynamoError(failure))
+    }
+
+    func fail(_ error: ItemError) {
+        guard case .noTable(let name) = error else { return fail(Failure(error)) }
+        latestTable(name, orElse: .notFound) { [self] _ in
+            fail(DynamoError(.unavailable, "The table \(name) was deleted and created again; try again"))
+        }
+    }
+
+    /// Answers are never compressed. [boto3 checks the sum after unpacking, and repeats the write if it differs.]
+    private func send(_ error: DynamoError?, _ members: (inout JSONWriter) -> Void) {
+        guard exchange.isOpen else { return }
+        routes.metrics.count(head.operation, error?.kind)
+        var json = JSONWriter()
+        json.bytes.reserveCapacity(480)
+        json.object(members)
+        exchange.answer(
+            error?.status ?? .ok, json.bytes, contentType: "application/x-amz-json-1.0", isCompressible: false
+        ) {
+            $0.append("x-amzn-RequestId: ")
+            exchange.context.identity.requestID.append(to: &$0)
+            $0.append("\r\n")
+            $0.appendField("x-amz-crc32", decimal: Int(Gzip.checksum(json.bytes)))
+        }
+    }
+}

@@ -1,0 +1,40 @@
+/// The header fields that make a request one of the DynamoDB API.
+package struct DynamoHead {
+    /// Nil if the operation is not served.
+    let operation: DynamoOperation?
+    let target: ArraySlice<UInt8>
+    /// The id that an SDK sends with all attempts of one request.
+    let invocation: ArraySlice<UInt8>?
+
+    /// Returns nil unless the request is `POST /` with `X-Amz-Target`.
+    package init?(_ head: RequestHead) {
+        guard head.method == .post, head.matches(head.path, "/") else { return nil }
+        var (target, invocation): (ArraySlice<UInt8>?, ArraySlice<UInt8>?)
+        head.forEachField { name, value in
+            if head.matches(name, lowercase: "x-amz-target") { target = head.bytes[value] }
+            if head.matches(name, lowercase: "amz-sdk-invocation-id") { invocation = head.bytes[value] }
+        }
+        guard let target else { return nil }
+        (operation, self.target, self.invocation) = (DynamoOperation(target: target), target, invocation)
+    }
+
+    package var counterpart: RequestOperation { operation?.counterpart ?? .unknown }
+
+    package var route: RouteDescription {
+        RouteDescription(
+            operation?.route, .role(operation?.role ?? .read), tables: .checkedByHandler, isProbe: false,
+            checksBrowsers: true)
+    }
+
+    var refusal: DynamoError {
+        let name = target.split(separator: UInt8(ascii: ".")).last?.shown ?? ""
+        let feature =
+            switch name {
+            case _ where target.starts(with: "DynamoDBStreams".utf8): "Streams"
+            case "TransactGetItems", "TransactWriteItems": "transactions"
+            case "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction": "PartiQL"
+            default: "this operation"
+            }
+        return .notServed("\(feature) (\(target.shown))", as: .unknownOperation)
+    }
+}

@@ -1,0 +1,19 @@
+/// The limits of requests. All but the first two are DynamoDB's.
+enum DynamoLimits {
+    /// Larger bodies and pages are parsed on a worker thread.
+    static let loopBytes: Int = 16 << 10
+    /// The largest body that is read for a request whose head fails the checks of access.
+    static let refusedBodyBytes: Int = 64 << 10
+    static let bodyBytes: Int = 16 << 20
+    static let pageBytes: Int = 1 << 20
+    static let batchReads: Int = 100
+    static let batchWrites: Int = 25
+    static let segments: Int = 1_000_000
+    static let listedTables: Int = 100
+    static let globalIndexes: Int = 20
+    static let localIndexes: Int = 5
+    static let projectedAttributes: Int = 100
+    static let tags: Int = 50
+    static let listedTags: Int = 10
+    static let signatureAgeMilliseconds: UInt64 = 15 * 60_000
+}

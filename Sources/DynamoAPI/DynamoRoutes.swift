@@ -1,0 +1,87 @@
+/// The entrance of the DynamoDB API: checks the signature of a request, parses it, checks its rights and runs it. Loop
+/// thread only.
+package final class DynamoRoutes {
+    /// The client is nil if no signature is asked for, and the request is nil if the signature forbids to parse it.
+    private typealias Parsed = (
+        client: Result<AccessToken, DynamoError>?, request: Result<any DynamoRequest, DynamoError>?
+    )
+
+    let items: ItemService
+    let tables: TableLookup
+    let metrics: DynamoMetrics
+    private let access: AccessControl
+    private let lateWrites: LateWrites
+    private let obstacle: () -> Failure?
+
+    /// `obstacle` returns why this node is no member of a cluster.
+    package init(
+        _ items: ItemService, _ tables: TableLookup, _ access: AccessControl, _ lateWrites: LateWrites,
+        _ registry: MetricRegistry, obstacle: @escaping () -> Failure?
+    ) {
+        (self.items, self.tables, self.access, self.lateWrites) = (items, tables, access, lateWrites)
+        (metrics, self.obstacle) = (DynamoMetrics(registry), obstacle)
+    }
+
+    /// A client without a key cannot make the node hold a large body.
+    package func maximumBodyBytes(for head: RequestHead) -> Int {
+        if access.isEnforced, case .failure? = signature(of: head) {
+            DynamoLimits.refusedBodyBytes
+        } else {
+            DynamoLimits.bodyBytes
+        }
+    }
+
+    package func refuse(_ exchange: Exchange, _ head: DynamoHead, _ rejection: Rejection) {
+        let call = DynamoCall(exchange, head, self)
+        guard access.isEnforced, case .failure(let error)? = signature(of: exchange.head) else {
+            return call.fail(Failure.rejected(rejection))
+        }
+        run(call, (.failure(error), nil))
+    }
+
+    package func handle(_ exchange: Exchange, _ head: DynamoHead) {
+        let (call, body, signature) = (DynamoCall(exchange, head, self), exchange.body, signature(of: exchange.head))
+        var operation: Result<DynamoOperation, DynamoError> =
+            head.operation.map { .success($0) } ?? .failure(head.refusal)
+        if exchange.head.query?.isEmpty == false { operation = .failure(.notServed("parameters in the URL")) }
+        call.compute(bytes: body.count) { [operation, isEnforced = access.isEnforced] () -> Parsed in
+            let client = signature?.flatMap { signature in
+                Result { () throws(DynamoError) in try signature.verify(body) }
+            }
+            if isEnforced, case .failure? = client { return (client, nil) }
+            return (client, Result { () throws(DynamoError) in try operation.get().parse(body) })
+        } then: { [self] in
+            run(call, $0)
+        }
+    }
+
+    private func signature(of head: RequestHead) -> Result<RequestSignature, DynamoError>? {
+        guard let tokens = access.tokens else { return nil }
+        let now = obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
+        return Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: now) }
+    }
+
+    private func run(_ call: DynamoCall, _ parsed: Parsed) {
+        call.exchange.context.client = try? parsed.client?.get()
+        do {
+            try admit(call, try? parsed.request?.get())
+        } catch {
+            access.countRefused(error)
+            guard access.isEnforced, case .failure(let reason)? = parsed.client else { return call.fail(error) }
+            return call.fail(reason)
+        }
+        guard let request = parsed.request else { preconditionFailure("a request with a wrong signature was admitted") }
+        do { try request.get().run(call) } catch { call.fail(error) }
+    }
+
+    private func admit(_ call: DynamoCall, _ request: (any DynamoRequest)?) throws(Failure) {
+        let (exchange, context) = (call.exchange, call.exchange.context)
+        try access.authorize(exchange, context)
+        guard let request else { return }
+        if let client = context.client, !request.tables.allSatisfy(call.mayUse) {
+            try access.enforce(.tableForbidden(client), exchange)
+        }
+        if let failure = obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
+        if call.head.operation?.role == .write { try lateWrites.check(exchange, isRepeated: true) }
+    }
+}

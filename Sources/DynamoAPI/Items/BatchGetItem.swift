@@ -1,0 +1,63 @@
+/// Reads items of several tables.
+struct BatchGetItem: DynamoRequest {
+    private struct Part {
+        /// The table's name or ARN, as the client has written it.
+        let label: String
+        let text: ArraySlice<UInt8>
+        let keys: [AttributeMap]
+        let view: ItemView
+    }
+
+    let tables: [TableName]
+    private let parts: [Part]
+    private let detail: ConsumedCapacity.Detail
+
+    init(_ given: Parameters) throws(DynamoError) {
+        detail = try ConsumedCapacity.Detail(given)
+        (tables, parts) = try given.parts { label, text throws(DynamoError) in
+            try Parameters.read(text, at: "requestItems.\(label).member.") { given throws(DynamoError) in
+                let keys = try given.required("Keys", is: given.list("Keys", count: 1...DynamoLimits.batchReads))
+                return Part(
+                    label: label, text: text, keys: try keys.map(AttributeMap.init(item:)), view: try ItemView(given))
+            }
+        }
+        guard parts.reduce(0, { $0 + $1.keys.count }) <= DynamoLimits.batchReads else {
+            throw .invalid("Too many items requested for the BatchGetItem call")
+        }
+    }
+
+    func run(_ call: DynamoCall) throws(DynamoError) {
+        try call.tables(tables) { found throws(DynamoError) in
+            let batches = try zip(found, parts).map { table, part throws(DynamoError) in
+                try TableBatch(table, try part.keys.map(table.schema.key).map { BatchOperation(.get, $0) })
+            }
+            TableBatch.run(batches, call) { () throws(DynamoError) in try answer(batches, call) }
+        }
+    }
+
+    private func answer(_ batches: [TableBatch], _ call: DynamoCall) throws(DynamoError) {
+        var capacities = batches.map { ConsumedCapacity(detail, of: $0.table) }
+        var (responses, unprocessed) = (JSONWriter(), JSONWriter())
+        for (place, (part, batch)) in zip(parts, batches).enumerated() {
+            let texts = try part.keys.indices.filter { batch.failures[$0] == nil }.map { index throws(DynamoError) in
+                try part.view.text(of: batch.found[index], &capacities[place])
+            }
+            responses.member(named: part.label) { $0.array(json: texts.compactMap(\.self)) }
+            guard !batch.failures.isEmpty else { continue }
+            unprocessed.member(named: part.label) { $0.object { writeRest(of: part, batch, to: &$0) } }
+        }
+        call.answer {
+            $0.object("Responses") { $0.bytes += responses.bytes }
+            $0.object("UnprocessedKeys") { $0.bytes += unprocessed.bytes }
+            $0.capacities(capacities)
+        }
+    }
+
+    /// Writes the part again with the keys that were not read, so that the client can send it as it is.
+    private func writeRest(of part: Part, _ batch: TableBatch, to json: inout JSONWriter) {
+        json.member("Keys") { $0.array(json: batch.failures.keys.sorted().map { part.keys[$0].json }) }
+        for (name, value) in JSONMembers(part.text).all where !isJSONString(name, of: "Keys".utf8) {
+            json.member(named: jsonString(name) ?? "") { $0.raw { $0 += value } }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+/// Puts and deletes items of several tables with plain strong writes. All are checked before the first is written.
+struct BatchWriteItem: DynamoRequest {
+    private struct Write {
+        let text: ArraySlice<UInt8>
+        /// The item of a put, or the key of a delete.
+        let attributes: AttributeMap
+        /// Nil for a delete.
+        let value: [UInt8]?
+
+        init(_ text: ArraySlice<UInt8>) throws(DynamoError) {
+            self.text = text
+            (attributes, value) = try Parameters.read(text) { given throws(DynamoError) in
+                let item = try given.object("PutRequest") { put throws(DynamoError) in
+                    try put.required("Item", put.attributes)
+                }
+                let key = try given.object("DeleteRequest") { delete throws(DynamoError) in
+                    try delete.required("Key", delete.attributes)
+                }
+                guard let attributes = item ?? key, item == nil || key == nil else {
+                    throw .invalid("A WriteRequest has either a PutRequest or a DeleteRequest")
+                }
+                return (attributes, item?.json)
+            }
+        }
+
+        func operation(in table: DynamoTable) throws(DynamoError) -> BatchOperation {
+            BatchOperation(.write(value), try value == nil ? table.schema.key(attributes) : table.key(of: attributes))
+        }
+    }
+
+    let tables: [TableName]
+    private let parts: [(label: String, writes: [Write])]
+    private let detail: ConsumedCapacity.Detail
+    private let collectionMetrics: CollectionMetrics
+
+    init(_ given: Parameters) throws(DynamoError) {
+        (detail, collectionMetrics) = (try ConsumedCapacity.Detail(given), try CollectionMetrics(given))
+        (tables, parts) = try given.parts { label, text throws(DynamoError) in
+            (
+                label: label,
+                writes: try given.elements(of: text, "RequestItems", count: 1...DynamoLimits.batchWrites).map(
+                    Write.init)
+            )
+        }
+        guard parts.reduce(0, { $0 + $1.writes.count }) <= DynamoLimits.batchWrites else {
+            throw .invalid("Too many items requested for the BatchWriteItem call")
+        }
+    }
+
+    func run(_ call: DynamoCall) throws(DynamoError) {
+        try call.tables(tables) { found throws(DynamoError) in
+            let batches = try zip(found, parts).map { table, part throws(DynamoError) in
+                try collectionMetrics.check(table)
+                return try TableBatch(
+                    table, try part.writes.map { write throws(DynamoError) in try write.operation(in: table) })
+            }
+            TableBatch.run(batches, call) { answer(batches, call) }
+        }
+    }
+
+    private func answer(_ batches: [TableBatch], _ call: DynamoCall) {
+        var capacities = batches.map { ConsumedCapacity(detail, of: $0.table) }
+        var unprocessed = JSONWriter()
+        for (place, (part, batch)) in zip(parts, batches).enumerated() {
+            for (index, write) in part.writes.enumerated() where batch.failures[index] == nil {
+                capacities[place]?.addWrite(from: nil, to: write.value == nil ? nil : write.attributes)
+            }
+            let rest = batch.failures.keys.sorted().map { part.writes[$0].text }
+            if !rest.isEmpty { unprocessed.member(named: part.label) { $0.array(json: rest) } }
+        }
+        call.answer {
+            $0.object("UnprocessedItems") { $0.bytes += unprocessed.bytes }
+            $0.capacities(capacities)
+        }
+    }
+}

@@ -1,0 +1,85 @@
+/// The capacity that DynamoDB would count for one table. Nothing is limited by it, but clients pace themselves with it.
+struct ConsumedCapacity: Sendable {
+    enum Detail: String, CaseIterable {
+        case indexes = "INDEXES"
+        case total = "TOTAL"
+        case nothing = "NONE"
+
+        init(_ given: Parameters) throws(DynamoError) { self = try given.choice("ReturnConsumedCapacity") ?? .nothing }
+    }
+
+    private let detail: Detail
+    private let table: DynamoTable
+    /// Half units for each index, and for the table under the empty name.
+    private var halves: [String: Int] = [:]
+
+    /// Returns nil if the client has not asked for it.
+    init?(_ detail: Detail, of table: DynamoTable) {
+        guard detail != .nothing else { return nil }
+        (self.detail, self.table) = (detail, table)
+    }
+
+    mutating func addRead(bytes: Int, isConsistent: Bool, index: String? = nil) {
+        halves[index ?? "", default: 0] += max(1, (bytes + 4_095) / 4_096) * (isConsistent ? 2 : 1)
+    }
+
+    mutating func addWrite(from old: AttributeMap?, to new: AttributeMap?) {
+        addWrite(of: [old, new], "")
+        for index in table.indexes {
+            let keys = [old, new].map { item in item.flatMap { try? index.key.values(in: $0) } }
+            let rows = zip(keys, [old, new]).map { key, item in
+                key == nil ? nil : table.projectedNames(of: index).flatMap { item?.keeping($0) } ?? item
+            }
+            if keys[0] == keys[1], rows[0] != rows[1] { addWrite(of: rows, index.name) }
+            for row in rows where row != nil && keys[0] != keys[1] { addWrite(of: [row], index.name) }
+        }
+    }
+
+    private mutating func addWrite(of items: [AttributeMap?], _ name: String) {
+        halves[name, default: 0] += 2 * ((items.reduce(1) { max($0, $1?.sizeBytes ?? 0) } + 1_023) / 1_024)
+    }
+
+    func write(to json: inout JSONWriter) {
+        json.member("TableName", table.name)
+        json.units(halves.values.reduce(0, +))
+        guard detail == .indexes else { return }
+        json.object("Table") { $0.units(halves[""] ?? 0) }
+        for kind in [AttributeIndex.Kind.global, .local] {
+            let names = table.indexes.filter { $0.kind == kind && halves[$0.name] != nil }.map(\.name)
+            if !names.isEmpty { json.object(kind.listName) { write(names, to: &$0) } }
+        }
+    }
+
+    private func write(_ names: [String], to json: inout JSONWriter) {
+        for name in names { json.member(named: name) { $0.object { $0.units(halves[name] ?? 0) } } }
+    }
+}
+
+extension JSONWriter {
+    mutating func capacity(_ capacity: ConsumedCapacity?) {
+        if let capacity { object("ConsumedCapacity", capacity.write) }
+    }
+
+    mutating func capacities(_ all: [ConsumedCapacity?]) {
+        let wanted = all.compactMap(\.self)
+        if !wanted.isEmpty { array("ConsumedCapacity", wanted) { $0.object($1.write) } }
+    }
+
+    fileprivate mutating func units(_ halves: Int) {
+        member("CapacityUnits", json: "\(halves / 2).\(halves % 2 * 5)".utf8)
+    }
+}
+
+/// Whether a write asks for the size of all items with its partition key, which DynamoDB tells for tables with local
+/// indexes only.
+enum CollectionMetrics: String, CaseIterable {
+    case size = "SIZE"
+    case nothing = "NONE"
+
+    init(_ given: Parameters) throws(DynamoError) { self = try given.choice("ReturnItemCollectionMetrics") ?? .nothing }
+
+    func check(_ table: DynamoTable) throws(DynamoError) {
+        guard self == .size, table.indexes.contains(where: { $0.kind == .local }) else { return }
+        throw .notServed("ReturnItemCollectionMetrics, because it does not limit item collections")
+    }
+}

@@ -1,0 +1,70 @@
+/// Reads one item. Every read is strong. [An eventual one shows a lock as owned by a client whose conditional write was
+/// refused. DynamoDB may be stale, but never shows that.]
+struct GetItem: DynamoRequest {
+    private let name: TableName
+    private let key: AttributeMap
+    private let view: ItemView
+    private let detail: ConsumedCapacity.Detail
+
+    init(_ given: Parameters) throws(DynamoError) {
+        (name, detail) = (try given.table(), try ConsumedCapacity.Detail(given))
+        (key, view) = (try given.required("Key", given.attributes), try ItemView(given))
+    }
+
+    var tables: [TableName] { [name] }
+
+    func run(_ call: DynamoCall) throws(DynamoError) {
+        try call.table(name) { table throws(DynamoError) in
+            call.items.get(try table.schema.key(key), in: table.state, .strong, trace: call.exchange.trace) { result in
+                switch result {
+                case .success(let item): answer(item, of: table, call)
+                case .failure(.noItem): answer(nil, of: table, call)
+                case .failure(let error): call.fail(error)
+                }
+            }
+        }
+    }
+
+    private func answer(_ item: StoredItem?, of table: DynamoTable, _ call: DynamoCall) {
+        var capacity = ConsumedCapacity(detail, of: table)
+        do {
+            let text = try view.text(of: item, &capacity)
+            call.answer {
+                if let text { $0.member("Item", json: text) }
+                $0.capacity(capacity)
+            }
+        } catch {
+            call.fail(error)
+        }
+    }
+}
+
+/// How GetItem and BatchGetItem show an item.
+struct ItemView: Sendable {
+    private let projection: PathTree?
+    private let isConsistent: Bool
+
+    init(_ given: Parameters) throws(DynamoError) {
+        let expressions = try Expressions(given)
+        (projection, isConsistent) = (try expressions.projection(), try given.flag("ConsistentRead") ?? false)
+        try expressions.finish()
+    }
+
+    /// Usually the stored text is the answer, and is not parsed.
+    func text(of stored: StoredItem?, _ capacity: inout ConsumedCapacity?) throws(DynamoError) -> [UInt8]? {
+        guard projection != nil || capacity != nil else { return stored?.value }
+        let item = try stored?.attributes()
+        capacity?.addRead(bytes: item?.sizeBytes ?? 0, isConsistent: isConsistent)
+        return item.flatMap { projection?.project($0).json } ?? stored?.value
+    }
+}
+
+extension StoredItem {
+    func attributes() throws(DynamoError) -> AttributeMap {
+        do {
+            return try AttributeMap(json: value[...])
+        } catch {
+            throw DynamoError(.unknownOutcome, "A stored item is not typed JSON: " + error.message)
+        }
+    }
+}

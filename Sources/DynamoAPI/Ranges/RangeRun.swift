@@ -1,0 +1,58 @@
+/// Reads pages until the answer to a Query or Scan is full, the range ends, or the time is over. [With one round:
+/// `Limit=1` behind deleted items returns nothing, and an application takes its queue for empty.]
+final class RangeRun {
+    private var result: RangeResult
+    private let call: DynamoCall
+    private var pager: Pager?
+
+    init(_ result: RangeResult, _ call: DynamoCall) { (self.result, self.call) = (result, call) }
+
+    /// With a local index as `sorted`, the range is read from the table and sorted here.
+    func start(_ range: PageRequest, sorting sorted: IndexDefinition?) {
+        let window = sorted.map { SortedWindow(range, of: $0) }
+        pager = call.items.pager(window?.source ?? range, .strong, for: call.exchange, timing: .everything)
+        guard pager != nil else { return call.fail(ItemError.tooManyScans) }
+        if let window { fill(window) } else { readPage() }
+    }
+
+    deinit { pager?.close() }
+
+    private func readPage() {
+        pager?.next { [self] in
+            switch $0 {
+            case .success((let entries, let progress)): add(entries, isLast: progress == .complete, orElse: readPage)
+            case .failure(.noTable(let name)): call.fail(ItemError.noTable(name))
+            case .failure(let error): pager?.hasBegun == true ? answer(cursor: pager?.cursor) : call.fail(error)
+            }
+        }
+    }
+
+    private func fill(_ window: SortedWindow) {
+        let take = { [self] (part: Pager.Part) in
+            call.compute(
+                bytes: part.items.valueBytes, { window.adding(part.items) },
+                then: { [self] window in
+                    guard part.progress == .complete || window.isSettled else { return fill(window) }
+                    add(window.entries[...], isLast: !window.hasMore) {
+                        self.answer(cursor: window.entries.last?.key.bytes)
+                    }
+                })
+        }
+        pager?.next(completion: call.then(take))
+    }
+
+    private func add(_ entries: ArraySlice<Page.Entry>, isLast: Bool, orElse proceed: @escaping () -> Void) {
+        call.compute(bytes: entries.valueBytes) { [result] in
+            Result { () throws(DynamoError) in try result.adding(entries) }
+        } then: { [self] in
+            do throws(DynamoError) { result = try $0.get() } catch { return call.fail(error) }
+            if isLast || result.end != nil { answer(cursor: result.end) } else { proceed() }
+        }
+    }
+
+    private func answer(cursor: [UInt8]?) { call.answer { result.write(to: &$0, cursor: cursor) } }
+}
+
+extension Collection<Page.Entry> {
+    var valueBytes: Int { reduce(0) { $0 + $1.item.value.count } }
+}

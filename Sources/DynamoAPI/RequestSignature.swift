@@ -1,0 +1,101 @@
+/// A signature of AWS, version 4, whose key and date are checked. Only the body is needed to verify it.
+struct RequestSignature: Sendable {
+    private static let algorithm: String = "AWS4-HMAC-SHA256"
+    /// [Without the target: a signed GetItem is sent again as DeleteItem.]
+    private static let requiredFields: [String] = ["host", "x-amz-date", "x-amz-target"]
+
+    let client: AccessToken
+    private let key: SigningKey
+    /// Day, region, service and `aws4_request`.
+    private let scope: [String]
+    private let date: String
+    private let signature: Digest
+    /// The canonical request without its last line, the digest of the body.
+    private let canonicalHead: [UInt8]
+
+    init(_ head: RequestHead, _ tokens: AccessTokens, nowMilliseconds now: UInt64) throws(DynamoError) {
+        guard head.has(.authorization) else {
+            throw DynamoError(.missingSignature, "Request is missing Authentication Token")
+        }
+        let parts = Self.parts(of: head)
+        guard let credential = parts["Credential"]?.shown.split(separator: "/").map(String.init), credential.count == 5,
+            let list = parts["SignedHeaders"], let signature = parts["Signature"].flatMap(Digest.init(hex:))
+        else {
+            throw DynamoError(
+                .incompleteSignature,
+                "Authorization needs \(Self.algorithm) with Credential, SignedHeaders and Signature")
+        }
+        var fields = Self.fields(of: head)
+        let names = list.split(separator: UInt8(ascii: ";")).map(\.shown)
+        guard Self.requiredFields.allSatisfy(names.contains), let date = fields["x-amz-date"],
+            let time = Self.time(date)
+        else { throw DynamoError(.incompleteSignature, "The signature must cover Host, X-Amz-Date and X-Amz-Target") }
+        guard let client = tokens.client(withKeyID: credential[0]), let key = client.signingKey else {
+            throw DynamoError(.unknownClient, "The security token included in the request is invalid.")
+        }
+        (self.client, self.key, self.signature) = (client, key, signature)
+        (scope, self.date) = (Array(credential[1...]), date[...].shown)
+        guard max(time, now) - min(time, now) <= DynamoLimits.signatureAgeMilliseconds else {
+            let fault = time < now ? "expired" : "not yet current"
+            throw DynamoError(
+                .invalidSignature, "Signature \(fault): \(self.date) is over 15 minutes from cluster time")
+        }
+        guard scope[0] == self.date.prefix(8), scope[2...] == ["dynamodb", "aws4_request"] else {
+            throw DynamoError(.invalidSignature, "Credential should be scoped to the request's day and to 'dynamodb'")
+        }
+        var text = Array("POST\n/\n\n".utf8)
+        for name in names {
+            text += "\(name):".utf8
+            text += fields.removeValue(forKey: name) ?? []
+            text.append("\n")
+        }
+        canonicalHead = text + [UInt8(ascii: "\n")] + list + [UInt8(ascii: "\n")]
+    }
+
+    /// May run on any thread.
+    func verify(_ body: [UInt8]) throws(DynamoError) -> AccessToken {
+        var request = canonicalHead
+        Digest(of: body[...]).appendHex(to: &request)
+        let text = "\(Self.algorithm)\n\(date)\n\(scope.joined(separator: "/"))\n\(Digest(of: request[...]))"
+        guard key.sign(text, scope: scope) != signature else { return client }
+        throw DynamoError(
+            .invalidSignature,
+            "The request signature we calculated does not match the signature you provided. Check the secret access "
+                + "key, and that no proxy changes the Host field.")
+    }
+
+    /// Returns the region for which a client has signed, whether or not signatures are checked.
+    static func region(of head: RequestHead) -> String? {
+        parts(of: head)["Credential"]?.split(separator: UInt8(ascii: "/")).dropLast(2).last?.shown
+    }
+
+    private static func parts(of head: RequestHead) -> [String: ArraySlice<UInt8>] {
+        guard case .single(let range) = head.values(of: .authorization) else { return [:] }
+        let words = head.bytes[range].split { $0 == UInt8(ascii: ",") || $0.isJSONSpace }
+        guard words.first?.shown == algorithm else { return [:] }
+        return words.dropFirst().reduce(into: [:]) { parts, word in
+            let name = word.prefix { $0 != UInt8(ascii: "=") }
+            parts[name.shown] = word.dropFirst(name.count + 1)
+        }
+    }
+
+    /// Returns the header fields in their canonical form.
+    private static func fields(of head: RequestHead) -> [String: [UInt8]] {
+        var fields: [String: [UInt8]] = [:]
+        head.forEachField { name, value in
+            let name = head.bytes[name].shown.lowercased()
+            fields[name]?.append(",")
+            fields[name, default: []] += head.bytes[value].split(whereSeparator: \.isJSONSpace).joined(
+                separator: " ".utf8)
+        }
+        return fields
+    }
+
+    /// Parses a time such as `20300131T120000Z` into milliseconds.
+    private static func time(_ date: [UInt8]) -> UInt64? {
+        guard date.count == 16 else { return nil }
+        var text = date[...]
+        for (place, sign) in zip([13, 11, 6, 4], "::--".utf8) { text.insert(sign, at: place) }
+        return Expiry(timestamp: text)?.milliseconds
+    }
+}

@@ -1,0 +1,73 @@
+/// Creates a table. It is usable, with its indexes, when the answer is sent.
+struct CreateTable: DynamoRequest {
+    /// The note that tells a retry from another client's creation of the same name.
+    private static let requestNote: String = "request"
+
+    private let name: TableName
+    private var options: [TableOption]
+
+    init(_ given: Parameters) throws(DynamoError) {
+        name = try given.table()
+        let (key, provisioning) = (try KeyDeclaration(given, parts: 1), try Provisioning(given, isTable: true))
+        let declared = try Self.indexes(.local, given) + Self.indexes(.global, given)
+        let definitions = try given.required("AttributeDefinitions", given.definitions)
+        options = [try provisioning.option(provisioning.billing)]
+        try given.refuseStreamsAndEncryption()
+        guard definitions.count >= key.names.count else {
+            throw .invalid("Invalid KeySchema: Some index key attribute have no definition")
+        }
+        let schema = try key.schema(definitions)
+        var indexes: [AttributeIndex] = []
+        for index in declared { options += try index.add(to: &indexes, of: schema, definitions, provisioning.billing) }
+        let used = Set(schema.names + indexes.flatMap(\.key.names))
+        guard used.count == definitions.count else {
+            throw .invalidValue(
+                indexes.isEmpty
+                    ? "Number of attributes in KeySchema does not exactly match number of attributes defined in "
+                        + "AttributeDefinitions"
+                    : "Some AttributeDefinitions are not used. AttributeDefinitions: "
+                        + "\(definitions.map(\.name).listed), keys used: \(used.listed)")
+        }
+        options += [.keySchema(schema)] + (try given.tags("Tags") ?? [])
+        if try given.flag("DeletionProtectionEnabled") == true { options.append(.protection(true)) }
+    }
+
+    private static func indexes(_ kind: AttributeIndex.Kind, _ given: Parameters) throws(DynamoError)
+        -> [IndexDeclaration]
+    {
+        let all = try given.objects(kind.listName) { given throws(DynamoError) in try IndexDeclaration(kind, given) }
+        guard all?.isEmpty != true else { throw .invalidValue("List of \(kind.listName) is empty") }
+        return all ?? []
+    }
+
+    var tables: [TableName] { [name] }
+
+    func run(_ call: DynamoCall) {
+        let identity = Array((call.identity ?? call.items.host.randomNumber()).hex.utf8)
+        let inUse = DynamoError(.resourceInUse, "Table already exists: \(name)")
+        call.items.createTable(name, options: options + [.note(Self.requestNote, identity)], trace: call.exchange.trace)
+        {
+            switch $0 {
+            case .success, .failure(.tableNotCreated(_, .exists)): break
+            case .failure(let error): return call.fail(error)
+            }
+            call.latestTable(name, orElse: inUse) { table throws(DynamoError) in
+                guard table.state.options.note(Self.requestNote) == identity else { throw inUse }
+                TableDescription.gather(table, call) { $0.answer(as: "TableDescription") }
+            }
+        }
+    }
+}
+
+extension Parameters {
+    /// Tools send both as disabled, which is accepted.
+    func refuseStreamsAndEncryption() throws(DynamoError) {
+        try object("StreamSpecification") { given throws(DynamoError) in
+            if try given.required("StreamEnabled", given.flag) { throw .notServed("Streams (StreamSpecification)") }
+            _ = given["StreamViewType"]
+        }
+        try object("SSESpecification") { given throws(DynamoError) in
+            if try given.flag("Enabled") == true { throw .notServed("encryption at rest (SSESpecification)") }
+        }
+    }
+}

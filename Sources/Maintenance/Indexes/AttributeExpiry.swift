@@ -1,0 +1,102 @@
+internal import Document
+
+/// Deletes the items whose TTL attribute has passed, in tables of the DynamoDB API. Each replica walks its own index on
+/// that attribute, and deletes the items of which it is the first live replica.
+package final class AttributeExpiry: BackgroundTask {
+    /// As in DynamoDB, an older time is taken for a number that is no time.
+    private static let oldestMilliseconds: UInt64 = 5 * 365 * 86_400_000
+    private static let passMilliseconds: UInt64 = 1_000
+    private static let rowsPerStep: Int = 256
+
+    package let runsDuringRecovery: Bool = false
+    private let replica: Replica
+    private let coordinator: Coordinator
+    private let dependencies: MemberDependencies
+    private let pacer: Pacer
+    /// The rest of the present pass, for each table.
+    private var turns: [PageRequest] = []
+    private var isStepping: Bool = false
+    private var resumesAt: UInt64 = 0
+
+    package init(replica: Replica, coordinator: Coordinator, dependencies: MemberDependencies, pacer: Pacer) {
+        (self.replica, self.coordinator, self.dependencies, self.pacer) = (replica, coordinator, dependencies, pacer)
+    }
+
+    package var isPaused: Bool { !isStepping && !turns.isEmpty && replica.policy.votes }
+
+    package func tick() {
+        let start = dependencies.clock.monotonicMilliseconds
+        guard !isStepping, start >= resumesAt, replica.policy.votes else { return }
+        if turns.isEmpty { turns = replica.catalog.expiringByAttribute.sorted().compactMap(dueRange) }
+        guard let range = turns.popLast() else { return }
+        isStepping = true
+        replica.store.page(range) { [self] result in
+            let page = try? result.get()
+            let keys = page?.entries.compactMap { range.key(at: $0.key) }.filter { leads($0) } ?? []
+            delete(keys, in: range) { [self] isDone in endStep(range, next: isDone ? page?.next : nil, begunAt: start) }
+        }
+    }
+
+    private func dueRange(of name: TableName) -> PageRequest? {
+        guard let table = replica.catalog.catalog.live(name), let index = table.options.expiryIndex,
+            let now = dependencies.time.passedExpiry?.milliseconds
+        else { return nil }
+        func position(_ milliseconds: UInt64) -> [UInt8]? {
+            let digits = ArraySlice(String(milliseconds).utf8)
+            let seconds = JSONNumber(isNegative: false, digits: digits, exponent: digits.count - 3)
+            return index.attributes?.positionPrefix([.number(seconds)])
+        }
+        var range = PageRequest(table: table)
+        (range.index, range.keysOnly, range.limit) = (index.id, true, Self.rowsPerStep)
+        (range.start, range.end) = (position(now.subtractingToZero(Self.oldestMilliseconds)), position(now))
+        return range
+    }
+
+    private func leads(_ key: ItemKey) -> Bool {
+        let roster = coordinator.services.roster
+        let list = roster.preferenceList(partition: KeyPlace(key: key, partitions: roster.record.partitions).partition)
+        return roster.selfIndex != nil && list.first { roster.liveness(of: $0) == .alive } == roster.selfIndex
+    }
+
+    /// Reads the option from a majority first. [Otherwise: a node returns, and does not know that TTL was disabled.]
+    private func delete(_ keys: [ItemKey], in range: PageRequest, completion: @escaping (Bool) -> Void) {
+        guard !keys.isEmpty else { return completion(true) }
+        let start = dependencies.clock.monotonicNanoseconds
+        coordinator.readTable(range.table.name, trace: .none) { [self] answer in
+            let current = PlantedFault.disabledTTLApplied.isPlanted ? range : dueRange(of: range.table.name)
+            guard answer == .done, let due = current, due.table.id == range.table.id else { return completion(false) }
+            let gathering = Gathering<Coordinator.ChangeAnswer>(count: keys.count) { [self] answers in
+                let count = answers.count { if case .written = $0 { true } else { false } }
+                dependencies.observer.noted(.expiredByAttribute(items: count))
+                if count > 0 { dependencies.tracer.swept(due.table.name, items: count, startNanoseconds: start) }
+                completion(true)
+            }
+            for (place, key) in keys.enumerated() {
+                coordinator.change(key, in: due.table, deletion(of: key, in: due), trace: .none) {
+                    gathering.set($0, at: place)
+                }
+            }
+        }
+    }
+
+    /// [Without the condition: a session is extended between the walk and the delete.]
+    private func deletion(of key: ItemKey, in due: PageRequest) -> ItemChange {
+        ItemChange(identity: OperationIdentity(hash: xxh3(due.end ?? []), fingerprint: 0)) { item in
+            let position = due.table.options.expiryIndex?.position(of: item?.value ?? [], key: key)
+            let isDue = position.map { KeyRange(of: due).contains(ItemKey(stored: $0)) } ?? false
+            return isDue || PlantedFault.extendedItemDeleted.isPlanted ? .delete : .nothing
+        }
+    }
+
+    private func endStep(_ range: PageRequest, next: ItemKey?, begunAt start: UInt64) {
+        isStepping = false
+        if let next {
+            turns.insert(range, at: 0)
+            turns[0].after = next.bytes
+        }
+        let now = dependencies.clock.monotonicMilliseconds
+        resumesAt = now + (turns.isEmpty ? Self.passMilliseconds : 0)
+        guard !turns.isEmpty, pacer.isBusy() else { return }
+        resumesAt = pacer.pause(.expiry, milliseconds: min(now - start, Self.passMilliseconds), from: now)
+    }
+}
