@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 
 from benchmarks import INDEX_CASES
-from comparison import Spread
+from comparison import Spread, alternate, ratio_cell
 from expiry_disk import expiry_tables
 from generators import output_of, parse_run
 from machine import CORES, HERE, PINS, describe_machine, fdatasync_milliseconds, print_machine
@@ -28,19 +28,6 @@ from order_stores import HedgehogOrders, MongoOrders, mongod
 from report import introduction, table
 
 COMPACTION_SECONDS = 20
-
-
-def alternate(variants, rounds, measure):
-    """Returns a list for each variant, with the result of `measure(variant, round)` in each round."""
-    results = {variant: [] for variant in variants}
-    for turn in range(rounds):
-        for variant in variants if turn % 2 == 0 else reversed(variants):
-            results[variant].append(measure(variant, turn))
-    return results
-
-
-def ratio_cell(values, bases):
-    return Spread.of(value / base for value, base in zip(values, bases, strict=True)).text(".2f")
 
 
 def loaded(store, items):

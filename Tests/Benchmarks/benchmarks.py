@@ -17,6 +17,7 @@ def wrk_parameters(rounds, seconds, connections):
 
 WRITE_DOCUMENT = Parameter("WRITE", flag, False, "1: write the figures and the chart into docs/")
 INDEX_CASES = ("backfill", "queries", "puts", "expiry")
+DYNAMODB_CASES = ("items", "queries")
 
 BENCHMARKS = [
     Test("bench", "bench", "one node and three, as ratios to a bare libuv server, nginx, Redis and etcd",
@@ -38,6 +39,11 @@ BENCHMARKS = [
           count("QUERIES", 3000, "queries of each run"), *wrk_parameters(5, 3, 64),
           Parameter("RATE", whole_number(10), 10000, "new keys with a TTL per second"),
           count("WATCH_SECONDS", 180, "seconds of writes with a TTL")), setup=("load", "venv"), needs_packages=True),
+    Test("bench-dynamodb", "bench_dynamodb", "the DynamoDB API beside native requests, and Query as a table grows",
+         (Parameter("CASES", list_of(one_of(*DYNAMODB_CASES)), None, f"only these parts: {','.join(DYNAMODB_CASES)}"),
+          Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries"),
+          Parameter("FEW_ITEMS", whole_number(10), 10000, "items of the small tables"),
+          *wrk_parameters(5, 2, 64)), setup=("load",)),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of a GET, a PUT and a strong PUT",

@@ -37,6 +37,19 @@ class Spread(namedtuple("Spread", "median least most")):
         return median if least == most else f"{median} ({least}-{most})"
 
 
+def alternate(variants, rounds, measure):
+    """Returns a list for each variant, with the result of `measure(variant, round)` in each round."""
+    results = {variant: [] for variant in variants}
+    for turn in range(rounds):
+        for variant in variants if turn % 2 == 0 else reversed(variants):
+            results[variant].append(measure(variant, turn))
+    return results
+
+
+def ratio_cell(values, bases):
+    return Spread.of(value / base for value, base in zip(values, bases, strict=True)).text(".2f")
+
+
 class Comparison:
     """`runs` has the runs of each case, one per round."""
 

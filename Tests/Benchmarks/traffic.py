@@ -37,13 +37,16 @@ def import_items(node, numbers, item_bytes):
     """Stores the items of a range of numbers through the import route, in the order of their keys."""
     step = IMPORT_BYTES // item_bytes
     for start in range(0, len(numbers), step):
-        part = numbers[start:start + step]
-        body = b"".join([b'{"key":"%s","item":%s}\n' % (key_of(number).encode(), item_of(number, item_bytes))
-                         for number in part])
-        response = ask_once(node.address, "POST", f"/api/v1/tables/{TABLE}/import", body, timeout_seconds=300)
-        last_line = response.body.splitlines()[-1]
-        if json.loads(last_line).get("saved") != len(part):
-            raise CheckFailed(f"an import of {len(part)} items ended with {last_line!r}")
+        import_lines(node, TABLE, [b'{"key":"%s","item":%s}' % (key_of(number).encode(), item_of(number, item_bytes))
+                                   for number in numbers[start:start + step]])
+
+
+def import_lines(node, table, lines):
+    body = b"\n".join([*lines, b""])
+    response = ask_once(node.address, "POST", f"/api/v1/tables/{table}/import", body, timeout_seconds=300)
+    last_line = response.body.splitlines()[-1]
+    if json.loads(last_line).get("saved") != len(lines):
+        raise CheckFailed(f"an import of {len(lines)} items ended with {last_line!r}")
 
 
 def requests_of(traffic):
@@ -73,8 +76,12 @@ def requests_file(folder, traffic):
 @functools.cache
 def written_requests(folder, traffic, fields):
     path = os.path.join(folder, f"requests-{hash((traffic, fields)):x}")
+    write_requests(path, requests_of(traffic))
+    return path
+
+
+def write_requests(path, requests):
     with open(path, "wb") as file:
-        file.writelines(b"%d\n%s" % (len(raw), raw) for raw in requests_of(traffic))
+        file.writelines(b"%d\n%s" % (len(raw), raw) for raw in requests)
         file.flush()
         os.fsync(file.fileno())  # a later write-back would delay the syncs of a server
-    return path

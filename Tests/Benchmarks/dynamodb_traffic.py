@@ -1,0 +1,61 @@
+"""The orders of bench-dynamodb, and the requests for them in both APIs."""
+
+import json
+import random
+
+from harness import dynamo
+from harness.http_client import request
+from traffic import FILL, ITEMS_PATH, key_of
+
+ORDERS_PER_CUSTOMER = 10
+FILL_BYTES = 135
+# dynamodb.lua replaces this by an id of the same length. A write with a repeated id would be answered as a retry.
+INVOCATION = "00000000-0000-4000-8000-############"
+SDK_HEADERS = {
+    "accept-encoding": "identity", "amz-sdk-invocation-id": INVOCATION, "amz-sdk-request": "attempt=1",
+    "user-agent": "Boto3/1.40.0 md/Botocore#1.40.0 ua/2.1 os/linux#6.1.0 md/arch#x86_64 lang/python#3.13.5 "
+                  "md/pyimpl#CPython m/Z,b,D,N cfg/retry-mode#legacy Botocore/1.40.0",
+}
+
+
+def compact(value):
+    return json.dumps(value, separators=(",", ":")).encode()
+
+
+def order_key(number):
+    customer, placed = divmod(number, ORDERS_PER_CUSTOMER)
+    return {"customer": f"c{customer:010d}", "placed": 1_000_000_000 + placed}
+
+
+def order(number):
+    start = number * 7919 % (len(FILL) - FILL_BYTES)
+    return {**order_key(number), "fill": FILL[start:start + FILL_BYTES].decode(), "views": 0}
+
+
+def typed(attributes):
+    return {name: {"S" if isinstance(value, str) else "N": str(value)} for name, value in attributes.items()}
+
+
+PARAMETERS = {
+    "GetItem": lambda number: {"Key": typed(order_key(number)), "ConsistentRead": True},
+    "PutItem": lambda number: {"Item": typed(order(number))},
+    "UpdateItem": lambda number: {
+        "Key": typed(order_key(number)), "UpdateExpression": "SET #v = #v + :one",
+        "ExpressionAttributeNames": {"#v": "views"}, "ExpressionAttributeValues": typed({":one": 1})},
+    "Query": lambda number: {
+        "KeyConditionExpression": "customer = :c", "Limit": ORDERS_PER_CUSTOMER,
+        "ExpressionAttributeValues": typed({":c": order_key(number)["customer"]})},
+}
+
+
+def request_for(node, operation, table, number):
+    if operation == "strong GET":
+        return request("GET", f"{ITEMS_PATH}/{key_of(number)}?consistency=strong")
+    if operation == "conditional PUT":
+        return request("PUT", f"{ITEMS_PATH}/{key_of(number)}", compact(order(number)), ["If-Match: *"])
+    body = json.dumps({"TableName": table, **PARAMETERS[operation](number)}).encode()
+    return dynamo.encoded(dynamo.signed(dynamo.Caller(node).headers(operation), body, dynamo.DUMMY) | SDK_HEADERS, body)
+
+
+def scattered(items, count, seed):
+    return random.Random(seed).sample(range(items), min(items, count))
