@@ -179,8 +179,10 @@ def dynamodb(board: Board) -> None:
             "DynamoDB re-executions and TTL deletes",
             "Retried writes that are executed a second time, and items that TTL deletes, per second; all tables.",
             "ops",
-            total(rate("hedgehog_dynamodb_reexecutions_total"), "executed again"),
-            total(rate("hedgehog_dynamodb_expired_total"), "deleted by TTL"),
+            [
+                total(rate("hedgehog_dynamodb_reexecutions_total"), "executed again"),
+                total(rate("hedgehog_dynamodb_expired_total"), "deleted by TTL"),
+            ],
         ),
     )
 
