@@ -64,6 +64,7 @@ package final class DynamoCall {
     }
 
     func fail(_ error: ItemError) {
+        if case .tableProtected = error { return fail(DynamoError.protected) }
         guard case .noTable(let name) = error else { return fail(Failure(error)) }
         latestTable(name, orElse: .notFound) { [self] _ in
             fail(DynamoError(.unavailable, "The table \(name) was deleted and created again; try again"))

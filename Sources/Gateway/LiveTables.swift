@@ -76,6 +76,7 @@ package final class LiveTables {
     private func add(_ state: TableState) {
         let name = state.name.description
         let table = LiveTable(state: state, series: metrics.table(name))
+        if table.hasKeySchema { metrics.expectPosts(to: table.series) }
         last = nil
         if tables.updateValue(table, forKey: Array(name.utf8)) == nil {
             all.insert(table, at: position(of: state.name))

@@ -21,6 +21,8 @@ extension ItemService {
 
     /// Deletes a table if all its replicas confirm that it has no items.
     package func deleteIfEmpty(_ table: TableState, trace: RequestTrace, completion: @escaping Completion<Void>) {
+        // The check for items makes the replicas refuse writes for a while.
+        if table.options.isProtected { return host.enqueue { completion(.failure(.tableProtected(table.name))) } }
         host.coordinator.deleteTableIfEmpty(table, trace: trace) { [self] in
             switch $0 {
             case .notEmpty: completion(.failure(.tableNotEmpty(table.name)))

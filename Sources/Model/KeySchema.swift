@@ -35,6 +35,8 @@ package struct KeySchema: Hashable, Sendable {
     package static let maximumSortBytes: Int = 1_024
     /// The most attributes of a partition key or a sort key.
     package static let maximumParts: Int = 4
+    /// The lengths that the names of such tables and indexes may have.
+    package static let nameLengths: ClosedRange<Int> = 3...TableName.maximumStoredBytes
 
     /// Those of the partition key come first.
     package let attributes: [KeyAttribute]

@@ -10,6 +10,8 @@ package enum OpenAPI {
                 $0.member("description", "docs/reference/api.md describes all routes. HEAD works wherever GET does.")
             }
         }
+        // It is no path, so that generated clients leave it to the SDKs of AWS.
+        $0.member("x-dynamodb", "POST / with X-Amz-Target is the DynamoDB API; see docs/reference/dynamodb.md.")
         $0.member("security") { $0.raw { $0.append(#"[{},{"token":[]}]"#) } }
         $0.member("paths") {
             $0.object { for route in Route.documented { $0.path(route) } }
@@ -59,8 +61,9 @@ extension Route {
         if template?.contains("{") ?? false { failures.append(.notFound) }
         switch self {
         case .replicaNodes: failures.append(.notFound)
-        case .tables where method == .post, .table where method != .get, .index where method == .put, .clusterNode,
-            .memberChange:
+        case .tables where method == .post, .table where method != .get, .clusterNode, .memberChange,
+            .item where method != .get, .items where method != .get,
+            .increment, .touch, .batch, .indexes, .index, .query:
             failures.append(.conflict)
         case .clusterNodes where method == .post: failures += [.notFound, .conflict, .serviceUnavailable]
         case .memberChanges: failures += [.notFound, .conflict, .preconditionFailed]
@@ -71,7 +74,6 @@ extension Route {
         if method == .put || method == .patch { failures.append(.lengthRequired) }
         if !conditions(of: method).isEmpty {
             failures += [.preconditionFailed, .unprocessableContent, .notImplemented]
-            if method == .patch || method == .post { failures.append(.conflict) }
         }
         switch self {
         case .metrics, .memberView: failures.append(.serviceUnavailable)

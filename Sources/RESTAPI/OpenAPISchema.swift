@@ -224,7 +224,9 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["name"],\
             "properties":{"name":{"type":"string"},"message":{"type":"string"},\
-            "ttl":{"type":"integer"},"consistency":{"type":"string"},\
+            "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
+            "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\
+            "items":{"type":"object","properties":{"name":{"type":"string"},"type":{"type":"string"}}}},\
             "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}},\
             "warnings":{"type":"array","items":{"type":"string"}}}}
             """
@@ -233,7 +235,9 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
             "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
             "tombstones":{"type":"integer"},"partitions":{"type":"integer"},\
-            "ttl":{"type":"integer"},"consistency":{"type":"string"},\
+            "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
+            "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\
+            "items":{"type":"object","properties":{"name":{"type":"string"},"type":{"type":"string"}}}},\
             "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}}}}
             """
         case .tables:

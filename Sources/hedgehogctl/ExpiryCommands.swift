@@ -57,17 +57,27 @@ struct UpdateTableCommand: ShowingCommand {
 
 struct DescribeTableCommand: ShowingCommand {
     struct Answer: ServerAnswer {
+        struct Key: Decodable {
+            let name: String
+            let type: String
+        }
+
         let name: String
+        let keySchema: [Key]?
+        let deletionProtection: Bool?
         let itemCount: Int
         let ttl: Int?
         let consistency: String?
         let indexes: [IndexAnswer]?
 
         var text: String {
-            let lines = [
-                "table        \(name)", "items        \(itemCount)", "ttl          \(ttl.map { "\($0)s" } ?? "none")",
-                "consistency  \(consistency ?? "eventual")",
-            ]
+            var lines = ["table        \(name)", "items        \(itemCount)"]
+            lines +=
+                keySchema?.map { "key          \($0.name) (\($0.type))" } ?? [
+                    "ttl          \(ttl.map { "\($0)s" } ?? "none")"
+                ]
+            lines.append("consistency  \(consistency ?? "eventual")")
+            if deletionProtection == true { lines.append("protected    against deletion") }
             let indexes = (indexes ?? []).map { "index        \($0.name): \($0.fields.joined(separator: " "))" }
             return (lines + indexes).map { printable($0) + "\n" }.joined()
         }
@@ -79,7 +89,7 @@ struct DescribeTableCommand: ShowingCommand {
     @OptionGroup var place: TablePlace
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { Call(.get, Call.tables + [place.table]) }
+    func call() -> Call { .describe(place.table) }
 }
 
 struct TouchCommand: ShowingCommand {

@@ -21,7 +21,7 @@ final class RestoreRun {
         }
 
         /// The options that go with rows, so that no node stores them in a table with other keys.
-        var keyOptions: TableOptions { TableOptions(options.keySchema.map { [.keySchema($0)] } ?? [], version: .zero) }
+        var keyOptions: TableOptions { options.keySchema == nil ? TableOptions() : options.defaults }
     }
 
     private let session: Session

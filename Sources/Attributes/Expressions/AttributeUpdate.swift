@@ -26,30 +26,10 @@ package struct AttributeUpdate: Sendable {
             }
     }
 
-    /// Whether its paths may lead to other values afterwards than it has written.
-    package var changesListElements: Bool { actions.contains { $0.path.steps.last?.index != nil } }
-
     package func applied(to item: AttributeMap) throws(DynamoError) -> AttributeMap {
         let result = try replace(paths, in: item, by: try results(on: item))
         guard result.sizeBytes <= AttributeLimits.itemBytes else { throw .updateTooLarge }
         return result
-    }
-
-    /// Returns only the values that the update has written to `item`. [A projection of the new item shows the element
-    /// that has moved into the place of a removed one.]
-    package func written(to item: AttributeMap) throws(DynamoError) -> AttributeMap {
-        if case .map(let map)? = collect(paths, try results(on: item)) { map } else { AttributeMap() }
-    }
-
-    private func collect(_ tree: PathTree, _ results: [AttributeValue?]) -> AttributeValue? {
-        var (map, list): (AttributeMap, [AttributeValue]) = (AttributeMap(), [])
-        for branch in tree.branches {
-            guard let value = branch.rest.branches.isEmpty ? results[branch.path] : collect(branch.rest, results) else {
-                continue
-            }
-            if case .name(let name) = branch.step { map[name] = value } else { list.append(value) }
-        }
-        return !list.isEmpty ? .list(list) : map.entries.isEmpty ? nil : .map(map)
     }
 
     /// Returns the new value at each path; nil removes it.

@@ -26,10 +26,14 @@ extension ExpressionParser {
             return .set(try sum())
         }
         let value = try value()
-        try checkTypes(of: [.value(value)], for: section) {
-            if case .set = $0 { true } else { section == "ADD" && $0.typeName == "N" }
+        let type: String
+        switch value {
+        case .set: return section == "ADD" ? .add(value) : .delete(value)
+        case .scalar(.number, _) where section == "ADD": return .add(value)
+        case .scalar(let kind, _): type = "\(kind)".uppercased()
+        default: type = ["L": "LIST", "M": "MAP", "BOOL": "BOOLEAN"][value.typeName] ?? value.typeName
         }
-        return section == "ADD" ? .add(value) : .delete(value)
+        throw error("Incorrect operand type for operator or function; operator: \(section), operand type: \(type)")
     }
 
     private mutating func sum() throws(DynamoError) -> Operand {

@@ -2,8 +2,7 @@
 final class WriteItem: DynamoRequest {
     enum Change {
         case put(json: [UInt8])
-        /// `creates` is whether a missing item is created.
-        case update(AttributeUpdate, creates: Bool)
+        case update(AttributeUpdate)
         case delete
     }
 
@@ -36,8 +35,7 @@ final class WriteItem: DynamoRequest {
         attributes = try given.required(operation == .putItem ? "Item" : "Key", given.attributes)
         let expressions = try Expressions(given)
         if operation == .updateItem {
-            let update = try expressions.update()
-            change = .update(update, creates: !update.onlyRemoves || given.has("UpdateExpression"))
+            change = .update(try expressions.update())
         } else {
             change = operation == .putItem ? .put(json: attributes.json) : .delete
         }
@@ -57,7 +55,7 @@ final class WriteItem: DynamoRequest {
     private func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
         if case .put = change { return try table.key(of: attributes) }
         let key = try table.schema.key(attributes)
-        if case .update(let update, _) = change,
+        if case .update(let update) = change,
             let name = update.paths.attributes.first(where: { attributes[$0] != nil })
         {
             throw .invalidValue("Cannot update attribute \(name.shown). This attribute is part of the key")
@@ -76,8 +74,8 @@ final class WriteItem: DynamoRequest {
         switch change {
         case .put(let json): return .put(json)
         case .delete: return stored == nil ? .nothing : .delete
-        case .update(_, creates: false) where stored == nil: return .nothing
-        case .update(let update, _):
+        case .update(let update) where stored == nil && update.onlyRemoves: return .nothing
+        case .update(let update):
             if old == nil { old = try stored?.attributes() }
             let new = try update.applied(to: old ?? attributes)
             for index in table.indexes { try index.check(new, updating: old ?? AttributeMap()) }
@@ -91,8 +89,8 @@ final class WriteItem: DynamoRequest {
         switch (returned, change) {
         case (.allOld, _): return old?.value
         case (.allNew, _): return new?.value
-        case (.updatedOld, .update(let update, _)): part = try (old?.attributes()).map(update.paths.project)
-        case (.updatedNew, .update(let update, _)): part = try update.written(to: try old?.attributes() ?? attributes)
+        case (.updatedOld, .update(let update)): part = try (old?.attributes()).map(update.paths.project)
+        case (.updatedNew, .update(let update)): part = try (new?.attributes()).map(update.paths.project)
         default: return nil
         }
         return part?.entries.isEmpty == false ? part?.json : nil

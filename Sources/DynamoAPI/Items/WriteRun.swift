@@ -44,12 +44,9 @@ final class WriteRun {
     /// A retry whose values are gone runs again, as it would in DynamoDB. [With the current item in their place: two
     /// clients get the same number from a counter.]
     private func answerRetry(_ new: StoredItem?) throws(DynamoError) {
-        switch (request.returned, request.change, new) {
-        case (.nothing, _, _): try answer(nil, old: nil, new: new)
-        case (.allNew, _, let new?): try answer(new.value, old: nil, new: new)
-        case (.updatedNew, .update(let update, _), let new?) where !update.changesListElements:
-            let part = update.paths.project(try new.attributes())
-            try answer(part.entries.isEmpty ? nil : part.json, old: nil, new: new)
+        switch (request.returned, new) {
+        case (.nothing, _), (.allNew, _?), (.updatedNew, _?):
+            try answer(try request.values(old: nil, new: new), old: nil, new: new)
         default:
             call.routes.metrics.countReexecution()
             start(identity: nil)

@@ -1,5 +1,7 @@
 extension DynamoError {
     static let notFound: DynamoError = DynamoError(.resourceNotFound, "Requested resource not found")
+    static let protected: DynamoError = .invalid(
+        "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.")
 
     static func notFound(_ name: TableName) -> DynamoError {
         DynamoError(.resourceNotFound, "Requested resource not found: Table: \(name) not found")

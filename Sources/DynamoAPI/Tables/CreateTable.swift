@@ -28,7 +28,7 @@ struct CreateTable: DynamoRequest {
                     : "Some AttributeDefinitions are not used. AttributeDefinitions: "
                         + "\(definitions.map(\.name).listed), keys used: \(used.listed)")
         }
-        options += [.keySchema(schema)] + (try given.tags("Tags") ?? [])
+        options += [.keySchema(schema), .consistency(.strong)] + (try given.tags("Tags") ?? [])
         if try given.flag("DeletionProtectionEnabled") == true { options.append(.protection(true)) }
     }
 

@@ -16,6 +16,7 @@ struct Provisioning: Sendable {
     private static let provisioned: Pair = ("ProvisionedThroughput", ["ReadCapacityUnits", "WriteCapacityUnits"], 1)
     private static let onDemand: Pair = ("OnDemandThroughput", ["MaxReadRequestUnits", "MaxWriteRequestUnits"], -1)
     private static let warm: Pair = ("WarmThroughput", ["ReadUnitsPerSecond", "WriteUnitsPerSecond"], 1)
+    private static let warmOnDemand: [Int] = [12_000, 4_000]
 
     /// The given values, by the names of their parameters.
     private var values: [String: String] = [:]
@@ -66,6 +67,12 @@ struct Provisioning: Sendable {
             throw .invalidValue(
                 "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode is PAY_PER_REQUEST")
         }
+        for (unit, lowest) in zip(Self.warm.units, Self.warmOnDemand)
+        where billing == .onDemand && number(unit) ?? lowest < lowest {
+            throw .invalidValue(
+                "Requested \(unit) for WarmThroughput for \(index.map { "index " + $0.name } ?? "table") is lower than "
+                    + "initial throughput for OnDemand")
+        }
         let text = JSONWriter.line { json in
             for (name, value) in merged.values.sorted(by: <) { json.member(named: name) { $0.text(value) } }
         }
@@ -77,18 +84,16 @@ struct Provisioning: Sendable {
             $0.member("NumberOfDecreasesToday", 0)
             for unit in Self.provisioned.units { $0.member(unit, billing == .provisioned ? number(unit) ?? 0 : 0) }
         }
-        write(Self.onDemand, to: &json)
-        write(Self.warm, status: "ACTIVE", to: &json)
-        if let name = values["TableClass"] { json.object("TableClassSummary") { $0.member("TableClass", name) } }
-    }
-
-    private func write(_ pair: Pair, status: String? = nil, to json: inout JSONWriter) {
-        let numbers = pair.units.compactMap { unit in number(unit).map { (unit, $0) } }
-        guard !numbers.isEmpty else { return }
-        json.object(pair.name) {
-            for (unit, number) in numbers { $0.member(unit, number) }
-            if let status { $0.member("Status", status) }
+        let maxima = Self.onDemand.units.filter { number($0) != nil }
+        if !maxima.isEmpty {
+            json.object(Self.onDemand.name) { for unit in maxima { $0.member(unit, number(unit) ?? 0) } }
         }
+        json.object(Self.warm.name) {
+            let initial = billing == .onDemand ? Self.warmOnDemand : Self.provisioned.units.map { number($0) ?? 0 }
+            for (unit, standard) in zip(Self.warm.units, initial) { $0.member(unit, number(unit) ?? standard) }
+            $0.member("Status", "ACTIVE")
+        }
+        if let name = values["TableClass"] { json.object("TableClassSummary") { $0.member("TableClass", name) } }
     }
 
     private func number(_ unit: StaticString) -> Int? { values["\(unit)"].flatMap { Int($0) } }

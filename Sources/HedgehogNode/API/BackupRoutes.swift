@@ -93,6 +93,9 @@ struct BackupRoutes {
 
     /// A table gets its key schema only when it is created.
     private func create(_ table: TableState, _ exchange: Exchange, answer: @escaping () -> Void) throws(Failure) {
+        guard KeySchema.nameLengths.contains(table.name.description.utf8.count) else {
+            throw Failure(.invalidTableName, "a table of the DynamoDB API needs a name of at least 3 characters")
+        }
         if let error = items.keySchemaRefusal { throw Failure(error) }
         items.createTable(table.name, options: table.options.all.filter { $0.value != nil }, trace: exchange.trace) {
             // The next pages are compared with the schema of a table that exists after all.

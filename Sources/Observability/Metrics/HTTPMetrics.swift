@@ -133,6 +133,13 @@ extension HTTPMetrics {
         return series
     }
 
+    /// Shows the requests for items of a table of the DynamoDB API as 0, so that a rate sees the first error.
+    package func expectPosts(to table: TableSeries) {
+        for operation in [RequestOperation.getItem, .putItem, .patchItem, .deleteItem] {
+            for status in StatusClass.expected { table.expectPost(operation, status, registry) }
+        }
+    }
+
     /// Marks the series of a dropped table for removal a minute later. `nowNanoseconds` is from a monotonic clock.
     package func retire(_ table: TableSeries, nowNanoseconds: UInt64) {
         guard tables[table.label] === table, table.retiredAtNanoseconds == nil else { return }

@@ -34,7 +34,7 @@ package final class TableSeries {
     /// reading an item. The dictionary key combines method, operation and status class (such as 2xx) into one number.
     private var unusual: [Int: Request] = [:]
     /// Request counters that are registered in advance, so that the metrics page shows them as 0 before their first
-    /// request. They cover only an operation's usual HTTP method, such as GET for reading an item. Latency histograms
+    /// request. They cover an operation's usual HTTP method, and POST for the DynamoDB API. Latency histograms
     /// are not registered in advance, because each adds fifteen lines to the page.
     private var expected: [Int: Counter] = [:]
     private let items: LabelTable<ItemOperation, Item>
@@ -71,7 +71,7 @@ package final class TableSeries {
         if let unusualKey, let known = unusual[unusualKey] { return known }
         let (method, name, code) = (method.rawValue, operation.rawValue, status.rawValue)
         let cell = operation.ordinal * StatusClass.allCases.count + status.ordinal
-        let prepared = unusualKey == nil ? expected.removeValue(forKey: cell) : nil
+        let prepared = expected.removeValue(forKey: unusualKey.map { Self.cellCount + $0 } ?? cell)
         let series = Request(
             count: prepared ?? registry.counter(.httpRequests, method, name, code, label),
             duration: registry.histogram(.httpRequestDuration, method, name, code, label))
@@ -89,6 +89,15 @@ package final class TableSeries {
         let cell = operation.ordinal * StatusClass.allCases.count + status.ordinal
         expected[cell] = registry.counter(
             .httpRequests, operation.usualMethod.rawValue, operation.rawValue, status.rawValue, label)
+    }
+
+    /// Like `expect`, for the DynamoDB API, whose method is always POST. A second call changes nothing.
+    func expectPost(_ operation: RequestOperation, _ status: StatusClass, _ registry: MetricRegistry) {
+        let cell = operation.ordinal * StatusClass.allCases.count + status.ordinal
+        let key = RequestMethod.post.ordinal * Self.cellCount + cell
+        guard unusual[key] == nil, expected[Self.cellCount + key] == nil else { return }
+        expected[Self.cellCount + key] = registry.counter(
+            .httpRequests, RequestMethod.post.rawValue, operation.rawValue, status.rawValue, label)
     }
 
     func item(_ operation: ItemOperation) -> Item { items[operation] }
