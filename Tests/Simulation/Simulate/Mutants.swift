@@ -85,6 +85,10 @@ struct Mutants {
         .expiryPurgedByVersion: .expiryBehindPurge, .purgeAwaitsSweeps: .expiryBehindPurge,
         .sweepPassesFence: .expiryBesideFence, .copyDropsExpiry: .expiryAfterSettling,
         .receiptsNotStored: .receiptsAfterManyChanges, .receiptsNotRead: .receiptsAfterManyChanges,
+        .nameNotClaimed: .creationsWithTwoSchemas,
+        .lastBaseReported: .attemptFoundBehindFence,
+        .extendedItemDeleted: .attributeExtendedWhileAway,
+        .disabledTTLApplied: .attributeDisabledWhileAway,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]

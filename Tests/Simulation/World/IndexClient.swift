@@ -41,7 +41,11 @@ final class IndexClient {
         switch random.below(100) {
         case ..<25: write(random.below(Self.keys), table, items)
         case ..<45: get(subject(random.below(Self.keys), table), read, items)
-        case ..<60: list(PageRequest(table: table), read, items)
+        case ..<55: list(PageRequest(table: table), read, items)
+        case ..<65:
+            var request = PageRequest(table: table)
+            (request.prefix, request.neighbour) = (IndexedTable.group.bytes, IndexedTable.group)
+            list(request, read, items)
         case ..<95 where !table.options.indexes.isEmpty: query(table, read, items)
         default:
             let name = random.pick(["a", "b"])
@@ -111,7 +115,8 @@ final class IndexClient {
             let entries = earlier + page.entries
             guard page.next == nil else { return readPages(following, after: entries, read, items) }
             world.note("indexed \(read) found \(entries.map(\.item.text))")
-            for subject in (0..<Self.keys).map({ subject($0, request.table) }) {
+            for subject in (0..<Self.keys).map({ subject($0, request.table) })
+            where subject.key.bytes.starts(with: request.prefix) {
                 let found = entries.filter { request.key(at: $0.key) == subject.key }
                 checker.judge(read, of: subject, found: found.map(\.item.text))
             }

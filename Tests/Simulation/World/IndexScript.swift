@@ -33,6 +33,10 @@ struct IndexScript {
         case .expiryBesideFence: expiryBesideFence
         case .expiryAfterSettling: expiryAfterSettling
         case .receiptsAfterManyChanges: receiptsAfterManyChanges
+        case .creationsWithTwoSchemas: creationsWithTwoSchemas
+        case .attemptFoundBehindFence: attemptFoundBehindFence
+        case .attributeExtendedWhileAway: attributeExtendedWhileAway
+        case .attributeDisabledWhileAway: attributeDisabledWhileAway
         default: nil
         }
     }

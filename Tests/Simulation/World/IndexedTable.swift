@@ -9,7 +9,12 @@ enum IndexedTable {
         return index
     }
 
-    static func key(_ number: Int) -> ItemKey { ItemKey(stored: Array("k\(number)".utf8)) }
+    /// The partition key that the keys 4 to 7 share.
+    static let group = ItemKey(partitionKey: [0, 0xFF], sortKey: [])
+
+    static func key(_ number: Int) -> ItemKey {
+        ItemKey(stored: ((4..<8).contains(number) ? group.bytes : []) + Array("k\(number)".utf8))
+    }
 
     static func value(_ mark: String, city: Int) -> String { #"{"city":\#(city),"mark":"\#(mark)"}"# }
 }

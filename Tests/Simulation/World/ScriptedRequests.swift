@@ -53,9 +53,10 @@ final class ScriptedRequests {
                 [self] answer in
                 checker.complete(pending, answer)
                 switch answer {
-                case .written(let item, _):
+                case .written(let item, let replaced):
                     let value = String(decoding: item.value, as: UTF8.self)
                     let base = value == text ? nil : String(value.dropLast(text.count + 1))
+                    if replaced?.text != base { checker.fail("\(value) is reported with a wrong earlier item") }
                     end(number, .change(from: base, to: value), .done)
                 case .unavailable(let why) where why.outcome == .notApplied: end(number, .append(text), .notApplied)
                 default: end(number, .append(text), .unknown)

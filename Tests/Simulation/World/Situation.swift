@@ -278,6 +278,14 @@ package enum Situation: String, CaseIterable, Sendable {
     case expiryAfterSettling = "expiry-after-settling"
     /// Simulated situation: requests are repeated after 100 changes, a lost disk and nine minutes.
     case receiptsAfterManyChanges = "receipts-after-many-changes"
+    /// Three nodes create one name at once, each with another key schema; and again after its deletion.
+    case creationsWithTwoSchemas = "creations-with-two-schemas"
+    /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.
+    case attemptFoundBehindFence = "attempt-found-behind-fence"
+    /// The replica that deletes due items has missed the extension of one.
+    case attributeExtendedWhileAway = "attribute-extended-while-away"
+    /// The replica that deletes due items has missed that the table has no TTL attribute any more.
+    case attributeDisabledWhileAway = "attribute-disabled-while-away"
 }
 
 extension Scenario {
