@@ -69,6 +69,7 @@ let fuzzers: [Target] = isFuzzing ? [
     fuzzer("Records", checks: ["Base", "Model", "Storage"]),
     fuzzer("Import", checks: ["Base", "Document", "Importing"]),
     fuzzer("Filter", checks: ["Base", "Items"]),
+    fuzzer("Attributes", checks: ["Attributes"]),
     fuzzer("Wire", checks: ["Base", "Model"]),
 ] : []
 
@@ -176,6 +177,8 @@ let package = Package(
         .testTarget(name: "DocumentTests", dependencies: ["Document"], swiftSettings: compositionSettings),
         .testTarget(
             name: "ImportingTests", dependencies: ["Importing", "Simulation"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "DynamoAPITests", dependencies: ["DynamoAPI", "Simulation"], swiftSettings: compositionSettings),
         .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
         .testTarget(name: "ClusterTests", dependencies: ["Simulation"], swiftSettings: compositionSettings),
         .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),
