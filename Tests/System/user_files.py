@@ -80,6 +80,9 @@ class Files:
         self.check("id,x\n" + f'1,"""{"x" * (31 << 20)}"\n' * 2, "--key id", {}, "line 3")
         self.post(f"\ufeff{A}\n{B}", BOTH, 0)
         self.post(f'{A}\n{B}\n{{"id":1,"complete":true}}\n\0\0\0', BOTH, 2)
+        done = self.bring(f'{A[:-1]},"expires_at":1700000000}}\n{B}')
+        self.expect(done.code == 0 and exported(self.node, self.table) == BOTH
+                    and '"expires_at" is ignored' in done.err, f"a numeric expires_at causes only a warning: {done}")
         before = metric(self.node, "hedgehog_http_requests_total", operation="batch")
         done = self.bring("".join(f'{{"key":"{n // 2}","item":{{"n":{n}}}}}\n' for n in range(100)))
         requests = metric(self.node, "hedgehog_http_requests_total", operation="batch") - before
