@@ -23,9 +23,11 @@ import textwrap
 from collections import namedtuple
 from pathlib import Path
 
+from harness import dynamo
 from harness.checks import CheckFailed, wait_until
 from harness.http_client import Connection, ask_once
 from harness.node import BINARY, ROOT, free_port
+from harness.runner import VENV
 
 PAGES = ("README.md", "docs/guide/*.md", "docs/operations/*.md", "docs/alerts.md")
 PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "local-cluster.md", "secure-cluster.md"}
@@ -119,7 +121,8 @@ class Terminal:
         (folder / ".curlrc").write_text("no-progress-meter\n")
         node = f"http://127.0.0.1:{self.ports}1"
         self.environment = {
-            "PATH": f"{folder}/.build/release:{os.environ['PATH']}", "HEDGEHOGDB": os.path.abspath(BINARY),
+            **{name: value for name, value in os.environ.items() if name.startswith(("AWS_", "BOTO_"))},
+            "PATH": f"{folder}/.build/release:{VENV}/bin:{os.environ['PATH']}", "HEDGEHOGDB": os.path.abspath(BINARY),
             "DATA": f"{folder}/.cluster", "FIRST_PORT": f"{self.ports}1", "CURL_HOME": str(folder),
             "HEDGEHOG_URL": node, "NODE": node, "TABLES": f"{node}/api/v1/tables", "OTEL_TRACES_EXPORTER": "none",
             "FLAGS": "--heartbeat-interval-ms 100"}  # a bootstrap takes several heartbeats
@@ -226,6 +229,8 @@ class Page:
 
 
 def run(test):
+    dynamo.isolate_environment()
+    subprocess.run([Path(ROOT, "scripts/python"), "-c", ""], check=True)  # installs the AWS CLI and boto3
     for pattern in PAGES:
         paths = sorted(Path(ROOT).glob(pattern))
         test.checks.expect(paths, f"there is {pattern}")
