@@ -4,7 +4,8 @@ The directories are kept in Tests/System/fixtures, one archive for each storage 
 deleted table, hints for node-3, and what each node knows of the others. node-3 lacks the last writes. node-1 was
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
-increment that stopped half way. From format 4 on, it holds the table of fixture_options.py.
+increment that stopped half way. From format 4 on, it holds the table of fixture_options.py, and at feature level 4
+that of fixture_dynamodb.py, which the other clusters get from a backup.
 """
 
 import contextlib
@@ -14,6 +15,7 @@ import os
 import tarfile
 import time
 
+import fixture_dynamodb
 import fixture_options
 from faults.network import Host
 from harness.checks import require, wait_until
@@ -136,7 +138,10 @@ def write_archive(test, old, name):
     has_options = int(test.values.format.partition("-")[0]) >= 4
     if has_options:
         fixture_options.fill(cluster.nodes)
-    expected = fill(cluster)
+    has_schemas = ask_json(cluster.node(1), "/api/v1/cluster/status").get("feature_level", 1) >= 4
+    if has_schemas:
+        fixture_dynamodb.fill(cluster.nodes)
+    expected = {**fill(cluster), "schemas": has_schemas}
     if has_options:
         fixture_options.put_last(cluster.node(1))
         expected.update(options=True, hints=expected["hints"] + 1)
@@ -193,6 +198,9 @@ def check_archive(test, path):
     require(contents(new, items) == items, "a fourth node joins, and serves the same")
     if "options" in expected:
         fixture_options.check([new])
+    if not expected.get("schemas"):
+        fixture_dynamodb.restore(first, cluster.folder)
+    fixture_dynamodb.check(new)
     cluster.end()
 
 
