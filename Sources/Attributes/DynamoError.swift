@@ -60,7 +60,8 @@ package struct DynamoError: Error, Equatable, Sendable {
     }
 
     static let itemTooLarge: DynamoError = .invalid("Item size has exceeded the maximum allowed size")
-    static let tooDeep: DynamoError = .invalid("Nesting Levels have exceeded supported limits")
+    static let tooDeep: DynamoError = .invalid(
+        "Nesting Levels have exceeded supported limits: values are nested too deep")
 }
 
 extension ArraySlice<UInt8> {

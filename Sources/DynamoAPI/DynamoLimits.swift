@@ -14,6 +14,5 @@ enum DynamoLimits {
     static let localIndexes: Int = 5
     static let projectedAttributes: Int = 100
     static let tags: Int = 50
-    static let listedTags: Int = 10
     static let signatureAgeMilliseconds: UInt64 = 15 * 60_000
 }

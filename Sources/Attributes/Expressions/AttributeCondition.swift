@@ -38,6 +38,7 @@ package indirect enum AttributeCondition: Sendable {
 
         /// Returns why these values make no sense as its operands; nil if they do.
         package func objection(to operands: [Operand]) -> String? {
+            if self == .hasType, operands[1].constant == nil { return "attribute_type needs a value as its type" }
             if self == .hasType, case .scalar(_, .string(let type))? = operands[1].constant,
                 !AttributeValue.typeNames.contains(type.shown)
             {

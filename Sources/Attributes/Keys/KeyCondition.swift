@@ -6,8 +6,6 @@ package struct KeyCondition: Sendable {
         let values: [AttributeValue]
     }
 
-    private static let unsupported: DynamoError = .invalid("Query key condition not supported")
-
     private var terms: [Term] = []
 
     package init(_ condition: AttributeCondition) throws(DynamoError) { try add(condition) }
@@ -69,18 +67,21 @@ package struct KeyCondition: Sendable {
     private func match(
         _ schema: KeySchema
     ) throws(DynamoError) -> (equal: [JSONScalar], test: AttributeCondition.Test, operands: [JSONScalar]) {
+        let isComposite = schema.partitionCount > 1 || schema.attributes.count > 2
+        let rule = isComposite ? "; all HASH attributes, and the RANGE attributes before the last, need equality" : ""
+        var unsupported: DynamoError { .invalid("Query key condition not supported" + rule) }
         var (equal, test, operands): ([JSONScalar], AttributeCondition.Test, [JSONScalar]) = ([], .equal, [])
         for (place, key) in schema.attributes.prefix(max(terms.count, schema.partitionCount)).enumerated() {
             guard let term = terms.first(where: { $0.name == key.name }) else {
-                throw .invalid("Query condition missed key schema element: \(key.name.shown)")
+                throw .invalid("Query condition missed key schema element: \(key.name.shown)\(rule)")
             }
-            guard test == .equal, term.test == .equal || place >= schema.partitionCount else { throw Self.unsupported }
+            guard test == .equal, term.test == .equal || place >= schema.partitionCount else { throw unsupported }
             (equal, test, operands) = (equal + operands, term.test, term.values.compactMap(key.scalar))
             guard operands.count == term.values.count else {
                 throw .invalidValue("Condition parameter type does not match schema type")
             }
         }
-        guard terms.count <= schema.attributes.count else { throw Self.unsupported }
+        guard terms.count <= schema.attributes.count else { throw unsupported }
         return (equal, test, operands)
     }
 }

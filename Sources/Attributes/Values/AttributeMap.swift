@@ -25,7 +25,7 @@ package struct AttributeMap: Equatable, Sendable {
 
     package static func check(name: ArraySlice<UInt8>) throws(DynamoError) {
         guard !(1...AttributeLimits.nameBytes).contains(name.count) else { return }
-        throw .invalidValue(name.isEmpty ? "Empty attribute name" : "Attribute name is too large")
+        throw .invalidValue(name.isEmpty ? "Empty attribute name" : "Attribute name has over 65535 bytes")
     }
 
     package var sizeBytes: Int { entries.reduce(0) { $0 + $1.name.count + $1.value.sizeBytes } }

@@ -20,6 +20,7 @@ extension Parameters {
     func attributesToGet() throws(DynamoError) -> PathTree? {
         guard let names = try list("AttributesToGet")?.map(Self.content) else { return nil }
         try check("AttributesToGet", "length", names.count, in: 1...Int.max)
+        guard Set(names).count == names.count else { throw .invalidValue("Duplicate value in AttributesToGet") }
         return try PathTree(try names.map(Self.attribute), of: "AttributesToGet")
     }
 
@@ -88,6 +89,9 @@ extension Parameters {
         let unfit = [.contains, .among].contains(test) ? ["SS", "NS", "BS", "L", "M"] : []
         if let wrong = values.first(where: { !test.takes($0) || unfit.contains($0.typeName) }) {
             throw .invalidValue("ComparisonOperator \(word) is not valid for \(wrong.typeName) AttributeValue type")
+        }
+        guard values.allSatisfy({ $0.typeName == values[0].typeName }) else {
+            throw .invalidValue("AttributeValues inside AttributeValueList must be of same type")
         }
         if let objection = test.objection(to: operands) { throw .invalid(objection) }
         guard word == "NOT_CONTAINS" else { return .test(test, operands) }

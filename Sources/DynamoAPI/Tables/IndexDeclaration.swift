@@ -26,6 +26,7 @@ struct IndexDeclaration: Sendable {
         for name in names {
             try given.check("NonKeyAttributes", "length", name.count, in: 1...KeyAttribute.maximumNameBytes)
         }
+        guard Set(names).count == names.count else { throw .invalidValue("Duplicate element in NonKeyAttributes") }
         guard names.isEmpty == (type == .include) else { return (type, names) }
         throw .invalidValue(
             "ProjectionType is \(type.rawValue), but NonKeyAttributes is \(names.isEmpty ? "not " : "")specified")

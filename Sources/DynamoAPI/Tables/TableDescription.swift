@@ -41,10 +41,7 @@ struct TableDescription {
         json.member("CreationDateTime", json: "\(Double(state.createdAtMilliseconds) / 1_000)".utf8)
         json.array("AttributeDefinitions", table.definitions) { $0.attribute($1, "AttributeType", $1.kind.rawValue) }
         json.keySchema(table.schema)
-        if let count {
-            json.member("ItemCount", count.live)
-            json.member("TableSizeBytes", count.live == 0 ? 0 : count.bytes)
-        }
+        writeCounts(size: "TableSizeBytes", to: &json)
         json.member("DeletionProtectionEnabled", state.options.isProtected)
         json.object("BillingModeSummary") { $0.member("BillingMode", provisioning.billing.rawValue) }
         provisioning.write(to: &json, provisioning.billing)
@@ -53,6 +50,12 @@ struct TableDescription {
                 json.object { write(index, provisioning.billing, to: &$0) }
             }
         }
+    }
+
+    private func writeCounts(size: StaticString, to json: inout JSONWriter) {
+        guard let count else { return }
+        json.member("ItemCount", count.live)
+        json.member(size, count.live == 0 ? 0 : count.bytes)
     }
 
     private func write(_ index: AttributeIndex, _ billing: Provisioning.Billing, to json: inout JSONWriter) {
@@ -65,10 +68,8 @@ struct TableDescription {
                 $0.array("NonKeyAttributes", names) { $0.text($1.shown) }
             }
         }
-        if count?.live == 0 {
-            json.member("ItemCount", 0)
-            json.member("IndexSizeBytes", 0)
-        }
+        // Nothing counts the rows of an index. Clients expect figures, so they get the upper bounds.
+        writeCounts(size: "IndexSizeBytes", to: &json)
         guard index.kind == .global else { return }
         json.member("IndexStatus", building.contains(index.name) ? "CREATING" : "ACTIVE")
         if building.contains(index.name) { json.member("Backfilling", true) }

@@ -15,6 +15,7 @@ struct ChangeTags: DynamoRequest {
         name = try given.table("ResourceArn")
         if operation == .tagResource {
             options = try given.required("Tags", given.tags)
+            try given.check("Tags", "length", options.count, in: 1...DynamoLimits.tags)
         } else {
             let keys = try given.required("TagKeys", is: given.list("TagKeys")).map(Parameters.content)
             options = Set(keys).map { tagOption($0, nil) }
@@ -36,25 +37,17 @@ struct ChangeTags: DynamoRequest {
     }
 }
 
+/// All tags fit into one answer, so there is no `NextToken`.
 struct ListTags: DynamoRequest {
     private let name: TableName
-    private let after: ArraySlice<UInt8>
 
-    init(_ given: Parameters) throws(DynamoError) {
-        (name, after) = (try given.table("ResourceArn"), try given.text("NextToken") ?? [])
-    }
+    init(_ given: Parameters) throws(DynamoError) { name = try given.table("ResourceArn") }
 
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) {
         call.latestTable(name) { table in
-            let rest = table.tags.filter { after.lexicographicallyPrecedes($0.key) }
-            let page = rest.prefix(DynamoLimits.listedTags)
-            let next = rest.count > page.count ? page.last?.key : nil
-            call.answer {
-                $0.member("Tags") { $0.array(json: page.map(\.json)) }
-                if let next { $0.member("NextToken", String(decoding: next, as: UTF8.self)) }
-            }
+            call.answer { $0.member("Tags") { $0.array(json: table.tags.map(\.json)) } }
         }
     }
 }
@@ -86,6 +79,10 @@ extension Parameters {
     private func tagText(_ name: StaticString, length: ClosedRange<Int>) throws(DynamoError) -> String {
         let value = String(decoding: try required(name, text), as: UTF8.self)
         try check(name, "length", value.unicodeScalars.count, in: length)
+        guard value.allSatisfy({ $0.isLetter || $0.isNumber || $0.isWhitespace || "+-=._:/@".contains($0) }) else {
+            throw .invalidValue(
+                "The Tag \(name) provided is invalid: letters, digits, spaces and + - = . _ : / @ are allowed")
+        }
         return value
     }
 }

@@ -24,14 +24,17 @@ struct UpdateTable: DynamoRequest {
         (provisioning, isProtected) = (
             try Provisioning(given, isTable: true), try given.flag("DeletionProtectionEnabled")
         )
-        changes = try given.objects("GlobalSecondaryIndexUpdates", Self.changes)?.flatMap(\.self) ?? []
+        changes = try given.objects("GlobalSecondaryIndexUpdates", Self.change) ?? []
         try given.refuseStreamsAndEncryption()
         guard Set(changes.map(\.name)).count == changes.count else {
             throw .invalidValue("Only one global secondary index update per index is allowed simultaneously")
         }
+        guard changes.count(where: { if case .update = $0 { false } else { true } }) <= 1 else {
+            throw DynamoError(.limitExceeded, "Only 1 online index can be created or deleted simultaneously per table")
+        }
     }
 
-    private static func changes(_ given: Parameters) throws(DynamoError) -> [IndexChange] {
+    private static func change(_ given: Parameters) throws(DynamoError) -> IndexChange {
         let create = try given.object("Create") { given throws(DynamoError) in
             IndexChange.create(try IndexDeclaration(.global, given))
         }
@@ -41,7 +44,11 @@ struct UpdateTable: DynamoRequest {
         let delete = try given.object("Delete") { given throws(DynamoError) in
             IndexChange.delete(try given.required("IndexName", given.name))
         }
-        return [create, update, delete].compactMap(\.self)
+        let all = [create, update, delete].compactMap(\.self)
+        guard all.count == 1 else {
+            throw .invalidValue("A GlobalSecondaryIndexUpdate has exactly one of Create, Update and Delete")
+        }
+        return all[0]
     }
 
     var tables: [TableName] { [name] }
@@ -61,7 +68,7 @@ struct UpdateTable: DynamoRequest {
     private func options(for table: DynamoTable) throws(DynamoError) -> [TableOption] {
         for old in table.definitions where definitions.contains(where: { $0.name == old.name && $0 != old }) {
             throw .invalidValue(
-                "The key attribute \(old.name.shown) has the type \(old.kind.rawValue), which cannot change")
+                "The key attribute \(old.name.shown) has the type \(old.kind.rawValue), and cannot be redefined")
         }
         let earlier = Provisioning(of: table)
         let billing = provisioning.merged(with: earlier).billing
@@ -69,9 +76,10 @@ struct UpdateTable: DynamoRequest {
         if !provisioning.isEmpty { options.append(try provisioning.option(billing, after: earlier)) }
         for change in changes {
             switch (change, indexes.first { $0.name == change.name && $0.kind == .global }) {
-            case (.create, _?): throw .invalid("Attempting to create an index which already exists")
-            case (.create(let new), nil):
-                options += try new.add(to: &indexes, of: table.schema, definitions + table.definitions, billing)
+            case (.create, _) where indexes.contains { $0.name == change.name }:
+                throw .invalid("Attempting to create an index which already exists")
+            case (.create(let new), _):
+                options += try new.add(to: &indexes, of: table.schema, definitions, billing)
             case (_, nil):
                 throw DynamoError(
                     .resourceNotFound, "Requested resource not found: Index \(change.name) for table \(name)")
