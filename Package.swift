@@ -1,5 +1,8 @@
 // swift-tools-version: 6.3
 import PackageDescription
+#if canImport(Glibc)
+import Glibc
+#endif
 
 // A target depends only on those above it in the list. docs/internals/architecture.md says what each is for.
 
@@ -43,6 +46,13 @@ let compositionSettings: [SwiftSetting] = [
 let revision: [CSetting] = Context.environment["HEDGEHOG_REVISION"].map {
     [.define("HEDGEHOG_REVISION", to: "\"\($0)\"")]
 } ?? []
+
+/// With the layout of lld, which comes with Swift, an idle node has 0.7 MiB less resident. Packed relocations save 1.2
+/// MiB more, and need glibc 2.36.
+var serverLinkerFlags: [String] = ["-use-ld=lld"]
+#if canImport(Glibc)
+if __GLIBC_MINOR__ >= 36 { serverLinkerFlags += ["-Xlinker", "-zpack-relative-relocs"] }
+#endif
 
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -143,8 +153,7 @@ let package = Package(
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
             swiftSettings: compositionSettings,
-            // With the layout of this linker, which comes with Swift, an idle node has 0.7 MiB less resident.
-            linkerSettings: [.unsafeFlags(["-use-ld=lld"], .when(platforms: [.linux], configuration: .release))]),
+            linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
         .executableTarget(
             name: "hedgehogctl",
             dependencies: [
