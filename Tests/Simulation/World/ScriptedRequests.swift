@@ -13,6 +13,8 @@ final class ScriptedRequests {
     private let world: World
     private let checker: InvariantChecker
     let subject: InvariantChecker.Subject
+    /// Without receipts, an append is forgotten after 32 further changes.
+    var leavesReceipts = true
     /// The puts and reads of the item that this test has sent, with their results as far as they are known. They are
     /// recorded for the consistency check.
     private var operations: [HistoryOperation] = []
@@ -89,7 +91,8 @@ final class ScriptedRequests {
     private func change(appending text: String, millisecondsUnread: UInt64 = 0) -> ItemChange {
         let hash = text.utf8.reduce(1) { $0 &* 257 &+ UInt64($1) }
         return ItemChange(
-            identity: OperationIdentity(hash: hash, fingerprint: 1), millisecondsUnread: millisecondsUnread
+            identity: OperationIdentity(hash: hash, fingerprint: leavesReceipts ? 1 : 0),
+            millisecondsUnread: millisecondsUnread
         ) { item in
             let base = item.map { String(decoding: $0.value, as: UTF8.self) }
             return .put(Array(AppendedText.appending(text, to: base).utf8))

@@ -54,6 +54,7 @@ extension ScriptedRun {
     /// many more writes, the list of recent writes stored with the item no longer includes X. Then the other two
     /// replicas refuse X as too old, the coordinator retries X, and X takes effect twice.]
     func changeOftenAfterAttempt() {
+        item.leavesReceipts = false
         guard let (second, third) = others else { return }
         waitForConditionalWrites()
         network.conditions.delayMicroseconds = usualDelay

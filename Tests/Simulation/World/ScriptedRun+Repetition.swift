@@ -24,6 +24,7 @@ extension ScriptedRun {
     /// at another node, with success. Many later changes push the increment's id out of the item. The frozen node
     /// resumes and applies the increment a second time.]
     func readRequestLate() {
+        item.leavesReceipts = false
         waitForConditionalWrites()
         guard let process = nodes[2].process else { return }
         process.freeze()
