@@ -135,6 +135,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case copyDropsExpiry = "copy-drops-expiry"
     case receiptsNotStored = "receipts-not-stored"
     case receiptsNotRead = "receipts-not-read"
+    case damageAwaitsFence = "damage-awaits-fence"
     case nameNotClaimed = "name-not-claimed"
     case lastBaseReported = "last-base-reported"
     case extendedItemDeleted = "extended-item-deleted"

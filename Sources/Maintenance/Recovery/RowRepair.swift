@@ -89,7 +89,8 @@ package final class RowRepair: BackgroundTask {
         // that is the newest answer, the damaged row is removed instead of replaced.
         let item = newest.flatMap { $0.version.isPurgeMark ? nil : $0 }
         let restoration = Restoration(
-            place: place, item: item, isQuorum: isQuorum(answers.map(\.member), for: place) || givenUp.contains(place))
+            place: place, item: item, isQuorum: isQuorum(answers.map(\.member), for: place) || givenUp.contains(place),
+            passesFence: fencesNeedAll && !PlantedFault.damageAwaitsFence.isPlanted)
         replica.store.submit(restoration) { [self] result in
             if result == .committed {
                 givenUp.remove(place)
@@ -99,6 +100,11 @@ package final class RowRepair: BackgroundTask {
             inFlight -= 1
             askNext()
         }
+    }
+
+    private var fencesNeedAll: Bool {
+        let record = calls.roster.record
+        return record.next == nil && record.quorums.size(of: .fence) == record.quorums.replicas
     }
 
     /// Whether the replicas in `answered` are enough to restore a damaged row from: every acknowledged write of the

@@ -21,7 +21,8 @@ extension CommitBatch {
         // version, even to repair a damaged row. A later repair attempt succeeds, once the other replicas can supply
         // that version or a higher one.
         let fence = fence(at: place, against: state)
-        if let fence, restoration.item?.version ?? .zero < fence {
+        let isBelowFence = restoration.item?.version ?? .zero < fence ?? .zero
+        if isBelowFence, !restoration.passesFence {
             return .refused(.damaged("a conditional write of a damaged row is not settled yet"))
         }
         let header = restoration.item.map(EntryHeader.init(of:))
@@ -39,7 +40,7 @@ extension CommitBatch {
         if header != nil { _ = ceilings.raise(to: itemKey, of: place.table, in: database) }
         let row = restoration.item.map { ($0, EntryHeader(of: $0)) }
         setRow(to: row, at: address, leaf, hash: hash, replacing: nil, state, in: database)
-        if fence != nil { removeFence(at: place, in: database) }
+        if fence != nil, !isBelowFence { removeFence(at: place, in: database) }
         staged.restore(header, sums: sums, of: leaf)
         report.applied += 1
         return .committed

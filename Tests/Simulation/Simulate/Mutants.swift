@@ -85,6 +85,7 @@ struct Mutants {
         .expiryPurgedByVersion: .expiryBehindPurge, .purgeAwaitsSweeps: .expiryBehindPurge,
         .sweepPassesFence: .expiryBesideFence, .copyDropsExpiry: .expiryAfterSettling,
         .receiptsNotStored: .receiptsAfterManyChanges, .receiptsNotRead: .receiptsAfterManyChanges,
+        .damageAwaitsFence: .damageBehindFence,
         .nameNotClaimed: .creationsWithTwoSchemas,
         .lastBaseReported: .attemptFoundBehindFence,
         .extendedItemDeleted: .attributeExtendedWhileAway,

@@ -24,22 +24,6 @@ extension IndexScript {
         }
     }
 
-    func attemptFoundBehindFence() {
-        create()
-        put(city: 1)
-        let first = stored(on: a)
-        run.network.holds = { $0.isPut }
-        let change = beginChange(city: 2, .kept, at: a)
-        run.wait(until: "a holds the attempt") { stored(on: a) != first }
-        let place = RowPlace(table: table(at: a).id, key: IndexedTable.key(0))
-        for node in [b, c] { node.store?.submit(fence: nextVersion(0), at: place) { _ in } }
-        run.run(milliseconds: 30)
-        run.network.holds = nil
-        run.network.release()
-        guard case .written(_, let replaced)? = wait(for: change) else { return run.checker.fail("a change failed") }
-        expect(replaced?.value == first?.value, otherwise: "a change reports that it has replaced its own item")
-    }
-
     func attributeExtendedWhileAway() {
         let other = expire { put(4, dueAfterSeconds: 600, at: $0) }
         expect(stored(4, on: other)?.isTombstone == false, otherwise: "an item was deleted after its extension")

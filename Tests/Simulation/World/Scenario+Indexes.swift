@@ -24,6 +24,7 @@ extension Scenario {
         case .expiryOfConditionalItem, .expiryBesideFence: timing.replicaMilliseconds = 4_500
         case .expiryBehindPurge: gcGraceMilliseconds = 2_000
         case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
+        case .damageBehindFence: readQuorum = 3
         default: break
         }
     }

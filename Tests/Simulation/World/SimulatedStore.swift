@@ -245,8 +245,9 @@ extension SimulatedStore {
             return .refused(.damaged(Self.damage))
         }
         if let fence = fence(of: address, batch) {
-            guard restoration.item?.version ?? .zero >= fence else { return .refused(.damaged(Self.damage)) }
-            batch.fences[address] = .some(nil)
+            let isBelowFence = restoration.item?.version ?? .zero < fence
+            if isBelowFence, !restoration.passesFence { return .refused(.damaged(Self.damage)) }
+            if !isBelowFence { batch.fences[address] = .some(nil) }
         }
         if let item = restoration.item { batch.stage(item, at: address) } else { batch.items[address] = .some(nil) }
         return .committed

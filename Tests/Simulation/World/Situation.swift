@@ -278,6 +278,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case expiryAfterSettling = "expiry-after-settling"
     /// Simulated situation: requests are repeated after 100 changes, a lost disk and nine minutes.
     case receiptsAfterManyChanges = "receipts-after-many-changes"
+    /// A row is damaged while its key has a fence, which only all replicas together can settle.
+    case damageBehindFence = "damage-behind-fence"
     /// Three nodes create one name at once, each with another key schema; and again after its deletion.
     case creationsWithTwoSchemas = "creations-with-two-schemas"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.

@@ -1,0 +1,31 @@
+internal import Cluster
+
+// `Situation` describes each of these scripts.
+extension IndexScript {
+    func attemptFoundBehindFence() {
+        create()
+        put(city: 1)
+        let first = stored(on: a)
+        run.network.holds = { $0.isPut }
+        let change = beginChange(city: 2, .kept, at: a)
+        run.wait(until: "a holds the attempt") { stored(on: a) != first }
+        let place = RowPlace(table: table(at: a).id, key: IndexedTable.key(0))
+        for node in [b, c] { node.store?.submit(fence: nextVersion(0), at: place) { _ in } }
+        run.run(milliseconds: 30)
+        run.network.holds = nil
+        run.network.release()
+        guard case .written(_, let replaced)? = wait(for: change) else { return run.checker.fail("a change failed") }
+        expect(replaced?.value == first?.value, otherwise: "a change reports that it has replaced its own item")
+    }
+
+    func damageBehindFence() {
+        create()
+        put(city: 1)
+        let place = RowPlace(table: table(at: a).id, key: IndexedTable.key(0))
+        c.store?.submit(fence: nextVersion(0), at: place) { _ in }
+        run.wait(until: "c has the fence") { !c.disk.fences.isEmpty }
+        c.disk.damage(SimulatedDisk.Address(table: place.table, key: place.key), foundAt: run.world.now)
+        run.wait(until: "the row is restored and its fence settled") { c.disk.damaged.isEmpty && c.disk.fences.isEmpty }
+        expect(city(at: c) == 1, otherwise: "a restored item is wrong")
+    }
+}
