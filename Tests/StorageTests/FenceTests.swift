@@ -71,6 +71,17 @@ import Testing
         #expect(fixture.store.fences.isEmpty)
     }
 
+    @Test("A damaged row below a fence is restored only if it may pass, and the fence stays")
+    func restoration() throws {
+        #expect(fence(20) == .committed)
+        let results = [false, true].map { passes in
+            let row = Restoration(
+                place: place("a"), item: put(users.id, "a", 10).item, isQuorum: true, passesFence: passes)
+            return fixture.answer { $0.submit(row, completion: $1) } == .committed
+        }
+        #expect(results == [false, true] && fixture.submit(put(users.id, "a", 19)) == .fenced(by: version(20)))
+    }
+
     @Test("A write and a fence of one batch see each other")
     func oneBatch() throws {
         let results = fixture.answers([
