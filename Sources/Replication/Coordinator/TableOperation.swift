@@ -259,8 +259,11 @@ extension TableOperation {
     private func refuse(_ refusal: Coordinator.TableAnswer) {
         guard let newest, !tables.catalog.mayHaveForgotten(newest) else { return answer(refusal) }
         state = .adopting
-        tables.adopt(newest) { [self] _ in
-            if !isFinished { answer(refusal) }
+        tables.adopt(newest) { [self] stored in
+            guard !isFinished else { return }
+            // [Otherwise: a node with a failed disk never learns that TTL was disabled, and goes on deleting items.]
+            if case .read = kind, stored != .stored { return fail(.storage(stored.explanation)) }
+            answer(refusal)
         }
     }
 }

@@ -25,14 +25,23 @@ extension IndexScript {
     }
 
     func attributeExtendedWhileAway() {
-        let other = expire { put(4, dueAfterSeconds: 600, at: $0) }
+        let other = expire { node, _ in put(4, dueAfterSeconds: 600, at: node) }
         expect(stored(4, on: other)?.isTombstone == false, otherwise: "an item was deleted after its extension")
         expect(get(5, at: other) == .noItem, otherwise: "a due item is not deleted")
     }
 
-    func attributeDisabledWhileAway() {
-        let other = expire { node in
-            run.network.holds = { $0.isHeartbeat }
+    func attributeDisabledWhileAway() { disable { _ in run.network.holds = { $0.isHeartbeat } } }
+
+    func attributeDisabledOnFullDisk() {
+        let health = a.disk.health
+        disable { $0.disk.health = .full }
+        for node in run.nodes { node.disk.health = health }
+    }
+
+    /// `hide` keeps the first replica from learning of it.
+    private func disable(_ hide: (SimulatedNode) -> Void) {
+        let other = expire { node, first in
+            hide(first)
             let answer = ask(node) { $0.configure($1, [.noIndex(Self.ttlIndex.name)], trace: .none, completion: $2) }
             expect(answer == .done, otherwise: "TTL was not disabled")
         }
@@ -40,13 +49,13 @@ extension IndexScript {
     }
 
     /// Lets two items become due, after `steps` at a node that is cut off from their first replica. Returns that node.
-    private func expire(after steps: (SimulatedNode) -> Void) -> SimulatedNode {
+    private func expire(after steps: (SimulatedNode, _ first: SimulatedNode) -> Void) -> SimulatedNode {
         create(.keySchema(schema(of: a)), .index(Self.ttlIndex))
         for key in [4, 5] { put(key, dueAfterSeconds: 2, at: a) }
         let place = KeyPlace(key: IndexedTable.key(4), partitions: a.member?.record?.partitions ?? 1)
         let replicas = a.member?.replicas(of: place.partition).map { run.nodes[$0] } ?? [a, b, c]
         run.cut(replicas[0], from: replicas[1], replicas[2])
-        steps(replicas[1])
+        steps(replicas[1], replicas[0])
         run.run(milliseconds: 700)
         reconnect()
         run.run(milliseconds: 2_500)

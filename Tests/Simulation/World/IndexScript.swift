@@ -37,6 +37,7 @@ struct IndexScript {
         case .attemptFoundBehindFence: attemptFoundBehindFence
         case .attributeExtendedWhileAway: attributeExtendedWhileAway
         case .attributeDisabledWhileAway: attributeDisabledWhileAway
+        case .attributeDisabledOnFullDisk: attributeDisabledOnFullDisk
         case .damageBehindFence: damageBehindFence
         default: nil
         }

@@ -288,6 +288,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case attributeExtendedWhileAway = "attribute-extended-while-away"
     /// The replica that deletes due items has missed that the table has no TTL attribute any more.
     case attributeDisabledWhileAway = "attribute-disabled-while-away"
+    /// The same, because its disk cannot store the change.
+    case attributeDisabledOnFullDisk = "attribute-disabled-on-full-disk"
 }
 
 extension Scenario {
