@@ -144,7 +144,7 @@ private let none = Pieces()
     }
 
     @Test("Invalid table names are rejected", arguments: [
-        "", "a/b", "a b", "..\u{0}", "ü", String(repeating: "x", count: 129),
+        "", "a/b", "a b", "..\u{0}", "ü", String(repeating: "x", count: 254) + "/",
     ])
     func names(name: String) {
         let refused = WireError.invalid(.tableName, offset: start + 2)

@@ -108,6 +108,7 @@ import Testing
         client.makeTable("t")
         _ = client.put("/api/v1/tables/t/items/k?consistency=strong", "{}")
         _ = client.get("/api/v1/tables/t/items/k?consistency=strong")
+        _ = client.ask("POST", "/", ["X-Amz-Target: DynamoDB_20120810.ListTables"], Array("{}".utf8))
         let page = try #require(client.get("/metrics")).text
         let absent = MetricFamily.catalogue.filter { !page.contains("# TYPE \($0.name) ") }.map(\.name)
         // The test expects all metrics on the page except those of the process, which only Linux has, and those of

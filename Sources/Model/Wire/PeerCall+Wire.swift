@@ -135,7 +135,7 @@ extension PeerCall.Operation {
         case .put(_, let key, let item), .repair(_, let key, let item):
             table + 2 + key.bytes.count + item.wireBytes
         case .fence(_, let key, _): table + 2 + key.bytes.count + FenceRequest.maximumWireBytes
-        case .readTable: 1 + TableName.maximumStoredBytes
+        case .readTable(let name): 1 + name.description.utf8.count
         case .page(let request): table + request.wireBytes
         case .compare, .promise, .purge, .settleFences: 16
         case .leaves(let partitions): 2 + 2 * partitions.count
