@@ -145,17 +145,12 @@ package struct ExpressionParser {
         case "list_append" where isUpdate:
             let operands = try arguments(of: function, count: 2)
             try checkTypes(of: operands, for: function) { $0.typeName == "L" }
-            if case .listAppend = operands[0] { throw misuse(of: function) }
             return .listAppend(operands[0], operands[1])
         case "size", "if_not_exists", "list_append",
             _ where AttributeCondition.Test(rawValue: function) != nil:
-            throw misuse(of: function)
+            throw error("The function is not allowed to be used this way in an expression; function: \(function)")
         default: throw error("Invalid function name; function: \(function)")
         }
-    }
-
-    private func misuse(of function: String) -> DynamoError {
-        error("The function is not allowed to be used this way in an expression; function: \(function)")
     }
 
     mutating func arguments(of function: String, count: Int) throws(DynamoError) -> [Operand] {
