@@ -9,6 +9,14 @@ package struct TableLookup {
 
     /// Returns the table whose percent-encoded name is at `segment` of the path, and notes it for metrics and the log.
     package func table(_ segment: Range<Int>, _ exchange: Exchange) throws(Failure) -> TableState {
+        var hasKeySchema = false
+        return try table(segment, exchange, hasKeySchema: &hasKeySchema)
+    }
+
+    /// Also tells whether the table has a key schema, which costs less than to ask its options.
+    package func table(
+        _ segment: Range<Int>, _ exchange: Exchange, hasKeySchema: inout Bool
+    ) throws(Failure) -> TableState {
         let table: LiveTable
         if let last = live.lastFound(at: segment, in: exchange.head.bytes) {
             table = last
@@ -18,7 +26,8 @@ package struct TableLookup {
             table = try self.table(named: name)
         }
         exchange.context.table = table
-        if table.hasKeySchema { try Self.requireNeutral(exchange.context.operation, on: table.state.name) }
+        hasKeySchema = table.hasKeySchema
+        if hasKeySchema { try Self.requireNeutral(exchange.context.operation, on: table.state.name) }
         return table.state
     }
 

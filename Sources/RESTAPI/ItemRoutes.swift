@@ -18,9 +18,10 @@ package final class ItemRoutes {
     ) throws(Failure) {
         if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
         let (named, lifetime) = (try exchange.consistency(), try exchange.lifetime())
-        let table = try tables.table(table, exchange)
+        var hasKeySchema = false
+        let table = try tables.table(table, exchange, hasKeySchema: &hasKeySchema)
         let key =
-            if table.options.keySchema != nil {
+            if hasKeySchema {
                 try ItemKey(ofRequest: try exchange.decode(key, "key", .invalidKey), in: table)
             } else {
                 try exchange.head.method == .get ? readKey(key, exchange) : itemKey(key, exchange)
@@ -114,7 +115,7 @@ extension ItemRoutes {
         swap(&body, &spareBody)
         body.removeAll(keepingCapacity: true)
         body.append(#"{"key":"#)
-        body.appendJSONString(key.text)
+        if key.isComposite { body.appendJSONString(key.text) } else { body.appendJSONString(key.bytes) }
         body.write(atMost: text.utf8CodeUnitCount + value.count + 2) { rest in
             rest.append(text)
             rest.append(value)

@@ -137,9 +137,9 @@ final class API: RequestHandler {
         return begin(exchange, route.description(method), operation)
     }
 
-    @discardableResult
+    @discardableResult @inline(__always)
     private func begin(
-        _ exchange: Exchange, _ route: RouteDescription, _ operation: RequestOperation
+        _ exchange: Exchange, _ route: consuming RouteDescription, _ operation: RequestOperation
     ) -> RequestContext {
         let context = RequestContext(
             identity: RequestIdentity(
