@@ -41,6 +41,7 @@ package final class AccessControl {
     package var isEnforced: Bool { tokens != nil && settings.isEnforced }
 
     /// Throws unless `context.client`, which is nil for an unknown one, may use the route.
+    @inline(__always)
     package func authorize(_ exchange: Exchange, _ context: RequestContext) throws(Failure) {
         // The checks of the Host and Origin fields keep foreign web pages from using the node through a browser. A
         // request with a valid token skips them, because a foreign page has no token. So do health checks, and the

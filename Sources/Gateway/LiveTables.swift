@@ -24,7 +24,8 @@ package final class LiveTables {
     /// The tables that have metric series of their own.
     package private(set) var labelled: [LiveTable] = []
     /// The table that was looked up last, with its name. Nil after any table was created or deleted.
-    private var last: (name: [UInt8], table: LiveTable)?
+    private var last: LiveTable?
+    private var lastName: [UInt8] = []
     private let metrics: HTTPMetrics
 
     package init(states: [TableState], metrics: HTTPMetrics) {
@@ -35,16 +36,16 @@ package final class LiveTables {
 
     package subscript(name: [UInt8]) -> LiveTable? {
         guard let table = tables[name] else { return nil }
-        last = (name, table)
+        (lastName, last) = (name, table)
         return table
     }
 
     /// Returns the table that was looked up last if a range of `bytes` is its name. This saves copying and hashing the
     /// name.
     func lastFound(at range: Range<Int>, in bytes: [UInt8]) -> LiveTable? {
-        guard let last, last.name.count == range.count else { return nil }
-        for index in last.name.indices where last.name[index] != bytes[range.lowerBound + index] { return nil }
-        return last.table
+        guard lastName.count == range.count else { return nil }
+        for index in lastName.indices where lastName[index] != bytes[range.lowerBound + index] { return nil }
+        return last
     }
 
     /// Updates the list of existing tables with `state`, which describes the creation or deletion of one table and must

@@ -27,12 +27,14 @@ package struct TableLookup {
         }
         exchange.context.table = table
         hasKeySchema = table.hasKeySchema
-        if hasKeySchema { try Self.requireNeutral(exchange.context.operation, on: table.state.name) }
+        if hasKeySchema { try Self.requireNeutral(exchange, on: table) }
         return table.state
     }
 
     /// [Otherwise: a native write stores an item that contradicts its key.]
-    private static func requireNeutral(_ operation: RequestOperation, on name: TableName) throws(Failure) {
+    @inline(never)
+    private static func requireNeutral(_ exchange: Exchange, on table: LiveTable) throws(Failure) {
+        let (operation, name) = (exchange.context.operation, table.state.name)
         guard ![.getItem, .scanItems, .tableCount, .exportItems, .importItems, .deleteTable].contains(operation) else {
             return
         }

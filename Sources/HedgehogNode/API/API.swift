@@ -141,12 +141,13 @@ final class API: RequestHandler {
     private func begin(
         _ exchange: Exchange, _ route: consuming RouteDescription, _ operation: RequestOperation
     ) -> RequestContext {
+        let head = exchange.head
         let context = RequestContext(
             identity: RequestIdentity(
-                of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
+                of: head, readsTrace: node.configuration.tracing.readsTraceContext,
                 readsBaggage: node.configuration.tracing.readsBaggage, using: &random),
-            method: RequestMethod(of: exchange.head), route: route, operation: operation)
-        context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
+            method: RequestMethod(of: head), route: route, operation: operation)
+        context.originFields = node.configuration.browsers.answerFields(for: head)
         context.workers = node.workers
         context.span = spans.begin(exchange, context.identity.trace, route: context.route, operation: context.operation)
         exchange.attachment = context
