@@ -3,7 +3,7 @@ extension RequestIdentity {
     /// context. New ids replace those that are absent or invalid. If `readsBaggage` is true, the W3C baggage is read
     /// too.
     package init(
-        of head: RequestHead, readsTrace: Bool, readsBaggage: Bool, using random: inout IdentifierGenerator
+        of head: __shared RequestHead, readsTrace: Bool, readsBaggage: Bool, using random: inout IdentifierGenerator
     ) {
         guard head.has(.xRequestID) || head.has(.xTraceID) || head.has(.traceparent) || head.has(.baggage) else {
             self.init(using: &random)
@@ -31,7 +31,7 @@ extension FieldPlace {
 }
 
 extension RequestMethod {
-    package init(of head: RequestHead) {
+    package init(of head: __shared RequestHead) {
         switch head.method {
         case .get: self = .get
         case .head: self = .head

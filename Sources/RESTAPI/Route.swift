@@ -40,7 +40,7 @@ package enum Route {
     /// No such path.
     case unknown
 
-    package init(_ head: RequestHead) {
+    package init(_ head: __shared RequestHead) {
         self.init(path: head.path, in: head.bytes)
         if case .root = self, head.prefersHTML { self = .console }
     }

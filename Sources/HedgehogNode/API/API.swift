@@ -141,15 +141,16 @@ final class API: RequestHandler {
     private func begin(
         _ exchange: Exchange, _ route: consuming RouteDescription, _ operation: RequestOperation
     ) -> RequestContext {
-        let head = exchange.head
+        let identity = RequestIdentity(
+            of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
+            readsBaggage: node.configuration.tracing.readsBaggage, using: &random)
+        let span = spans.begin(exchange, identity.trace, route: route, operation: operation)
         let context = RequestContext(
-            identity: RequestIdentity(
-                of: head, readsTrace: node.configuration.tracing.readsTraceContext,
-                readsBaggage: node.configuration.tracing.readsBaggage, using: &random),
-            method: RequestMethod(of: head), route: route, operation: operation)
-        context.originFields = node.configuration.browsers.answerFields(for: head)
+            identity: consume identity, method: RequestMethod(of: exchange.head), route: consume route,
+            operation: operation)
+        context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
         context.workers = node.workers
-        context.span = spans.begin(exchange, context.identity.trace, route: context.route, operation: context.operation)
+        context.span = span
         exchange.attachment = context
         return context
     }
