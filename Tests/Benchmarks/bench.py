@@ -2,6 +2,9 @@
 
 Prints a verdict on each target, and the rate, latencies and CPU time of each case. Fails if a request fails, but not if
 a target is not met. docs/reference/benchmarks.md describes the method; WRITE=1 writes the figures and a chart there.
+
+The groups large, busy, tls and ycsb measure large tables beside PostgreSQL and MongoDB, increments, and TLS. Each
+writes only its own section of the document.
 """
 
 import json
@@ -9,17 +12,19 @@ import os
 import time
 
 import targets
-from cases import (BARE, GET, GROUPS, JUDGED_GROUPS, NODE_GET, NODE_PUT, OPEN_BARE, OPEN_GET, OPEN_PUT,
-                   on_three_nodes, yardsticks_of)
+from cases import (ALL_GROUPS, BARE, GET, GROUPS, JUDGED_GROUPS, NODE_GET, NODE_PUT, OPEN_BARE, OPEN_GET, OPEN_PUT,
+                   SECTION_GROUPS, on_three_nodes, yardsticks_of)
 from charts import Bar, Panel, chart
 from comparison import Comparison, Spread
 from harness.checks import CheckFailed
 from harness.descriptors import raise_descriptor_limit
-from machine import HERE, describe_machine, fdatasync_milliseconds
-from report import RUN_HEADINGS, introduction, publish, run_cells, table
+from machine import HERE, describe_machine, fdatasync_milliseconds, install
+from report import DOCUMENT, RUN_HEADINGS, around_section, introduction, publish, run_cells, table
+from sections import run_section
 from servers import NGINX, Hedgehog
 from traffic import ITEMS_PATH, key_of
 
+PARAMETERS = ("rounds", "seconds_each", "cases", "idle", "write")
 VERSIONS = {"libuv": ("pkg-config", "--modversion", "libuv"), "nginx": (NGINX, "-v"),
             "Redis": ("redis-server", "--version"), "etcd": ("etcd", "--version"), "wrk": ("wrk", "-v"),
             "h2load": ("h2load", "--version")}
@@ -90,9 +95,9 @@ def draw(comparison, warnings):
         panel("p99.9 at half the maximum rate (ms, less is better)", open_cases, "p999_milliseconds", ".2f")])
 
 
-def run(test):
+def compare_with_yardsticks(test, names):
     values = test.values
-    names = values.cases.split(",") if values.cases else list(GROUPS)
+    install("yardsticks")
     raise_descriptor_limit(max(values.idle, GET.items) + 2000)  # nginx keeps the file of each item open
     with open(os.path.join(HERE, "request_cost.json"), encoding="utf-8") as file:
         costs = json.load(file)
@@ -104,8 +109,21 @@ def run(test):
     judged = [*targets.ratio_targets(comparison),
               *targets.other_targets(comparison, costs, sync_milliseconds, values.idle, idle_kibibytes)]
     warnings = comparison.warnings(BARE)
-    publish(test, [introduction(test, describe_machine(test.folder, sync_milliseconds), VERSIONS), *warnings,
-                   cases_table(comparison), costs_table(costs),
+    publish(test, [introduction(test, describe_machine(test.folder, sync_milliseconds), VERSIONS, PARAMETERS),
+                   *warnings, cases_table(comparison), costs_table(costs),
                    f"Each of {values.idle:,} idle connections takes {idle_kibibytes:.2f} KiB."],
             table(targets.HEADINGS, [target.row for target in judged]), draw(comparison, warnings),
             "Rates and latencies beside the yardsticks")
+
+
+def run(test):
+    names = test.values.cases.split(",") if test.values.cases else ALL_GROUPS
+    sections = [name for name in SECTION_GROUPS if name in names]
+    if test.values.baseline and not os.access(test.values.baseline, os.X_OK):
+        raise CheckFailed(f"there is no executable {test.values.baseline}; set BASELINE to an earlier hedgehogdb")
+    for name in sections if test.values.write else ():
+        around_section(DOCUMENT, f"bench-{name}")  # a missing mark fails before the long runs
+    if others := [name for name in names if name in GROUPS]:
+        compare_with_yardsticks(test, others)
+    for name in sections:
+        run_section(test, name)

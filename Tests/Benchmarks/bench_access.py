@@ -3,9 +3,10 @@ tokens, with TLS, and with both.
 
 Short runs alternate, each against a new node. The benchmark prints the throughput relative to the node without either,
 with a 95 % interval over paired rounds, and the difference for one request. wrk runs on one core, the node on the
-other. Connections are kept, so no handshake is measured.
+other. Each run includes one handshake per connection; `make bench CASES=tls` leaves them out.
 """
 
+import contextlib
 import hashlib
 import os
 import secrets
@@ -36,8 +37,9 @@ class AccessBenchmark:
         others = "\n".join(f"other-{number} read {secrets.token_hex(32)}" for number in range(99))
         self.tokens = write_secret(f"{test.folder}/tokens", f"{others}\nbench write {digest}")
 
-    def measure(self, has_token, has_tls):
-        """Returns the runs of GET and PUT against a new node: the memory layout of a process changes its speed."""
+    @contextlib.contextmanager
+    def new_node(self, has_token, has_tls):
+        """Yields a new node with an empty table: the memory layout of a process changes its speed."""
         flags = [*(["--auth-token-file", self.tokens] if has_token else []),
                  *(self.certificates.flags("node-1") if has_tls else [])]
         Access.tls = self.certificates.context() if has_tls else None
@@ -46,13 +48,19 @@ class AccessBenchmark:
         try:
             node.start_and_wait()
             node.ask("POST", "/api/v1/tables", b'{"name":"load"}')
+            yield node
+        finally:
+            Access.tls, Access.fields = None, ()
+            node.end()
+            shutil.rmtree(node.folder)
+
+    def measure(self, has_token, has_tls):
+        """Returns the runs of GET and PUT."""
+        with self.new_node(has_token, has_tls) as node:
             put_items(node, ITEMS)
             return [wrk([node.address[1]], requests_file(self.folder, Traffic(method, ITEMS)), self.values.connections,
                         self.values.seconds_each, pinned(1), "https" if has_tls else "http").checked()
                     for method in ("GET", "PUT")]
-        finally:
-            node.end()
-            shutil.rmtree(node.folder)
 
 
 def run(test):

@@ -24,7 +24,8 @@ from comparison import Spread, alternate, ratio_cell
 from expiry_disk import expiry_tables
 from generators import output_of, parse_run
 from machine import CORES, HERE, PINS, describe_machine, fdatasync_milliseconds, print_machine
-from order_stores import HedgehogOrders, MongoOrders, mongod
+from mongodb import mongod
+from order_stores import HedgehogOrders, MongoOrders
 from report import introduction, table
 
 COMPACTION_SECONDS = 20

@@ -1,7 +1,7 @@
 """The table of benchmarks: name, module, summary, parameters, and what each needs."""
 
-from cases import GROUPS
-from harness.arguments import Parameter, flag, list_of, one_of, whole_number
+from cases import ALL_GROUPS
+from harness.arguments import Parameter, flag, list_of, one_of, text, whole_number
 from harness.runner import Test
 
 
@@ -20,12 +20,15 @@ INDEX_CASES = ("backfill", "queries", "puts", "expiry")
 DYNAMODB_CASES = ("items", "queries")
 
 BENCHMARKS = [
-    Test("bench", "bench", "one node and three, as ratios to a bare libuv server, nginx, Redis and etcd",
+    Test("bench", "bench", "one node and three, beside a bare libuv server, nginx, Redis, etcd, PostgreSQL and MongoDB",
          (count("ROUNDS", 5, "rounds of alternating runs"),
-          count("SECONDS_EACH", 2, "seconds of each run that has a target; the others take half as long"),
-          Parameter("CASES", list_of(one_of(*GROUPS)), None, f"only these groups of cases: {','.join(GROUPS)}"),
+          count("SECONDS_EACH", 2, "seconds of each run; minor cases take half as long"),
+          Parameter("CASES", list_of(one_of(*ALL_GROUPS)), None, f"only these groups: {','.join(ALL_GROUPS)}"),
+          count("ITEMS", 5000000, "items of 100 B in the group large"),
+          Parameter("BASELINE", text, None, "an earlier hedgehogdb, for the CPU time of GETs in the group large"),
+          count("YCSB_ITEMS", 1000000, "items of 1 KiB in the group ycsb"),
           count("IDLE", 10000, "idle connections whose memory is measured"), WRITE_DOCUMENT),
-         setup=("load", "yardsticks")),
+         setup=("load",)),
     Test("bench-growth", "bench_growth", "cost of requests, starts, memory and anti-entropy as the data grow",
          (Parameter("ITEMS", list_of(whole_number(1)), "10000,100000,1000000,10000000", "numbers of items"),
           count("CLUSTER_ITEMS", 1000000, "anti-entropy is measured on three nodes up to this number of items"),

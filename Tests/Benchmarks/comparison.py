@@ -50,6 +50,12 @@ def ratio_cell(values, bases):
     return Spread.of(value / base for value, base in zip(values, bases, strict=True)).text(".2f")
 
 
+def busy_warnings(foreign_percent):
+    if foreign_percent <= FOREIGN_LOAD_LIMIT_PERCENT:
+        return []
+    return [f"THE MACHINE WAS TOO BUSY TO JUDGE: other processes used up to {foreign_percent:.0f} % of it."]
+
+
 class Comparison:
     """`runs` has the runs of each case, one per round."""
 
@@ -108,10 +114,7 @@ class Comparison:
 
     def warnings(self, bare):
         """Returns a sentence for each reason why the figures cannot be judged. `bare` is a case of the bare server."""
-        found = []
-        foreign, rates = max(self.foreign_percents), self.spread(bare, "rate")
-        if foreign > FOREIGN_LOAD_LIMIT_PERCENT:
-            found.append(f"THE MACHINE WAS TOO BUSY TO JUDGE: other processes used up to {foreign:.0f} % of it.")
+        found, rates = busy_warnings(max(self.foreign_percents)), self.spread(bare, "rate")
         if rates and rates.most - rates.least > BARE_SPREAD_LIMIT * rates.median:
             found.append(f"THE MACHINE WAS TOO UNSTEADY TO JUDGE: the bare server answered {rates.text(',.0f')} "
                          "requests per second.")

@@ -46,12 +46,16 @@ def parse_run(output):
     return Run(responses, failures, microseconds / 1e6, *(latency / 1000 for latency in latencies))
 
 
-def wrk(ports, requests_path, connections, seconds, prefix, scheme="http", script="requests.lua"):
-    """Runs wrk with one thread for each port. Without `requests_path`, all requests are `GET /`."""
+def wrk(ports, requests_path, connections, seconds, prefix, scheme="http", script="requests.lua", **settings):
+    """Runs wrk with one thread for each port. Without `requests_path`, all requests are `GET /`.
+
+    The script gets the `settings` as environment variables.
+    """
     command = [*prefix, "wrk", f"-t{len(ports)}", f"-c{connections}", f"-d{seconds}s", "--timeout", "10s",
                "-s", os.path.join(HERE, script), f"{scheme}://127.0.0.1:{ports[0]}/"]
     requests = {"REQUESTS": requests_path} if requests_path else {}
-    return parse_run(output_of(command, PORTS=" ".join(map(str, ports)), **requests))
+    variables = {name: str(value) for name, value in settings.items()}
+    return parse_run(output_of(command, PORTS=" ".join(map(str, ports)), **requests, **variables))
 
 
 def open_loop(port, requests_path, rate, seconds, prefix):

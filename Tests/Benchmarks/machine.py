@@ -1,5 +1,6 @@
 """The machine on which a benchmark runs: its processor, its disk, its load, its compiler, and pinning to cores."""
 
+import contextlib
 import functools
 import os
 import platform
@@ -15,6 +16,7 @@ from harness.node import ROOT
 HERE = os.path.dirname(os.path.abspath(__file__))
 OUTPUT = os.path.join(ROOT, ".build/bench")
 BUSY_LOAD = 1.5
+MEMORY_BYTES = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
 CORES = sorted(os.sched_getaffinity(0))[:2]
 PINS = shutil.which("taskset") is not None and len(CORES) >= 2
 
@@ -22,6 +24,17 @@ PINS = shutil.which("taskset") is not None and len(CORES) >= 2
 def pinned(*cores):
     """Returns the words of a command line that pins a process to core 0, core 1 or both, or nothing."""
     return ["taskset", "-c", ",".join(str(CORES[core]) for core in cores)] if PINS else []
+
+
+@contextlib.contextmanager
+def on_core(core):
+    """Pins this process to core 0 or core 1 for the time of the block."""
+    before = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {CORES[core]} if PINS else before)
+    try:
+        yield
+    finally:
+        os.sched_setaffinity(0, before)
 
 
 @functools.cache
@@ -32,6 +45,10 @@ def compiled(name, *libraries):
     subprocess.run(["cc", "-O2", "-Wall", "-Wextra", os.path.join(HERE, name, "main.c"), "-o", path,
                     *(f"-l{library}" for library in libraries)], check=True)
     return path
+
+
+def install(tools):
+    subprocess.run([os.path.join(ROOT, "scripts/setup"), "--with", tools], check=True)
 
 
 def processor():
@@ -64,11 +81,13 @@ def fdatasync_milliseconds(folder):
     return statistics.median(times)
 
 
+def file_system(folder):
+    return subprocess.check_output(["df", "--output=fstype", folder], text=True).split()[-1]
+
+
 def describe_machine(folder, sync_milliseconds):
-    memory_bytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    file_system = subprocess.check_output(["df", "--output=fstype", folder], text=True).split()[-1]
-    return (f"{processor()}, {os.cpu_count()} cores, {memory_bytes / (1 << 30):.0f} GiB, {platform.system()} "
-            f"{platform.release().split('-')[0]}; {file_system}, where fdatasync of 4 KiB takes "
+    return (f"{processor()}, {os.cpu_count()} cores, {MEMORY_BYTES / (1 << 30):.0f} GiB, {platform.system()} "
+            f"{platform.release().split('-')[0]}; {file_system(folder)}, where fdatasync of 4 KiB takes "
             f"{sync_milliseconds:.2f} ms{'' if PINS else '; processes are not pinned to cores'}")
 
 

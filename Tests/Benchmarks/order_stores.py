@@ -4,15 +4,10 @@ Both servers get their queries from the same loop, which writes prepared bytes t
 the answer. Encoding and decoding are not timed, so the cost of a driver is in neither figure.
 """
 
-import functools
 import json
-import os
 import random
-import shutil
 import socket
 import statistics
-import struct
-import subprocess
 import time
 
 import bson
@@ -20,19 +15,15 @@ import pymongo
 from harness.checks import CheckFailed, wait_until
 from harness.http_client import ask_once, request
 from harness.node_queries import ask_json
-from machine import OUTPUT
+from mongodb import MESSAGE_HEAD, OP_MSG, mongod
 from servers import Hedgehog, Server
 from traffic import FILL, TABLE, key_of
 
-MONGODB_VERSION = "8.0.23"
 ORDERS_PER_CUSTOMER = 10
 LOAD_STEP_ITEMS = 50_000
 TABLE_PATH = f"/api/v1/tables/{TABLE}"
 INDEX_PATH = f"{TABLE_PATH}/indexes/by_customer"
 LAST_CHUNK = b"\r\n0\r\n\r\n"
-# The head of MongoDB's message OP_MSG: length, request id, id of the answered request, opcode, flags, kind of section.
-MESSAGE_HEAD = struct.Struct("<iiiiIB")
-OP_MSG = 2013
 
 
 def customer_name(number):
@@ -45,19 +36,6 @@ def order_of(number, customers):
     start = number * 7919 % (len(FILL) - 135)
     return b'{"customer":"%s","placed":%d,"fill":"%s"}' % (
         customer_name(number % customers).encode(), 1_000_000_000 + number, FILL[start:start + 135])
-
-
-@functools.cache
-def mongod():
-    """Returns the path of conda-forge's mongod, which it installs if needed, or None without micromamba."""
-    prefix = os.path.join(OUTPUT, f"mongodb-{MONGODB_VERSION}")
-    path = os.path.join(prefix, "bin/mongod")
-    if not os.path.exists(path):
-        if not shutil.which("micromamba"):
-            return None
-        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix, "--override-channels",
-                        "-c", "conda-forge", f"mongodb={MONGODB_VERSION}"], check=True)
-    return path
 
 
 class OrderStore(Server):

@@ -11,6 +11,7 @@ from harness.runner import written
 from machine import OUTPUT
 
 DOCS = os.path.join(ROOT, "docs/reference")
+DOCUMENT = os.path.join(DOCS, "benchmarks.md")
 RUN_HEADINGS = ("requests/s", "p50 ms", "p99 ms", "p99.9 ms", "CPU us")
 
 
@@ -30,13 +31,17 @@ def run_cells(comparison, case):
 
 def version_of(*command):
     done = subprocess.run(command, capture_output=True, text=True, check=False)
-    found = re.search(r"\d+\.\d+\.\d+", done.stdout + done.stderr)
+    found = re.search(r"\d+\.\d+(\.\d+)?", done.stdout + done.stderr)
     return found.group() if found else "of an unknown version"
 
 
-def introduction(test, machine, versions):
+def settings_of(test, parameters):
+    return "".join(f" {name.upper()}={written(value)}" for name in parameters if (value := getattr(test.values, name)))
+
+
+def introduction(test, machine, versions, parameters=None):
     """`versions` maps the name of each program to the command that prints its version."""
-    settings = "".join(f" {name.upper()}={written(value)}" for name, value in vars(test.values).items() if value)
+    settings = settings_of(test, parameters or vars(test.values))
     commit = subprocess.run(["git", "describe", "--always", "--dirty"], cwd=ROOT, capture_output=True, text=True,
                             check=False).stdout.strip()
     programs = ", ".join(f"{name} {version_of(*command)}" for name, command in versions.items())
@@ -57,14 +62,20 @@ def publish(test, blocks, verdicts, chart, caption):
         file.write(chart)
     test.say(f"the chart is in {os.path.relpath(chart_path, ROOT)}")
     if test.values.write:
-        replace_section(os.path.join(DOCS, "benchmarks.md"), test.name, f"![{caption}]({test.name}.svg)\n\n{text}")
+        replace_section(DOCUMENT, test.name, f"![{caption}]({test.name}.svg)\n\n{text}")
 
 
-def replace_section(path, name, text):
+def around_section(path, name):
+    """Returns the text of a document up to the end of the first mark, and from the last mark on."""
     first, last = f"<!-- {name} -->", f"<!-- end of {name} -->"
     with open(path, encoding="utf-8") as file:
         before, _, rest = file.read().partition(first)
     if last not in rest:
         raise CheckFailed(f"{path} lacks the line {first} or {last}; add both where the figures belong")
+    return before + first, rest[rest.index(last):]
+
+
+def replace_section(path, name, text):
+    before, after = around_section(path, name)
     with open(path, "w", encoding="utf-8") as file:
-        file.write(f"{before}{first}\n\n{text}\n\n{rest[rest.index(last):]}")
+        file.write(f"{before}\n\n{text}\n\n{after}")

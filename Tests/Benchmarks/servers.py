@@ -107,10 +107,14 @@ class Server:
             raise CheckFailed(f"no request to the server in {self.folder} succeeded: {traffic}, {run}")
         run.cpu_microseconds = 1e6 * (self.cpu_seconds() - before) / run.responses
         run.stolen_percent = stolen_percent(ticks)
-        # An access log grows by tens of MiB per second, and its write-back would delay the syncs of later runs.
-        for log in self.access_logs if not run.failures else ():
-            os.truncate(log, 0)
+        if not run.failures:
+            self.truncate_access_logs()
         return run
+
+    def truncate_access_logs(self):
+        """An access log grows by tens of MiB per second, and its write-back would delay the syncs of later runs."""
+        for log in self.access_logs:
+            os.truncate(log, 0)
 
     def saturate(self, traffic, path, connections, seconds):
         return wrk(self.ports, path, connections, seconds, self.generator_prefix)
@@ -138,8 +142,11 @@ class Hedgehog(Server):
 
     def add_items(self, numbers, item_bytes):
         import_items(self.nodes[0], numbers, item_bytes)
-        # An eventual read asks only one replica, so every replica must hold all items.
-        convergence = Convergence(self.cluster, TABLE)
+        self.wait_for_replicas(TABLE)
+
+    def wait_for_replicas(self, table):
+        """An eventual read asks only one replica, so every replica must hold all items."""
+        convergence = Convergence(self.cluster, table)
         if len(self.nodes) > 1 and convergence.wait(CONVERGENCE_SECONDS) is None:
             raise CheckFailed(f"replicas differ {CONVERGENCE_SECONDS} s after an import: {convergence.problem}")
 

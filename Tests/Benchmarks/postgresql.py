@@ -1,0 +1,124 @@
+"""PostgreSQL with one table of text keys and text items, under prepared statements of pgbench.
+
+Commits are synchronous. No checkpoint follows the load: after one, nearly every update of a short run would log a whole
+page. Rows of these sizes are never compressed, so all items share their text but for a number.
+"""
+
+import contextlib
+import glob
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import time
+
+from generators import output_of
+from harness.checks import CheckFailed, wait_until
+from harness.node import TICKS
+from item_stores import ItemStore
+from throughput import Throughput
+from traffic import FILL
+from workload import CLIENTS, SCRAMBLE
+
+# Keys are decimal numbers that are as long as the node's keys, so the server need not format them.
+FIRST_KEY = 10 ** 12
+# PostgreSQL refuses to run as root.
+AS_OWNER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
+SETTINGS = ("listen_addresses=127.0.0.1", "unix_socket_directories=", "checkpoint_timeout=1d", "max_wal_size=64GB",
+            f"max_connections={3 * CLIENTS}")
+# \gset fails unless the statement returns one row.
+SELECT = "SELECT item FROM items WHERE key = :key \\gset"
+UPDATE = "UPDATE items SET item = :fill::text || :stamp::text WHERE key = :key;"
+
+
+def program(name):
+    """Debian keeps the programs of each version in a folder outside of PATH."""
+    servers = glob.glob("/usr/lib/postgresql/*/bin/postgres")
+    return os.path.join(os.path.dirname(max(servers)), name) if servers else name
+
+
+def script_of(workload, items):
+    low, width, power = workload.ranks(items)
+    return "\n".join([
+        f"\\set rank int(pow({low} + random(0, 999999999) / 1e9 * {width}, {power}) + 0.5)",
+        f"\\set key {FIRST_KEY} + :rank * {SCRAMBLE} % {items}",
+        f"\\if random(0, 999) < {round(1000 * workload.write_share)}",
+        f"\\set stamp random({FIRST_KEY}, {2 * FIRST_KEY})",
+        *([SELECT] if workload.reads_first else []), UPDATE, "\\else", SELECT, "\\endif", ""])
+
+
+class PostgresItems(ItemStore):
+    name = "PostgreSQL"
+
+    def __init__(self, test, memory_bytes):
+        super().__init__(test)
+        self.settings = (*SETTINGS, f"port={self.ports[0]}", f"shared_buffers={memory_bytes >> 20}MB")
+        self.address = f"hostaddr=127.0.0.1 port={self.ports[0]} user=postgres dbname=postgres"
+        self.version_command = (program("postgres"), "--version")
+
+    def start(self, items, item_bytes):
+        if AS_OWNER:
+            os.chmod(self.test_folder, 0o711)
+            shutil.chown(self.folder, "postgres")
+        subprocess.run([*AS_OWNER, program("initdb"), "--no-sync", "--no-locale", "--auth=trust", "--username=postgres",
+                        "store"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
+        self.spawn(*AS_OWNER, program("postgres"), "-D", "store", *(f"--{setting}" for setting in self.settings))
+        wait_until(lambda: subprocess.call([program("pg_isready"), "-q", "-d", self.address]) == 0,
+                   f"PostgreSQL in {self.folder} starts")
+        self.fill = FILL[:item_bytes - len(str(FIRST_KEY))].decode()
+        # The free space lets an update stay in its page and leave the index unchanged.
+        self._execute(f"CREATE TABLE items WITH (fillfactor = 90) AS SELECT n::text AS key, '{self.fill}' || n AS item "
+                      f"FROM (SELECT generate_series({FIRST_KEY}, {FIRST_KEY + items - 1}) AS n) AS numbers",
+                      "SET maintenance_work_mem = '512MB'", "ALTER TABLE items ADD PRIMARY KEY (key)",
+                      "VACUUM ANALYZE items", "CREATE EXTENSION pg_prewarm")
+
+    def _execute(self, *statements):
+        output_of([program("psql"), "-X", "-d", self.address, *(f"--command={text}" for text in statements)])
+
+    def warm(self):
+        self._execute("SELECT pg_prewarm('items'), pg_prewarm('items_pkey')")
+
+    def end(self):
+        """On SIGQUIT, the server ends its child processes and frees its shared memory, without a checkpoint."""
+        for process in self.processes:
+            process.send_signal(signal.SIGQUIT)
+            process.wait()
+
+    def cpu_seconds(self):
+        """Adds the child processes that still run."""
+        seconds = super().cpu_seconds()
+        for path in pathlib.Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                fields = (path / "stat").read_bytes().rpartition(b")")[2].split()
+                if int(fields[1]) == self.processes[0].pid:
+                    seconds += (int(fields[11]) + int(fields[12])) / TICKS
+        return seconds
+
+    def perform(self, workload, seconds, seed):
+        """Leaves out the first second, in which the server starts a process for each client."""
+        script = pathlib.Path(self.folder, "script")
+        script.write_text(script_of(workload, self.items))
+        command = [*self.generator_prefix, program("pgbench"), "--no-vacuum", "--protocol=prepared", "--progress=1",
+                   f"--client={CLIENTS}", f"--time={seconds + 60}", f"--random-seed={seed}", f"--file={script}",
+                   f"--define=fill={self.fill}", self.address]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as pgbench:
+            try:
+                rates = reported_rates(pgbench.stderr)
+                next(rates)
+                began, before = time.monotonic(), self.cpu_seconds()
+                rate = sum(next(rates) for _ in range(seconds)) / seconds
+                operations = rate * (time.monotonic() - began)
+                return Throughput(rate, 1e6 * (self.cpu_seconds() - before) / operations)
+            finally:
+                pgbench.kill()
+
+
+def reported_rates(lines):
+    for line in lines:
+        if found := re.match(r"progress: [\d.]+ s, ([\d.]+) tps", line):
+            yield float(found.group(1))
+        elif "random seed" not in line:
+            raise CheckFailed(f"pgbench failed: {line}")
+    raise CheckFailed("pgbench ended before the end of the run")

@@ -1,0 +1,39 @@
+"""The rate and the CPU time of a run, and the report of a group of cases that has its own section in the document."""
+
+from collections import namedtuple
+
+from comparison import Spread
+from harness.checks import CheckFailed
+from targets import Target
+
+# `cpu_microseconds` is the CPU time of the server for each operation.
+Throughput = namedtuple("Throughput", "rate cpu_microseconds")
+# `versions` maps the name of each yardstick to the command that prints its version.
+Section = namedtuple("Section", "blocks targets versions")
+HEADINGS = ("per second", "CPU us")
+
+
+def throughput_of(server, generate, requests_per_operation=1):
+    """`generate` runs wrk against the server, and returns the Run."""
+    before = server.cpu_seconds()
+    run = generate().checked()
+    if not run.responses:
+        raise CheckFailed(f"the server in {server.folder} answered no request in {run.seconds:.0f} s")
+    cpu_seconds = server.cpu_seconds() - before
+    server.truncate_access_logs()
+    operations = run.responses / requests_per_operation
+    return Throughput(operations / run.seconds, 1e6 * cpu_seconds / operations)
+
+
+def cells(runs):
+    """Returns the cells under HEADINGS."""
+    return (f"{Spread.of(run.rate for run in runs).median:,.0f}",
+            f"{Spread.of(run.cpu_microseconds for run in runs).median:.1f}")
+
+
+def ratio(runs, bases, figure="rate"):
+    return Spread.of(getattr(run, figure) / getattr(base, figure) for run, base in zip(runs, bases, strict=True))
+
+
+def rate_target(name, runs, bases, limit):
+    return Target(name, ratio(runs, bases), limit, is_minimum=True)
