@@ -85,7 +85,7 @@ package enum CoordinatorLimits {
     package static let sealMilliseconds: UInt64 = 10_000
     /// The most conditional writes of one item that a coordinator queues behind the one that is running. Further ones
     /// are refused.
-    package static let changesWaitingPerKey = 64
+    package static let changesWaitingPerKey = 256
     /// Before a strong read returns an item, it makes sure that a write quorum stores the item. Replicas may refuse
     /// this write-back because of newer writes, and the read then starts over. After this many attempts, the read
     /// rewrites the newest item under a new version, using the protocol of conditional writes.
@@ -224,6 +224,8 @@ package enum FenceLimits {
     /// at most this length. The maximum doubles with each further attempt, up to `doublings` times.
     package static let pauseMilliseconds: UInt64 = 5
     package static let doublings = 5
+    /// No further change shares a write once its results have so many bytes, because the loop computes them at once.
+    package static let sharedBytes: Int = 1 << 20
     /// When a conditional write times out, its error blames competing writes if its last attempt began with less than
     /// this percentage of the operation timeout left. If more time was left, the error blames slow replicas.
     package static let lastAttemptPercent: UInt64 = 10

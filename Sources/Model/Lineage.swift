@@ -56,6 +56,10 @@ package struct Lineage: Equatable, Sendable {
 
     /// Whether the item's list of recent conditional writes is full, so that older ones may have been dropped from it.
     package var isCut: Bool { steps.count >= Self.maximumSteps }
+    /// The steps among which none is missing. Before them, a shared write may have left only its last step.
+    package var latestSteps: ArraySlice<Step> { steps.suffix(Self.maximumSteps) }
+    /// Whether a write before the oldest step may have been dropped altogether.
+    package var mayLackWrites: Bool { Self.countWrites(steps) >= Self.maximumSteps }
 
     /// Creates an item's write history, which shows a coordinator whether a conditional write took effect.
     /// `plainVersion` is the version of the last unconditional write, and `steps` are the conditional writes since.
@@ -72,12 +76,32 @@ package struct Lineage: Equatable, Sendable {
 
     /// Creates the list of recent writes for the result of a conditional write: appends that write, `step`, to the list
     /// of `base`, the replaced item (nil if there was none). Requires: `step` has a higher version than `base`.
-    /// The list exceeds `maximumSteps` rather than drop a step that `isNeeded`.
+    /// The list exceeds `maximumSteps` rather than drop a step that `isNeeded`, or the last step of one of the latest
+    /// 32 writes. [Otherwise: one shared write hides from other coordinators whether their attempts took effect.]
     package init(adding step: Step, to base: StoredItem?, keeping isNeeded: (Step) -> Bool = { _ in false }) {
         precondition(step.version > base?.version ?? .zero, "a conditional write is older than the item it replaces")
-        var kept = base?.lineage?.steps.suffix(Self.capacity - 1) ?? []
-        while kept.count >= Self.maximumSteps, let oldest = kept.first, !isNeeded(oldest) { kept.removeFirst() }
-        versions = [Step(version: base?.plainVersion ?? .zero, identity: .none)] + kept + [step]
+        let steps = Array(base?.lineage?.steps.suffix(Self.capacity - 1) ?? []) + [step]
+        var kept = [Step(version: base?.plainVersion ?? .zero, identity: .none)]
+        kept.reserveCapacity(steps.count + 1)
+        var writes = Self.countWrites(steps[...])
+        for (old, next) in zip(steps.dropLast(Self.maximumSteps), steps.dropFirst()) {
+            if isNeeded(old) {
+                kept.append(old)
+            } else if old.version.sharesWrite(with: next.version) || PlantedFault.lineageCountsSteps.isPlanted {
+                continue
+            } else if kept.count == 1, writes > Self.maximumSteps {
+                writes -= 1
+            } else {
+                // Without its identity, the step gets no second receipt.
+                kept.append(old.identity.isRepeatable ? Step(version: old.version, identity: .none) : old)
+            }
+        }
+        kept += steps.suffix(Self.maximumSteps)
+        versions = kept
+    }
+
+    private static func countWrites(_ steps: ArraySlice<Step>) -> Int {
+        1 + zip(steps, steps.dropFirst()).count { !$0.version.sharesWrite(with: $1.version) }
     }
 }
 
@@ -102,7 +126,7 @@ extension StoredItem {
     /// changed the item. This is the time of the latest unconditional write or, if the list is full, of the oldest
     /// conditional write in it.
     package var remembersRequestsSince: HybridTimestamp {
-        guard let lineage, lineage.isCut, let oldest = lineage.steps.first else { return plainVersion.clock }
+        guard let lineage, lineage.isCut, let oldest = lineage.latestSteps.first else { return plainVersion.clock }
         return oldest.version.clock
     }
 }

@@ -140,6 +140,11 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case lastBaseReported = "last-base-reported"
     case extendedItemDeleted = "extended-item-deleted"
     case disabledTTLApplied = "disabled-ttl-applied"
+    case changesShareBase = "changes-share-base"
+    case refusalBeforeWrite = "refusal-before-write"
+    case twinExecuted = "twin-executed"
+    case displacedRequestExecuted = "displaced-request-executed"
+    case lineageCountsSteps = "lineage-counts-steps"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

@@ -103,11 +103,11 @@ import Testing
         #expect(delete.value?.isWritten ?? false && group.values == ["x"])
     }
 
-    @Test("More than 64 changes of one item do not wait, and a late one is refused with its outcome")
+    @Test("More than 256 changes of one item do not wait, and a late one is refused with its outcome")
     func limits() {
-        let answers = (0..<66).map { _ in beginAppend("a") }
+        let answers = (0..<258).map { _ in beginAppend("a") }
         group.nodes[0].scheduler.runEnqueued()
-        guard case .unavailable(let refusal)? = answers[65].value else { return _ = Issue.record("no refusal") }
+        guard case .unavailable(let refusal)? = answers[257].value else { return _ = Issue.record("no refusal") }
         #expect(refusal.reason == .contended && refusal.outcome == .notApplied)
         group.settle()
         #expect(answers.allSatisfy { $0.value != nil } && group.values == ["a"])

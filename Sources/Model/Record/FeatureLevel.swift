@@ -9,6 +9,8 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let tableOptions: FeatureLevel = FeatureLevel(3)
     /// All members know tables with a key schema, their indexes and their long names.
     package static let keySchemas: FeatureLevel = FeatureLevel(4)
+    /// All members keep the lineage of changes that share a write.
+    package static let sharedWrites: FeatureLevel = keySchemas
     /// The highest level that this program knows.
     package static let latest: FeatureLevel = keySchemas
 

@@ -1,8 +1,8 @@
-// The metrics of indexes, expiry and receipts.
+// The metrics of indexes, expiry and busy items.
 
 extension MetricFamily {
     static let indexes: [MetricFamily] = [
-        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes,
+        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes, sharedChanges,
     ]
 
     package static let expiredItems: MetricFamily = counter(
@@ -24,4 +24,6 @@ extension MetricFamily {
         labels: ["result"])
     package static let receiptBytes: MetricFamily = gauge(
         "hedgehog_idempotency_receipt_bytes", "Keys and values of the receipts on this replica, tombstones included.")
+    package static let sharedChanges: MetricFamily = counter(
+        "hedgehog_conditional_shared_total", "Changes that have shared one write with other changes of their item.")
 }

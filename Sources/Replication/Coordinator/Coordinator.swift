@@ -36,6 +36,11 @@ package final class Coordinator {
         case unavailable(Unavailable)
     }
 
+    package enum Obstacle: Error, Equatable {
+        case noTable
+        case unavailable(Unavailable)
+    }
+
     package let services: OperationServices
 
     package init(_ services: OperationServices) {
@@ -107,6 +112,34 @@ extension Coordinator {
         return nil
     }
 
+    /// A strong read that also returns tombstones. `preferred` is asked first.
+    package func readRow(
+        _ key: ItemKey, in table: TableState, preferring preferred: MemberIndex? = nil, trace: RequestTrace,
+        completion: @escaping (Result<StoredItem?, Obstacle>) -> Void
+    ) {
+        let read = StrongRead(replicas(of: key, in: table), context(trace)) { [services] outcome in
+            let result: Result<StoredItem?, Obstacle> =
+                switch outcome {
+                case .item(let row): .success(row)
+                case .noTable: .failure(.noTable)
+                case .unavailable(let unavailable): .failure(.unavailable(unavailable))
+                case .undecided: preconditionFailure("a read that may settle its key has given up")
+                }
+            services.scheduler.complete { completion(result) }
+        }
+        read.preferred = preferred
+        services.scheduler.start(read)
+    }
+
+    /// Writes a row with the version that it has. `completion` learns whether W replicas have stored it.
+    package func writeRow(
+        _ row: StoredItem, _ key: ItemKey, in table: TableState, trace: RequestTrace,
+        completion: @escaping (Bool) -> Void
+    ) {
+        services.scheduler.start(
+            VersionedWrite(row, replicas(of: key, in: table), context(trace), completion: completion))
+    }
+
     package func peek(_ key: ItemKey, in table: TableState, _ consistency: Consistency) -> ReadAnswer? {
         answerFromMemory(replicas(of: key, in: table), consistency, context(.none))
     }
@@ -151,11 +184,8 @@ extension Coordinator {
         }
         let replicas = replicas(of: key, in: table)
         let context = context(trace).coordinating(.put, on: replicas, .strong, isConditional: true)
-        guard record.memberIndexes.count > 1 else {
-            return services.scheduler.start(LocalChange(change, replicas, context, completion: completion))
-        }
         services.scheduler.start(
-            ConditionalWrite(FencedWrite.Goal(change), replicas, context) { [services] answer in
+            PendingChange(PendingChange.Goal(change), replicas, context) { [services] answer in
                 context.end(ClusterWorkEnd(answer))
                 services.scheduler.complete { completion(answer) }
             })
@@ -175,7 +205,7 @@ extension Coordinator {
         else { return services.scheduler.enqueue(completion) }
         let replicas = replicas(of: place.key, in: table)
         services.scheduler.start(
-            ConditionalWrite(.settle, replicas, context(.none)) { [services] answer in
+            PendingChange(.settle, replicas, context(.none)) { [services] answer in
                 if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
                 services.scheduler.complete(completion)
             })

@@ -30,5 +30,7 @@ package enum FenceEvent: Equatable, Sendable {
     case concluded(Conclusion)
     /// A write without a condition is made like a conditional one, because clients change its key conditionally, too.
     case plainWrite
+    /// So many changes of an item have taken one write together.
+    case shared(changes: Int)
     case receipt(ReceiptUse)
 }

@@ -1,40 +1,36 @@
 internal import DequeModule
 
-/// An operation that waits for its turn to change an item.
-protocol QueuedChange: AnyObject {
-    var isFinished: Bool { get }
-    /// Begins this operation when it reaches the head of the queue of operations that change the same item. The other
-    /// operations in the queue wait until this one has ended.
-    func begin()
-}
-
-/// Runs this node's read-modify-write operations on the same item one at a time. Without this queue, all would read the
+/// Runs this node's read-modify-write operations on the same item one group at a time. Otherwise all would read the
 /// same version, and all but one would have to start over. The queue is only an optimization: it does not prevent
 /// conflicts with operations on other nodes. It may be used only on the event loop's thread.
 final class KeyQueue {
     /// The operations that wait until they may change an item, by item. While an operation changes an item, the item is
     /// listed here, even if no other operation waits.
-    private var waiting: [RowPlace: Deque<any QueuedChange>] = [:]
+    private var waiting: [RowPlace: Deque<PendingChange>] = [:]
 
     /// Queues an operation behind those that change the same item, or begins it at once if there are none. Returns
     /// false if the item's queue is full.
-    func enter(_ operation: any QueuedChange, at place: RowPlace) -> Bool {
-        guard let others = waiting[place] else {
-            waiting[place] = []
-            operation.begin()
-            return true
-        }
-        guard others.count < CoordinatorLimits.changesWaitingPerKey else { return false }
-        waiting[place]?.append(operation)
+    func enter(_ change: PendingChange) -> Bool {
+        let place = change.replicas.place
+        let others = waiting[place]?.count
+        guard others ?? 0 < CoordinatorLimits.changesWaitingPerKey else { return false }
+        waiting[place, default: []].append(change)
+        if others == nil { leave(place) }
         return true
     }
 
-    /// Starts the next operation that waits to change the item at `place`. The operation at the head of the item's
-    /// queue calls this method when it ends.
-    func leave(_ place: RowPlace) {
-        while let next = waiting[place]?.popFirst() {
-            if !next.isFinished { return next.begin() }
+    /// Removes the change that has waited longest, if it `fits` into a group.
+    func take(at place: RowPlace, where fits: (PendingChange) -> Bool) -> PendingChange? {
+        while let next = waiting[place]?.first, next.isFinished || fits(next) {
+            waiting[place]?.removeFirst()
+            if !next.isFinished { return next }
         }
-        waiting[place] = nil
+        return nil
+    }
+
+    /// Starts the next group of changes of the item at `place`. The running group calls this method when it ends.
+    func leave(_ place: RowPlace) {
+        guard let next = take(at: place, where: { _ in true }) else { return waiting[place] = nil }
+        (next.isLocal ? LocalChange(next) : FencedWrite(next)).begin()
     }
 }

@@ -124,7 +124,7 @@ package final class OperationScheduler {
 extension OperationScheduler {
     package var hasEnqueued: Bool { !enqueued.isEmpty }
 
-    func enqueue(_ work: @escaping () -> Void) {
+    package func enqueue(_ work: @escaping () -> Void) {
         enqueued.append(work)
     }
 

@@ -6,7 +6,7 @@ package final class OperationServices {
     package let calls: any PeerCalls
     package let scheduler: OperationScheduler
     package let admission: WriteAdmission
-    let stamper: VersionStamper
+    package let stamper: VersionStamper
     package let handoff: HintedHandoff
     package let observer: any ClusterObserver
     package let tracer: any ClusterTracer

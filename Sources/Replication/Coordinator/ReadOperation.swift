@@ -32,7 +32,7 @@ final class StrongRead: Operation {
     private var completion: ((Outcome) -> Void)?
     private var state = State.askingVersions
     private var attempts = 0
-    private var settling: FencedWrite?
+    private var settling: PendingChange?
     private var versions: VersionRound?
     private var writeBack: WriteRound?
     private let deadline: UInt64
@@ -208,8 +208,8 @@ final class StrongRead: Operation {
         }
         guard settles else { return answer(.undecided(above: version)) }
         state = .settling
-        let limits = FencedWrite.Limits(floor: version, deadline: deadline)
-        let write = FencedWrite(.settle, replicas, context, within: limits) { [self] outcome in
+        let limits = PendingChange.Limits(floor: version, deadline: deadline)
+        let write = PendingChange(.settle, replicas, context, within: limits) { [self] outcome in
             guard state == .settling else { return }
             settling = nil
             switch outcome {

@@ -12,8 +12,6 @@ final class Receipts {
     /// A version of the item up to which the request is known to have no step.
     private var searched: Version?
     private var storedUpTo: Version = .zero
-    /// Tells the answers to the present calls from those to cancelled ones.
-    private var round: Int = 0
 
     /// Receives nil, or the reason of a failure. It is called at once if no replica has to be asked.
     typealias Completion = (Unavailable.Reason?) -> Void
@@ -21,8 +19,6 @@ final class Receipts {
     init(for identity: OperationIdentity, at place: RowPlace, _ context: OperationContext) {
         (self.identity, self.place, self.context) = (identity, place, context)
     }
-
-    func cancel() { round += 1 }
 
     /// Whether the step must stay in the lineage, because it needs a receipt and may have none.
     func isMissing(_ step: Lineage.Step) -> Bool {
@@ -37,11 +33,11 @@ final class Receipts {
     /// Reads the receipt of this request if its step may have left the lineage of `item`.
     func search(before item: StoredItem?, completion: @escaping Completion) {
         guard identity.isRepeatable, found == nil, let item, let lineage = item.lineage, lineage.isCut,
-            lineage.steps.prefix(1).allSatisfy(isRecent), !PlantedFault.receiptsNotRead.isPlanted,
-            !lineage.steps.contains(where: { $0.identity.hash == identity.hash || $0.version == searched })
+            lineage.latestSteps.prefix(1).allSatisfy(isRecent), !PlantedFault.receiptsNotRead.isPlanted,
+            !lineage.steps.contains(where: { $0.identity.hash == identity.hash }),
+            !lineage.latestSteps.contains(where: { $0.version == searched })
         else { return completion(nil) }
-        let ended = { [self, round] (answer: Coordinator.ReadAnswer) in
-            guard round == self.round else { return }
+        let ended = { [self] (answer: Coordinator.ReadAnswer) in
             switch answer {
             case .unavailable(let unavailable): return completion(unavailable.reason)
             case .found(let receipt): found = Lineage.Step(receipt: receipt.value, hash: identity.hash)
@@ -59,8 +55,7 @@ final class Receipts {
         let leaving = item?.lineage?.steps.dropLast(Lineage.maximumSteps - 1) ?? []
         let steps = leaving.count < ReceiptLimits.storedAtOnce ? [] : leaving.filter(isMissing)
         guard let last = steps.last else { return completion(nil) }
-        let gathering = Gathering<Unavailable.Reason?>(count: steps.count) { [self, round] failures in
-            guard round == self.round else { return }
+        let gathering = Gathering<Unavailable.Reason?>(count: steps.count) { [self] failures in
             if let failure = failures.first(where: { $0 != nil }) { return completion(failure) }
             storedUpTo = last.version
             for _ in steps { context.observer.noted(.fencing(.receipt(.stored))) }
@@ -73,15 +68,13 @@ final class Receipts {
     /// older than gc grace; the receipt then gets a new one.
     private func store(_ step: Lineage.Step, completion: @escaping Completion) {
         let (key, receipt, trace) = (key(step.identity), step.receipt, context.trace.unrecorded)
-        let replicas = coordinator.replicas(of: key, in: .receipts)
-        let write = VersionedWrite(receipt, replicas, coordinator.context(trace)) { [self] isStored in
+        coordinator.writeRow(receipt, key, in: .receipts, trace: trace) { [self] isStored in
             if isStored { return completion(nil) }
             coordinator.put(receipt.value, key, in: .receipts, .strong, lifetime: .until(receipt.expiry), trace: trace)
             {
                 if case .unavailable(let unavailable) = $0 { completion(unavailable.reason) } else { completion(nil) }
             }
         }
-        context.scheduler.start(write)
     }
 
     private var coordinator: Coordinator { Coordinator(context.services) }

@@ -1,5 +1,5 @@
 /// Creates the versions of the writes that this node coordinates.
-final class VersionStamper {
+package final class VersionStamper {
     private let store: any ReplicaStore
     private let time: ClusterTime
     private let maximumClockSkewMilliseconds: UInt64
@@ -32,8 +32,13 @@ final class VersionStamper {
     /// Creates the version of a new write, with a timestamp above `floor` if one is given. Each version is higher than
     /// the previous one from this node, unless the previous one turned out to be far ahead of the median of the
     /// members' clocks.
-    func stamp(above floor: HybridTimestamp?) -> Version {
+    package func stamp(above floor: HybridTimestamp?) -> Version {
         stamp(above: floor, nowMilliseconds: time.milliseconds)
+    }
+
+    /// Creates the first of the versions for the changes that share a write.
+    func stampShared(above floor: HybridTimestamp?) -> Version {
+        Version(clock: stamp(above: floor).clock, writeID: writeIDs.nextBlock())
     }
 
     private func stamp(above floor: HybridTimestamp?, nowMilliseconds: UInt64) -> Version {

@@ -32,7 +32,7 @@ enum WriteFate: Equatable {
             self = .effective(version: version)
         } else if versions.contains(where: { $0 < plain }) {
             self = .unknowable
-        } else if let oldest = lineage.first?.version, item?.lineage?.isCut ?? false,
+        } else if let oldest = lineage.first?.version, item?.lineage?.mayLackWrites ?? false,
             versions.contains(where: { $0 < oldest }), !PlantedFault.cutIgnored.isPlanted
         {
             self = .unknowable

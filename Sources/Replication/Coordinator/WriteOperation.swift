@@ -46,7 +46,7 @@ final class WriteOperation: Operation {
     /// The fallback that carries out this unconditional strong write with the consensus protocol of conditional writes.
     /// Nil unless replicas have rejected this write because they know of a newer one, or the item has had a recent
     /// conditional write.
-    private var fencedWrite: FencedWrite?
+    private var fencedWrite: PendingChange?
     /// The strong read that a delete makes when it finds no item; nil until that read begins. The read copies any
     /// tombstone of the key to W replicas, so that no later read finds the deleted item.
     private var confirmation: StrongRead?
@@ -268,7 +268,7 @@ extension WriteOperation {
         state = .fencing
         context.observer.noted(.fencing(.plainWrite))
         room.take()?.leaveAll()
-        let write = FencedWrite(
+        let write = PendingChange(
             .init(plain: item), replicas, context, sent: isSent ? item : nil,
             within: .init(floor: floor, deadline: deadline)
         ) { [self] outcome in

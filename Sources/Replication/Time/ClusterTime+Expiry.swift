@@ -9,7 +9,7 @@ extension ClusterTime {
     /// Whether the expiry has passed by this node's time, which may be uncertain.
     func isDue(_ expiry: Expiry) -> Bool { expiry != .never && expiry.milliseconds <= milliseconds }
 
-    func hasPassed(_ expiry: Expiry) -> Bool { isDue(expiry) && isTrusted }
+    package func hasPassed(_ expiry: Expiry) -> Bool { isDue(expiry) && isTrusted }
 
     /// Returns the row as it is now: an item that is due becomes its tombstone. Returns nil if that cannot be told.
     func current(_ row: StoredItem) -> StoredItem? {

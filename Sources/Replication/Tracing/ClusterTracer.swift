@@ -126,6 +126,8 @@ package enum ClusterMoment: Equatable, Sendable {
     case base(Version?)
     /// A conditional write has checked its condition and computed its result. `writes` is false if the item stays.
     case evaluated(writes: Bool)
+    /// The change is stored together with others of its item, by the write with this version.
+    case shared(write: Version)
     case concluded(FenceEvent.Conclusion)
 }
 

@@ -11,6 +11,7 @@ package struct FenceMetrics {
     private let settled: LabelTable<FenceEvent.Occasion, Counter>
     private let concluded: LabelTable<FenceEvent.Conclusion, Counter>
     private let plainWrites: Counter
+    private let shared: Counter
     private let receipts: LabelTable<FenceEvent.ReceiptUse, Counter>
 
     init(registry: MetricRegistry) {
@@ -20,6 +21,7 @@ package struct FenceMetrics {
         settled = LabelTable { registry.counter(.settled, $0.rawValue) }
         concluded = LabelTable { registry.counter(.concluded, $0.rawValue) }
         plainWrites = registry.counter(.writesThroughFence)
+        shared = registry.counter(.sharedChanges)
         receipts = LabelTable { registry.counter(.receipts, $0.rawValue) }
     }
 
@@ -30,6 +32,7 @@ package struct FenceMetrics {
         case .settled(let occasion): registry.increment(settled[occasion])
         case .concluded(let result): registry.increment(concluded[result])
         case .plainWrite: registry.increment(plainWrites)
+        case .shared(let changes): registry.increment(shared, by: UInt64(changes))
         case .receipt(let use): registry.increment(receipts[use])
         }
     }

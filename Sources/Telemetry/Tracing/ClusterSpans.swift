@@ -84,6 +84,7 @@ package final class ClusterSpans: ClusterTracer {
                 "quorum.reached",
                 [SpanAttribute("hedgehog.quorum.acked", .integer(acks)), .required(required)], atNanoseconds: now)
         case .fenced(let version): span.addEvent("fenced", [.version(version)], atNanoseconds: now)
+        case .shared(let version): span.addEvent("shared", [.version(version)], atNanoseconds: now)
         case .base(let version): span.addEvent("base", version.map { [.version($0)] } ?? [], atNanoseconds: now)
         case .evaluated(let writes):
             span.addEvent("evaluated", [.decision(writes ? "write" : "unchanged")], atNanoseconds: now)

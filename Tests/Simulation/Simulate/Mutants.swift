@@ -90,6 +90,11 @@ struct Mutants {
         .lastBaseReported: .attemptFoundBehindFence,
         .extendedItemDeleted: .attributeExtendedWhileAway,
         .disabledTTLApplied: .attributeDisabledWhileAway,
+        .changesShareBase: .changesInOneWrite,
+        .twinExecuted: .changesInOneWrite,
+        .displacedRequestExecuted: .repetitionBehindGroup,
+        .refusalBeforeWrite: .refusalInLostWrite,
+        .lineageCountsSteps: .attemptBehindGroups,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]

@@ -14,7 +14,10 @@ extension IndexScript {
         run.run(milliseconds: 30)
         run.network.holds = nil
         run.network.release()
-        guard case .written(_, let replaced)? = wait(for: change) else { return run.checker.fail("a change failed") }
+        guard case .written(let item, let replaced)? = wait(for: change) else { return run.checker.fail("no change") }
+        run.run(milliseconds: 30)
+        let step = stored(on: a)?.lineage?.steps.first { $0.identity != .rewrite }
+        expect(item.version == step?.version, otherwise: "a change has another ETag than its repetition would get")
         expect(replaced?.value == first?.value, otherwise: "a change reports that it has replaced its own item")
     }
 

@@ -39,6 +39,10 @@ struct IndexScript {
         case .attributeDisabledWhileAway: attributeDisabledWhileAway
         case .attributeDisabledOnFullDisk: attributeDisabledOnFullDisk
         case .damageBehindFence: damageBehindFence
+        case .changesInOneWrite: changesInOneWrite
+        case .repetitionBehindGroup: repetitionBehindGroup
+        case .refusalInLostWrite: refusalInLostWrite
+        case .attemptBehindGroups: attemptBehindGroups
         default: nil
         }
     }

@@ -280,6 +280,14 @@ package enum Situation: String, CaseIterable, Sendable {
     case receiptsAfterManyChanges = "receipts-after-many-changes"
     /// A row is damaged while its key has a fence, which only all replicas together can settle.
     case damageBehindFence = "damage-behind-fence"
+    /// Twenty changes and a repetition of one of them share a write.
+    case changesInOneWrite = "changes-in-one-write"
+    /// A request is repeated in the write that pushes its step out of the lineage.
+    case repetitionBehindGroup = "repetition-behind-group"
+    /// Two requests for a lock share a write that never takes effect.
+    case refusalInLostWrite = "refusal-in-lost-write"
+    /// A shared write takes effect from one replica, and 198 changes follow before its coordinator learns of it.
+    case attemptBehindGroups = "attempt-behind-groups"
     /// Three nodes create one name at once, each with another key schema; and again after its deletion.
     case creationsWithTwoSchemas = "creations-with-two-schemas"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.

@@ -32,21 +32,12 @@ final class RowRestore {
         self.completion = completion
     }
 
-    private var scheduler: OperationScheduler { coordinator.services.scheduler }
-
     func start() {
-        let read = StrongRead(coordinator.replicas(of: key, in: table), coordinator.context(trace)) { outcome in
-            self.scheduler.complete { self.readEnded(outcome) }
-        }
-        scheduler.start(read)
-    }
-
-    private func readEnded(_ outcome: StrongRead.Outcome) {
-        switch outcome {
-        case .item(let found): decide(found)
-        case .noTable: completion(.failed(.noTable))
-        case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
-        case .undecided: preconditionFailure("a read that may settle its key has given up")
+        coordinator.readRow(key, in: table, trace: trace) { [self] in
+            switch $0 {
+            case .success(let found): decide(found)
+            case .failure(let obstacle): completion(.failed(obstacle))
+            }
         }
     }
 
@@ -58,11 +49,9 @@ final class RowRestore {
         guard isNewest, row.version.clock.milliseconds <= coordinator.services.time.milliseconds else {
             return writeWithNewVersion()
         }
-        let replicas = coordinator.replicas(of: key, in: table)
-        scheduler.start(
-            VersionedWrite(row, replicas, coordinator.context(trace)) { [self] isStored in
-                if isStored { completion(.done(.storedWithVersion)) } else { writeWithNewVersion() }
-            })
+        coordinator.writeRow(row, key, in: table, trace: trace) { [self] isStored in
+            if isStored { completion(.done(.storedWithVersion)) } else { writeWithNewVersion() }
+        }
     }
 
     private func isWanted(over present: StoredItem?) -> Bool {

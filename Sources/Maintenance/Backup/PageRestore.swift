@@ -1,9 +1,6 @@
 /// The result of restoring the rows of one page.
 package struct RestoreReport: Equatable, Sendable {
-    package enum Obstacle: Equatable, Sendable {
-        case noTable
-        case unavailable(Unavailable)
-    }
+    package typealias Obstacle = Coordinator.Obstacle
 
     /// The outcome of each row, in the order of the page.
     package fileprivate(set) var outcomes: [RestoreOutcome]

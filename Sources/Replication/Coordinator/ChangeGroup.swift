@@ -1,0 +1,110 @@
+/// The changes of one item that are carried out together. A group ends when its last change is answered.
+class ChangeGroup {
+    /// The changes without an answer, in the order of their arrival.
+    private(set) var changes: [PendingChange]
+    private(set) var replicas: ReplicaSet
+    /// The calls to the replicas are spans of one change; a traced one, if there is any.
+    private(set) var context: OperationContext
+    /// Stores the receipts of the steps that leave the lineage.
+    let receipts: Receipts
+    /// Whether the group only stores the newest item again. It then stands outside the queue of the item.
+    let settles: Bool
+    /// Rises when the running calls are given up, so that their answers are ignored.
+    private(set) var turn: Int = 0
+
+    init(_ first: PendingChange) {
+        (changes, replicas, context, receipts) = ([first], first.replicas, first.context, first.receipts)
+        settles = first.goal.kind == .settle
+        first.group = self
+    }
+
+    var acks: Int { 0 }
+
+    /// Begins an attempt for the changes that have no answer.
+    func begin() { preconditionFailure("a group of changes has no protocol") }
+
+    func cancelRounds() { turn += 1 }
+
+    /// [With the promises of the previous replicas: a new one, which has promised nothing, acknowledges an older write.
+    /// The change was computed without that write, and overwrites it.]
+    final func membersChanged() {
+        replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
+        cancelRounds()
+        begin()
+    }
+
+    /// Takes in the changes that wait. Requires: the item on which they are decided is read afterwards.
+    final func admit() {
+        guard !settles, let isLocal = changes.first?.isLocal else { return }
+        let (queue, limit) = (context.services.keyQueue, Version.sharedByOneWrite)
+        while changes.count < limit, context.roster.record.level >= .sharedWrites,
+            let next = queue.take(at: replicas.place, where: { $0.isLocal == isLocal })
+        {
+            next.group = self
+            changes.append(next)
+            if !context.trace.isRecorded { context = next.context }
+        }
+    }
+
+    final func remove(_ change: PendingChange) {
+        changes.removeAll { $0 === change }
+        if let leader = changes.first(where: \.context.trace.isRecorded) ?? changes.first {
+            context = leader.context
+            return
+        }
+        cancelRounds()
+        if !settles { context.services.keyQueue.leave(replicas.place) }
+    }
+
+    final func finish(_ answer: Coordinator.ChangeAnswer) { for change in changes { change.finish(answer) } }
+
+    final func fail(_ reason: Unavailable.Reason) { for change in changes { change.fail(reason) } }
+
+    /// Answers the changes of a write that has taken effect, and goes on with the others.
+    final func finish(_ write: SharedWrite) {
+        if write.answers.count > 1 { context.observer.noted(.fencing(.shared(changes: write.answers.count))) }
+        for (change, answer) in write.answers { change.finish(answer) }
+        if !changes.isEmpty { begin() }
+    }
+
+    /// Ends the changes whose deadlines have passed, and returns whether any is left. None may run longer: a replica
+    /// that loses its disk also loses its fences, and its recovery waits only until their operations have timed out.
+    final func hasTimeLeft() -> Bool {
+        for change in changes { _ = context.scheduler.expire(change, ifPast: change.limits.deadline) }
+        return !changes.isEmpty
+    }
+
+    /// Reads the receipts of the requests that may have left the lineage of `item`.
+    final func searchReceipts(before item: StoredItem?, then proceed: @escaping () -> Void) {
+        var missing = changes.count
+        for change in changes {
+            change.receipts.search(before: item) { [self, turn] failure in
+                guard turn == self.turn else { return }
+                if let failure { change.fail(failure) }
+                missing -= 1
+                if missing == 0, hasTimeLeft() { proceed() }
+            }
+        }
+    }
+
+    /// Answers the leading changes that leave `item` as it is. If one is left, calls `proceed` with its decision; with
+    /// nil if an attempt of it is undecided. Requires: W replicas hold `item`, which was read after `admit`.
+    final func prepare(on item: StoredItem?, then proceed: @escaping (SharedWrite.Prepared?) -> Void) {
+        searchReceipts(before: item) { [self] in
+            while let change = changes.first {
+                guard change.sent.isEmpty else { return proceed(nil) }
+                let answer = change.earlierRequest(in: item)
+                let decision = answer == nil ? change.decide(on: item) : .nothing
+                if decision != .nothing { return storeReceipts(of: item) { proceed((change, decision)) } }
+                change.finish(answer ?? .unchanged(item?.live))
+            }
+        }
+    }
+
+    private func storeReceipts(of item: StoredItem?, then proceed: @escaping () -> Void) {
+        receipts.store(of: item) { [self, turn] failure in
+            guard turn == self.turn else { return }
+            if let failure { fail(failure) } else if hasTimeLeft() { proceed() }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+/// One request to change an item, from its arrival to its answer. A `ChangeGroup` carries it out.
+///
+/// A refused write can still take effect: if a single replica has stored it, another coordinator may compute the next
+/// item from it. So the operation keeps every version that it has sent. [Otherwise: a put of 0 reaches one replica, is
+/// refused by the others, and is retried under a new version. An increment reads the first 0 and stores 1. The retry is
+/// refused, too. The put overlooks that its first attempt took effect, writes 0 again, and undoes the increment.]
+final class PendingChange: Operation {
+    /// A write that includes this change. It has not reached a quorum, but may still take effect.
+    struct Attempt {
+        let version: Version
+        /// The answer if it does. It stays the same if a later attempt only stores the item again. [Otherwise:
+        /// a repeated request gets another ETag than the first, or a change reports that it has replaced its own item.]
+        let answer: Coordinator.ChangeAnswer
+    }
+
+    struct Goal {
+        enum Kind {
+            case change
+            /// A plain put or delete, which does not depend on the item that it replaces.
+            case plain
+            /// A rewrite of the newest item to W replicas, with the same value and a new version. It decides for good
+            /// whether an earlier, unfinished write of the key took effect.
+            case settle
+        }
+
+        let kind: Kind
+        let change: ItemChange
+
+        init(_ change: ItemChange) { (kind, self.change) = (.change, change) }
+
+        /// Describes an unconditional write: a put of the value of `item`, or a delete if `item` is a tombstone.
+        init(plain item: StoredItem) {
+            kind = .plain
+            change = ItemChange(identity: .none, lifetime: .until(item.expiry)) { _ in
+                item.isTombstone ? .delete : .put(item.value)
+            }
+        }
+
+        private init(_ kind: Kind) {
+            self.kind = kind
+            change = ItemChange(identity: .none) { _ in .nothing }
+        }
+
+        static var settle: Goal { Goal(.settle) }
+    }
+
+    /// The caller's constraints on this write: its deadline, and a version that the written item's version must exceed.
+    struct Limits {
+        /// The highest version of the key that the caller has seen. All versions that the operation creates are above
+        /// it, so that replicas do not refuse them as old.
+        let floor: Version
+        /// The time at which the operation times out, in milliseconds of the monotonic clock. The caller enforces it.
+        let deadline: UInt64
+    }
+
+    let goal: Goal
+    let limits: Limits
+    let context: OperationContext
+    let receipts: Receipts
+    /// Whether the cluster has a single node, which needs no fence.
+    let isLocal: Bool
+    private(set) var replicas: ReplicaSet
+    /// Nil while the change waits in the queue of its item.
+    var group: ChangeGroup?
+    var sent: [Attempt]
+    var rounds: Int = 0
+    /// Whether other writes of the key have made this one begin anew so shortly before its deadline that they, and not
+    /// slow replicas, are to blame if it does not finish.
+    var isDisplacedLate: Bool = false
+    private let earlier: EarlierRequest
+    private var completion: ((Coordinator.ChangeAnswer) -> Void)?
+
+    /// `sent` is an unconditional write that too few replicas have acknowledged, and that this one retries.
+    init(
+        _ goal: Goal, _ replicas: ReplicaSet, _ context: OperationContext, sent: StoredItem? = nil,
+        within limits: Limits? = nil, completion: @escaping (Coordinator.ChangeAnswer) -> Void
+    ) {
+        (self.goal, self.replicas, self.context, self.completion) = (goal, replicas, context, completion)
+        self.sent = sent.map { [Attempt(version: $0.version, answer: .written($0))] } ?? []
+        self.limits = limits ?? Limits(floor: .zero, deadline: context.scheduler.nextDeadline)
+        isLocal = goal.kind == .change && context.roster.record.memberIndexes.count <= 1
+        earlier = EarlierRequest(goal.change, context.services.time)
+        receipts = Receipts(for: goal.change.identity, at: replicas.place, context)
+    }
+
+    var isFinished: Bool { completion == nil }
+
+    /// Whether the change may still take effect, if it fails now.
+    var outcome: Unavailable.Outcome { sent.isEmpty ? .notApplied : .unknown }
+
+    func start() {
+        if goal.kind == .settle { return FencedWrite(self).begin() }
+        if isLocal, context.services.store.isOverloaded { return fail(.overloaded) }
+        if !context.services.keyQueue.enter(self) { fail(.contended) }
+    }
+
+    func membersChanged() {
+        if isLocal { return fail(.tooFewReplicas(last: "the members of the cluster have just changed")) }
+        replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
+        if group?.changes.first === self { group?.membersChanged() }
+    }
+
+    func expire(afterMilliseconds timeout: UInt64) {
+        fail(isDisplacedLate ? .contended : .timedOut(afterMilliseconds: timeout))
+    }
+
+    /// Gives up without an answer.
+    func cancel() {
+        completion = nil
+        group.take()?.remove(self)
+    }
+
+    func finish(_ answer: Coordinator.ChangeAnswer) {
+        guard let completion = completion.take() else { return }
+        if goal.kind == .change, rounds > 0 { context.observer.noted(.fencing(.ended(rounds: rounds))) }
+        if isLocal, case .unavailable = answer { context.observer.noted(.quorumFailed(.strong, isWrite: true)) }
+        group.take()?.remove(self)
+        completion(answer)
+    }
+
+    func fail(_ reason: Unavailable.Reason) { finish(failure(reason)) }
+
+    func failure(_ reason: Unavailable.Reason) -> Coordinator.ChangeAnswer {
+        .unavailable(
+            Unavailable(reason: reason, acks: group?.acks ?? 0, required: replicas.size(of: .write), outcome: outcome))
+    }
+
+    func decide(on item: StoredItem?) -> ItemChange.Decision {
+        let decision = goal.change.decide(item?.live)
+        if !isLocal { context.note(.evaluated(writes: decision != .nothing)) }
+        return decision
+    }
+
+    /// Returns the answer if `item` shows that an attempt has taken effect, or that nobody can tell. Requires: W
+    /// replicas hold the item, or a fence was granted on it.
+    func conclusion(from item: StoredItem?, isFenced: Bool) -> Coordinator.ChangeAnswer? {
+        guard !sent.isEmpty else { return nil }
+        let fate = WriteFate(of: sent.map(\.version), in: item, isPlain: goal.kind == .plain, isFenced: isFenced)
+        if let conclusion = fate.conclusion {
+            context.observer.noted(.fencing(.concluded(conclusion)))
+            context.note(.concluded(conclusion))
+        }
+        switch fate {
+        case .effective(let version):
+            if PlantedFault.lastBaseReported.isPlanted, isFenced, let item { return .written(item, replaced: item) }
+            return sent.first { $0.version == version }?.answer
+        case .unknowable: return failure(.contended)
+        // Only an item that W replicas hold rules the attempts out for good, because all later writes build on it.
+        case .ineffective: if !isFenced || PlantedFault.attemptsForgotten.isPlanted { sent = [] }
+        case .open: break
+        }
+        return nil
+    }
+
+    /// Keeps a retried request from changing the item twice. Searches the recent writes that are listed in `item` for
+    /// this request or its idempotency key. Returns the answer for the client if there is a match, or an error answer
+    /// if the list does not reach back far enough to tell. Returns nil if the change is still to be made.
+    func earlierRequest(in item: StoredItem?) -> Coordinator.ChangeAnswer? {
+        guard goal.kind == .change, !PlantedFault.repeatedRequestExecuted.isPlanted else { return nil }
+        return switch earlier.find(in: item, or: receipts.found) {
+        case .none: nil
+        case .effective(let version): .repeated(version, current: item?.live)
+        case .otherRequest: .otherRequest
+        case .forgotten: failure(.contended)
+        }
+    }
+}
