@@ -15,6 +15,7 @@ final class NodeServices {
     let store: Store
     let registry: MetricRegistry
     let workers: WorkQueue
+    let reads: ItemReads
     let scrubber: Scrubber
     /// The sockets on which clients and other nodes connect to this node, at least one. They are bound to their
     /// addresses from the beginning; the HTTP server accepts connections on them later.
@@ -79,11 +80,13 @@ final class NodeServices {
         transport.traceHeaderLines = { clusterSpans.headerLines(forCalls: $0) }
         self.transport = transport
         let cluster = configuration.cluster
+        let replica = LocalReplica(store: store, workers: workers, metrics: metrics.storage)
+        reads = replica.reads
         do {
             member = try ClusterNode(
                 MemberDependencies(
                     MemberSettings(configuration, partitions: partitions, advertise: advertise),
-                    store: LocalReplica(store: store, workers: workers, metrics: metrics.storage),
+                    store: replica,
                     tables: store.tables, transport: transport, clock: SystemTimeSource(loop: loop),
                     random: SystemRandomNumberGenerator(), observer: recorder, tracer: clusterSpans),
                 description: NodeDescription(store, configuration, advertise: advertise),

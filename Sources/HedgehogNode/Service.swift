@@ -25,7 +25,10 @@ final class Service {
             loop: services.loop)
         // This hook must follow that of the tick driver, which submits the writes to this node's own replica.
         services.store.gathersWrites = true
-        services.loop.addIterationHook { [store = services.store] _ in store.commitQueued() }
+        services.loop.addIterationHook { [store = services.store, weak reads = services.reads] _ in
+            store.commitQueued()
+            reads?.endIteration()
+        }
     }
 
     func start() { tickDriver.start() }

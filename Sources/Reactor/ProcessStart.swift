@@ -15,6 +15,7 @@ package enum ProcessStart {
         occupyStandardDescriptors()
         ignoreSignals()
         limitNameLookups()
+        setenv("UV_THREADPOOL_SIZE", "\(Machine.current.workers)", 0)
         umask(0o077)
     }
 

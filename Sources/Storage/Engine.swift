@@ -21,6 +21,7 @@ final class Engine: Sendable {
     /// not write to it.
     private let identity: DataDirectory.Identity?
     private let openFiles: Int
+    private let share: MachineShare
     private let lock = ReadWriteLock()
     let damage = DamageRegister()
     /// The tables whose rows are being deleted, or were deleted since the store was opened. A row missing from one of
@@ -33,10 +34,12 @@ final class Engine: Sendable {
     /// replayed. If acknowledged writes are missing that no other member holds, throws and changes nothing, unless
     /// `acceptsLoss` is true.
     init(
-        directory: String, blockCacheBytes: Int, openFiles: Int, acceptsLoss: Bool = false
+        directory: String, blockCacheBytes: Int, openFiles: Int, acceptsLoss: Bool = false,
+        share: MachineShare = MachineShare()
     ) throws(StoreOpenError) {
         self.directory = directory
         self.openFiles = openFiles
+        self.share = share
         cache = BlockCache(bytes: blockCacheBytes)
         try DataDirectory.prepare(directory)
         // Frees the disk space that the store has reserved with placeholder files. RocksDB writes to its info log when
@@ -49,7 +52,7 @@ final class Engine: Sendable {
             throw .lostWrites(directory: directory, evidence: lostWrites.evidence)
         }
         do throws(StoreOpenError) {
-            database = try Self.open(directory, cache, openFiles, .create)
+            database = try Self.open(directory, cache, openFiles, .create, share: share)
             self.lostWrites = lostWrites
         } catch {
             guard let damage = Self.damagedLog(in: directory, after: error, cache, openFiles) else { throw error }
@@ -60,7 +63,7 @@ final class Engine: Sendable {
             // writes is then the file `SYNCED`, which holds the sequence number of the last acknowledged write. That
             // file is synced first, so that the loss is still detected if the machine crashes now.
             durability.syncEarlierRecord()
-            database = try Self.open(directory, cache, openFiles, .existing, log: .untilDamage)
+            database = try Self.open(directory, cache, openFiles, .existing, log: .untilDamage, share: share)
             self.lostWrites = damage
         }
         identity = DataDirectory.identity(directory)
@@ -100,12 +103,12 @@ final class Engine: Sendable {
 
     private static func open(
         _ directory: String, _ cache: BlockCache, _ openFiles: Int, _ mode: Database.Mode, log: LogReplay = .complete,
-        damagedFamilies: Set<Family> = []
+        damagedFamilies: Set<Family> = [], share: MachineShare = MachineShare()
     ) throws(StoreOpenError) -> Database {
         do throws(RocksFailure) {
             return try Database(
                 directory: directory, cache: cache, openFiles: openFiles, mode: mode, log: log,
-                damagedFamilies: damagedFamilies)
+                damagedFamilies: damagedFamilies, share: share)
         } catch {
             throw StoreOpenError(error, directory: directory)
         }
@@ -147,6 +150,8 @@ final class Engine: Sendable {
 
     var blockCacheUsedBytes: UInt64 { cache.usedBytes }
 
+    func resizeBlockCache(to bytes: Int) { cache.resize(to: bytes) }
+
     /// Closes and reopens the database to clear RocksDB's error state. If opening for writing fails, opens it read-only
     /// so that reads go on, and throws. Compaction is turned off for `damagedFamilies`, the column families with a
     /// damaged table file. `makeRoom` is called between closing and opening. Only the commit thread may call this.
@@ -156,7 +161,8 @@ final class Engine: Sendable {
         database.take()?.close()
         makeRoom()
         do throws(StoreOpenError) {
-            database = try Self.open(directory, cache, openFiles, .existing, damagedFamilies: damagedFamilies)
+            database = try Self.open(
+                directory, cache, openFiles, .existing, damagedFamilies: damagedFamilies, share: share)
         } catch {
             database = try? Self.open(directory, cache, openFiles, .readOnly)
             throw error

@@ -78,8 +78,6 @@ enum StorageLimits {
     static let writeBuffers: Int32 = 3
     static let totalLogBytes: UInt64 = 64 << 20
     static let itemBlockBytes = 2048
-    /// One flush and one compaction run at a time.
-    static let backgroundJobs: Int32 = 2
     /// How much higher the nice value of flushes and compactions is. With 5, they get a quarter of a core that one
     /// other thread keeps busy.
     static let backgroundNiceness: Int32 = 5

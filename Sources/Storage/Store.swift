@@ -70,7 +70,8 @@ package final class Store {
         directory: String, nodeID: NodeID, options: StoreOptions, wake: @escaping @Sendable () -> Void
     ) throws(StoreOpenError) {
         let engine = try Engine(
-            directory: directory, blockCacheBytes: options.blockCacheBytes, openFiles: options.openFiles)
+            directory: directory, blockCacheBytes: options.blockCacheBytes, openFiles: options.openFiles,
+            share: options.share)
         let opened: OpenedStore
         do throws(StoreOpenError) {
             opened = try OpenedStore(engine, nodeID: nodeID, options: options, wake: wake)

@@ -9,6 +9,9 @@ package struct StoreOptions: Sendable {
     }
 
     package var blockCacheBytes = 64 << 20
+    /// Whether the block cache gives up to three quarters of its size to the indexes and filters of open table files.
+    package var chargesTableReaders: Bool = false
+    package var share: MachineShare = MachineShare()
     /// The memory for recently read items, in bytes; 0 turns their cache off.
     package var itemCacheBytes = 16 << 20
     package var sync = Sync.always
@@ -28,4 +31,16 @@ package struct StoreOptions: Sendable {
     package var hintBudgetBytes = 1 << 30
 
     package init() {}
+}
+
+/// The memory and the threads that RocksDB may use for writing.
+package struct MachineShare: Sendable {
+    let writeBufferBytes: UInt64
+    /// With more than six, RocksDB would start a second thread for flushes, which has the usual priority.
+    let compactions: Int32
+
+    package init(writeBufferBytes: Int = .max, cores: Int = 1) {
+        self.writeBufferBytes = min(UInt64(writeBufferBytes), StorageLimits.totalLogBytes)
+        compactions = Int32(min(max(cores / 4, 1), 6))
+    }
 }

@@ -82,7 +82,7 @@ struct AccessOptions: ParsableArguments {
     var authTokenFile: String?
     @Option(help: "enforce: requests without a sufficient token are refused; warn: they are only counted (enforce).")
     var authMode: String?
-    @Option(help: "token: metrics need a token with the role read; open: they need none (token).")
+    @Option(help: "token: metrics need a token with the role metrics; open: they need none (token).")
     var metricsAccess: String?
     @Option(help: "Public names of this node or its load balancer, comma-separated, or * for any Host (none).")
     var allowedHosts: String?
@@ -142,8 +142,11 @@ struct LimitOptions: ParsableArguments {
     var maxConnections: String?
     @Option(help: "How long a connection may be idle between two requests, from 1s to 1d (60s).")
     var idleTimeout: String?
-    @Option(help: "Size of the RocksDB block cache (64MiB).") var blockCache: String?
-    @Option(help: "Memory for recently read items; 0 turns their cache off (16MiB).") var itemCache: String?
+    @Option(help: "Memory for caches and write buffers: a size, or a share of the machine's or the cgroup's (25%).")
+    var memory: String?
+    @Option(help: "Size of the RocksDB block cache (the rest of --memory).") var blockCache: String?
+    @Option(help: "Memory for recently read items; 0 turns their cache off (an eighth of --memory, up to 64MiB).")
+    var itemCache: String?
     @Option(help: "Bytes per second that are read in the background to find damaged data; 0 turns this off (4MiB).")
     var scrubRate: String?
     @Option(
@@ -164,7 +167,7 @@ struct LimitOptions: ParsableArguments {
         compact([
             .operationTimeout: operationTimeoutMs, .maximumItemBytes: maxItemBytes,
             .maximumConnections: maxConnections, .idleTimeout: idleTimeout, .blockCache: blockCache,
-            .itemCache: itemCache,
+            .itemCache: itemCache, .memory: memory,
             .scrubRate: scrubRate, .copyRate: copyRate, .sync: sync,
         ])
     }

@@ -18,6 +18,8 @@ from surface_commands import make_lines, program_lines
 
 FIXTURES = Path(__file__).parent / "fixtures"
 LINES_PER_FILE = 600  # the limit of scripts/lint
+# These defaults follow --memory. Every command line keeps working.
+SUPERSEDED = {"command hedgehogdb --block-cache default: 64MiB", "command hedgehogdb --item-cache default: 16MiB"}
 
 
 def write(lines, folder):
@@ -59,6 +61,7 @@ def run(test):
     current |= {line.partition(": ")[0] for line in current if line.startswith("answer ")}
     for fixture in fixtures:
         recorded = {line for file in fixture.iterdir() for line in file.read_text(encoding="utf-8").splitlines()}
+        recorded -= SUPERSEDED
         for line in sorted(recorded - current):
             test.checks.expect(False, f"missing or changed: {line}")
         test.checks.expect(recorded and recorded <= current,

@@ -6,8 +6,10 @@ final class LocalReplica: ReplicaStore {
     private let store: Store
     private let workers: WorkQueue
     private let metrics: StorageMetrics
+    let reads: ItemReads
 
     init(store: Store, workers: WorkQueue, metrics: StorageMetrics) {
+        reads = ItemReads(store: store, workers: workers, metrics: metrics)
         self.store = store
         self.workers = workers
         self.metrics = metrics
@@ -21,26 +23,12 @@ final class LocalReplica: ReplicaStore {
 
     var lastCommit: CommitTimes? { store.lastCommit.map(CommitTimes.init) }
 
-    func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
-        let answer = store.peek(table, key)
-        if case .needsDisk = answer { return answer }
-        metrics.countRead(from: .memory)
-        return answer
-    }
+    func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup { reads.peek(table, key) }
 
     func fetch(
         _ table: TableID, _ key: ItemKey, completion: @escaping (Result<StoredItem?, StoreError>) -> Void
     ) {
-        metrics.countRead(from: .worker)
-        let reader = store.reader
-        do {
-            try workers.offload({ TimedRead(reader, table, key) }) { [metrics] read in
-                metrics.recordRead(nanoseconds: read.nanoseconds)
-                completion(read.result)
-            }
-        } catch {
-            workers.loop.enqueue { completion(.failure(.overloaded)) }
-        }
+        reads.fetch(RowPlace(table: table, key: key), completion: completion)
     }
 
     func submit(_ write: ReplicaWrite, completion: @escaping (WriteResult) -> Void) {
@@ -169,19 +157,6 @@ final class LocalReplica: ReplicaStore {
             { () throws(StoreError) in
                 try reader.hints(of: target, after: after, limit: limit, maximumBytes: maximumBytes)
             }, then: completion)
-    }
-}
-
-/// The result of reading an item from the disk, and the duration of the read for the metrics. The initializer reads the
-/// item, so it blocks the calling thread until the disk has answered.
-private struct TimedRead: Sendable {
-    let result: Result<StoredItem?, StoreError>
-    let nanoseconds: UInt64
-
-    init(_ reader: StoreReader, _ table: TableID, _ key: ItemKey) {
-        let began = EventLoop.monotonicNanoseconds()
-        result = Result { () throws(StoreError) in try reader.read(table, key) }
-        nanoseconds = EventLoop.monotonicNanoseconds() - began
     }
 }
 

@@ -16,6 +16,8 @@ extension StoreOptions {
     init(_ configuration: NodeConfiguration, partitions: Int) {
         self.init()
         blockCacheBytes = configuration.blockCacheBytes
+        chargesTableReaders = configuration.givenTexts[.blockCache] == nil
+        share = MachineShare(writeBufferBytes: configuration.memory.writeBufferBytes, cores: Machine.current.cores)
         itemCacheBytes = configuration.itemCacheBytes
         hintBudgetBytes = configuration.hintBudgetBytes
         openFiles = configuration.descriptors.storeFiles

@@ -33,6 +33,7 @@ package struct NodeConfiguration: Sendable {
     package let isDefaultMaximumConnections: Bool
     /// How long a client connection may be idle between two requests before the node closes it.
     package let idleTimeoutMilliseconds: UInt64
+    let memory: MemoryBudget
     package let blockCacheBytes: Int
     package let itemCacheBytes: Int
     /// The most disk space that hints may take, in bytes.
@@ -97,8 +98,10 @@ package struct NodeConfiguration: Sendable {
         idleTimeoutMilliseconds = try sources.value(
             .idleTimeout, default: 60_000, allowed: "\(ParsedDuration.allowed) from 1s to 1d"
         ) { ParsedDuration($0).map(\.milliseconds).flatMap { (1_000...86_400_000).contains($0) ? $0 : nil } }
-        blockCacheBytes = try Self.size(.blockCache, default: 64 << 20, in: (1 << 20)...(1 << 40), sources)
-        itemCacheBytes = try Self.size(.itemCache, default: 16 << 20, in: 0...(1 << 40), sources)
+        memory = try MemoryBudget(from: sources)
+        itemCacheBytes = try Self.size(.itemCache, default: memory.itemCacheBytes, in: 0...(1 << 40), sources)
+        let rest = memory.blockCacheBytes(besideItems: itemCacheBytes)
+        blockCacheBytes = try Self.size(.blockCache, default: rest, in: (1 << 20)...(1 << 40), sources)
         hintBudgetBytes = try Self.size(.hintBudget, default: 1 << 30, in: 0...(1 << 40), sources)
         scrubBytesPerSecond = try Self.size(.scrubRate, default: 4 << 20, in: 0...(1 << 30), sources)
         copiedBytesPerSecond = try Self.size(

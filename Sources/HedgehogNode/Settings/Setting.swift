@@ -35,6 +35,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case maximumItemBytes = "max-item-bytes"
     case maximumConnections = "max-connections"
     case idleTimeout = "idle-timeout"
+    case memory
     case blockCache = "block-cache"
     case itemCache = "item-cache"
     case scrubRate = "scrub-rate"

@@ -156,6 +156,9 @@ extension Committer {
         now.isReadable = !cannotReopen || engine.commitThreadDatabase != nil
         engine.commitThreadDatabase?.fill(&now)
         gauges.publish(now)
+        guard options.chargesTableReaders else { return }
+        let budget = options.blockCacheBytes
+        engine.resizeBlockCache(to: max(budget - Int(now.tableReaderBytes), budget / 4))
     }
 }
 

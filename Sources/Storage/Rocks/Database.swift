@@ -60,12 +60,12 @@ final class Database {
     /// compaction at once, which uses up the free space, and the first write fails. The store then cannot be opened.]
     init(
         directory: String, cache: BlockCache, openFiles: Int, mode: Mode = .create, log: LogReplay = .complete,
-        damagedFamilies: Set<Family> = []
+        damagedFamilies: Set<Family> = [], share: MachineShare = MachineShare()
     ) throws(RocksFailure) {
-        BackgroundThreads.start()
+        BackgroundThreads.start(compactions: share.compactions)
         self.cache = cache
         self.damagedFamilies = damagedFamilies
-        sizes = DatabaseSizes(directory: directory)
+        sizes = DatabaseSizes(directory: directory, share: share)
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
@@ -388,6 +388,8 @@ final class BlockCache {
 
     init(bytes: Int) { pointer = rocksdb_cache_create_lru(bytes) }
     deinit { rocksdb_cache_destroy(pointer) }
+
+    func resize(to bytes: Int) { rocksdb_cache_set_capacity(pointer, bytes) }
 
     var usedBytes: UInt64 { UInt64(rocksdb_cache_get_usage(pointer)) }
 }

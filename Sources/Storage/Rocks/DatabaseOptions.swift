@@ -37,7 +37,7 @@ final class DatabaseOptions {
         // such a family would keep every log file since its last flush, and all of them would be replayed at the next
         // opening.
         rocksdb_options_set_max_total_wal_size(pointer, sizes.totalLogBytes)
-        rocksdb_options_set_max_background_jobs(pointer, StorageLimits.backgroundJobs)
+        rocksdb_options_set_max_background_jobs(pointer, sizes.backgroundJobs)
         rocksdb_options_set_max_open_files(pointer, Int32(openFiles))
         // Keeps RocksDB's info log nearly silent. In builds with assertions, such as Debian's, RocksDB aborts the
         // process if it logs again after a line did not fit on a full disk. At HEADER_LEVEL it logs only while the

@@ -2,8 +2,15 @@
 /// the files of one flush or compaction must fit beside the data.
 struct DatabaseSizes {
     private let diskBytes: UInt64
+    private let share: MachineShare
 
-    init(directory: String) { diskBytes = DataDirectory.space(directory)?.totalBytes ?? .max }
+    init(directory: String, share: MachineShare) {
+        diskBytes = DataDirectory.space(directory)?.totalBytes ?? .max
+        self.share = share
+    }
+
+    /// One flush, and the compactions. A small file system has room for only one of these.
+    var backgroundJobs: Int32 { 1 + (isSmall ? 1 : share.compactions) }
 
     /// Scales the size of a RocksDB buffer or file to the disk. On a file system of at least 2 GiB, returns `bytes`. On
     /// a smaller one, returns `bytes` * (disk size / 2 GiB) / 2. The halving leaves room for the first compaction after
@@ -17,10 +24,11 @@ struct DatabaseSizes {
     /// with up to two buffers in each file, and a level 1 that has grown as large while compactions were behind.
     func writeBufferBytes(_ family: Family) -> Int {
         let bytes = min(scaled(UInt64(family.writeBufferBytes)), isSmall ? tableFileBytes / 4 : .max)
-        return max(StorageLimits.smallestWriteBufferBytes, Int(bytes))
+        let budget = UInt64(family.writeBufferBytes) * share.writeBufferBytes / StorageLimits.totalLogBytes
+        return max(StorageLimits.smallestWriteBufferBytes, Int(min(bytes, budget)))
     }
 
-    var totalLogBytes: UInt64 { scaled(StorageLimits.totalLogBytes) }
+    var totalLogBytes: UInt64 { min(scaled(StorageLimits.totalLogBytes), share.writeBufferBytes) }
 
     /// Whether the total size of the file system is below 2 GiB. RocksDB then gets smaller buffers and files.
     var isSmall: Bool { diskBytes < StorageLimits.fullSizeDiskBytes }

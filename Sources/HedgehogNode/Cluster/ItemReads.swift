@@ -1,0 +1,74 @@
+internal import Storage
+
+/// Reads single items from the store. Those of a loop iteration that are not in memory are searched there only once,
+/// and go to the worker threads together.
+final class ItemReads {
+    typealias Completion = (Result<StoredItem?, StoreError>) -> Void
+
+    /// A job takes about so long. Reads from the page cache share one, and those from a slow disk run side by side.
+    private static let jobNanoseconds: UInt64 = 500_000
+    private static let readsPerJob: UInt64 = 32
+
+    private let store: Store
+    private let workers: WorkQueue
+    private let metrics: StorageMetrics
+    private var misses: Set<RowPlace> = []
+    private var waiting: [(place: RowPlace, completion: Completion)] = []
+    private var meanNanoseconds: UInt64 = jobNanoseconds
+
+    init(store: Store, workers: WorkQueue, metrics: StorageMetrics) {
+        (self.store, self.workers, self.metrics) = (store, workers, metrics)
+    }
+
+    func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
+        if !misses.isEmpty, misses.contains(RowPlace(table: table, key: key)) { return .needsDisk }
+        let answer = store.peek(table, key)
+        if case .needsDisk = answer {
+            misses.insert(RowPlace(table: table, key: key))
+        } else {
+            metrics.countRead(from: .memory)
+        }
+        return answer
+    }
+
+    func fetch(_ place: RowPlace, completion: @escaping Completion) {
+        metrics.countRead(from: .worker)
+        waiting.append((place, completion))
+    }
+
+    func endIteration() {
+        if !misses.isEmpty { misses.removeAll(keepingCapacity: true) }
+        guard !waiting.isEmpty else { return }
+        let reads = exchange(&waiting, with: [])
+        let size = Int(min(Self.jobNanoseconds / (meanNanoseconds + 1) + 1, Self.readsPerJob))
+        for start in stride(from: 0, to: reads.count, by: size) { offload(reads[start...].prefix(size)) }
+    }
+
+    private func offload(_ job: ArraySlice<(place: RowPlace, completion: Completion)>) {
+        let (reader, places) = (store.reader, job.map(\.place))
+        do {
+            try workers.offload({ places.map { TimedRead(reader, $0.table, $0.key) } }) { [self] in
+                for (read, request) in zip($0, job) {
+                    meanNanoseconds = (meanNanoseconds * 63 + read.nanoseconds) / 64
+                    metrics.recordRead(nanoseconds: read.nanoseconds)
+                    request.completion(read.result)
+                }
+            }
+        } catch {
+            workers.loop.enqueue { for request in job { request.completion(.failure(.overloaded)) } }
+        }
+    }
+}
+
+/// The result of reading an item from the disk, and the duration of the read for the metrics. The initializer reads the
+/// item, so it blocks the calling thread until the disk has answered.
+private struct TimedRead: Sendable {
+    let result: Result<StoredItem?, StoreError>
+    let nanoseconds: UInt64
+
+    init(_ reader: StoreReader, _ table: TableID, _ key: ItemKey) {
+        let began = EventLoop.monotonicNanoseconds()
+        result = Result { () throws(StoreError) in try reader.read(table, key) }
+        nanoseconds = EventLoop.monotonicNanoseconds() - began
+    }
+}

@@ -1,0 +1,25 @@
+/// How `--memory` is divided between the caches and the write buffers.
+struct MemoryBudget: Equatable, Sendable {
+    /// The rest is left to the kernel, whose page cache holds the compressed files.
+    private static let standardPercent: Int = 25
+    private static let range: ClosedRange<Int> = (32 << 20)...(1 << 40)
+    /// Larger write buffers would prolong the start after a crash, which replays as much of the log. A larger cache of
+    /// items would hold the loop up when a table changes, which empties it.
+    private static let largestPartBytes: Int = 64 << 20
+
+    let bytes: Int
+
+    init(from sources: SettingSources, on machine: Machine = .current) throws(ConfigurationError) {
+        func share(_ percent: Int) -> Int { max(machine.memoryBytes * percent / 100, Self.range.lowerBound) }
+        let allowed = "a size from 32MiB to 1024GiB, or a share of the memory from 1% to 90%"
+        bytes = try sources.value(.memory, default: share(Self.standardPercent), allowed: allowed) { text in
+            if text.hasSuffix("%"), let percent = Int(text.dropLast()), 1...90 ~= percent { return share(percent) }
+            return ByteSize(text).flatMap { Self.range.contains($0.bytes) ? $0.bytes : nil }
+        }
+    }
+
+    var writeBufferBytes: Int { min(bytes / 4, Self.largestPartBytes) }
+    var itemCacheBytes: Int { min(bytes / 8, Self.largestPartBytes) }
+
+    func blockCacheBytes(besideItems itemBytes: Int) -> Int { max(bytes - writeBufferBytes - itemBytes, bytes / 4) }
+}
