@@ -14,6 +14,7 @@ final class ItemReads {
     private let metrics: StorageMetrics
     private var misses: Set<RowPlace> = []
     private var waiting: [(place: RowPlace, completion: Completion)] = []
+    private var admission: CacheAdmission = CacheAdmission()
     private var meanNanoseconds: UInt64 = jobNanoseconds
 
     init(store: Store, workers: WorkQueue, metrics: StorageMetrics) {
@@ -45,9 +46,10 @@ final class ItemReads {
     }
 
     private func offload(_ job: ArraySlice<(place: RowPlace, completion: Completion)>) {
-        let (reader, places) = (store.reader, job.map(\.place))
+        let (reader, isFull) = (store.reader, store.gauges.isBlockCacheFull)
+        let reads = job.map { (place: $0.place, fillsCache: admission.admits(isFull: isFull)) }
         do {
-            try workers.offload({ places.map { TimedRead(reader, $0.table, $0.key) } }) { [self] in
+            try workers.offload({ reads.map { TimedRead(reader, $0.place, fillsCache: $0.fillsCache) } }) { [self] in
                 for (read, request) in zip($0, job) {
                     meanNanoseconds = (meanNanoseconds * 63 + read.nanoseconds) / 64
                     metrics.recordRead(nanoseconds: read.nanoseconds)
@@ -66,9 +68,9 @@ private struct TimedRead: Sendable {
     let result: Result<StoredItem?, StoreError>
     let nanoseconds: UInt64
 
-    init(_ reader: StoreReader, _ table: TableID, _ key: ItemKey) {
+    init(_ reader: StoreReader, _ place: RowPlace, fillsCache: Bool) {
         let began = EventLoop.monotonicNanoseconds()
-        result = Result { () throws(StoreError) in try reader.read(table, key) }
+        result = Result { () throws(StoreError) in try reader.read(place.table, place.key, fillsCache: fillsCache) }
         nanoseconds = EventLoop.monotonicNanoseconds() - began
     }
 }

@@ -155,10 +155,11 @@ extension Committer {
         now.isBeyondRepair = cannotReopen || damagedFamilies.isBeyondRepair
         now.isReadable = !cannotReopen || engine.commitThreadDatabase != nil
         engine.commitThreadDatabase?.fill(&now)
+        let (budget, readers) = (options.blockCacheBytes, options.chargesTableReaders ? Int(now.tableReaderBytes) : 0)
+        let capacity = max(budget - readers, budget / 4)
+        engine.resizeBlockCache(to: capacity)
+        now.isBlockCacheFull = now.blockCacheBytes > capacity / 16 * 15
         gauges.publish(now)
-        guard options.chargesTableReaders else { return }
-        let budget = options.blockCacheBytes
-        engine.resizeBlockCache(to: max(budget - Int(now.tableReaderBytes), budget / 4))
     }
 }
 

@@ -39,6 +39,7 @@ final class ItemCache {
     private var hashes: [UInt64] = []
     /// The slot from which the next item is evicted when the cache exceeds its memory budget.
     private var nextVictim = 0
+    private var admission: CacheAdmission = CacheAdmission()
     /// The memory of the cached items, in bytes.
     private(set) var usedBytes = 0
 
@@ -63,7 +64,9 @@ final class ItemCache {
 
     /// Caches an item that was read from the database in this callback of the event loop. Does nothing if the item is
     /// large, or if a queued write may be changing it.
-    func keep(_ item: StoredItem, at place: RowPlace) { keep(item, at: place, wasRead: true) }
+    func keep(_ item: StoredItem, at place: RowPlace) {
+        if admission.admits(isFull: usedBytes > budgetBytes / 4 * 3) { keep(item, at: place, wasRead: true) }
+    }
 
     private func keep(_ item: StoredItem, at place: RowPlace, wasRead: Bool) {
         let hash = Self.hash(place)

@@ -10,10 +10,10 @@ package struct StoreReader: Sendable {
 
     /// Reads an item or its tombstone. Returns nil if the store has neither, but throws `tableDeleted` if they may be
     /// missing only because the table is being dropped.
-    package func read(_ table: TableID, _ key: ItemKey) throws(StoreError) -> StoredItem? {
-        let address = ItemAddress(table: table, key: key)
+    package func read(_ table: TableID, _ key: ItemKey, fillsCache: Bool = true) throws(StoreError) -> StoredItem? {
+        let (address, tier) = (ItemAddress(table: table, key: key), fillsCache ? Database.Tier.disk : .scan)
         let item = try engine.damage.reading(RowPlace(table: table, key: key)) { () throws(StoreError) in
-            try engine.read { database throws(StoreError) in try database.item(address, tier: .disk) }
+            try engine.read { database throws(StoreError) in try database.item(address, tier: tier) }
         }
         if item == nil { try engine.requireNotDropped(table) }
         return item

@@ -102,6 +102,8 @@ final class FamilyOptions {
     /// filters of files and memtables answer most lookups of absent keys without a search.
     private func useForLookups() {
         rocksdb_block_based_options_set_block_size(table, StorageLimits.itemBlockBytes)
+        // Entries of the index between restart points are stored as differences, which halves its memory.
+        rocksdb_block_based_options_set_index_block_restart_interval(table, 8)
         rocksdb_block_based_options_set_data_block_index_type(
             table, Int32(rocksdb_block_based_table_data_block_index_type_binary_search_and_hash))
         // The table options take ownership of the Bloom filter policy, which is therefore not destroyed here.
