@@ -117,11 +117,10 @@ extension TLSSession {
             var ending = SSL_ERROR_NONE
             while ending == SSL_ERROR_NONE, server.plain.count - filled >= Self.recordBytes {
                 var count = 0
-                Self.clearErrors()
+                ERR_clear_error()
                 let result = SSL_read_ex(raw, server.plain.baseAddress?.advanced(by: filled), Self.recordBytes, &count)
                 filled += count
                 if result != 1 { ending = SSL_get_error(raw, result) }
-                if result == 1, isDrained { ending = SSL_ERROR_WANT_READ }
             }
             // OpenSSL's error message must be read before `deliver` passes on the decrypted bytes. The code that
             // handles these bytes may call OpenSSL again, which would overwrite the message.
@@ -140,12 +139,6 @@ extension TLSSession {
             }
         }
     }
-
-    /// Whether another read would only allocate a buffer and find no input.
-    private var isDrained: Bool { server.channel.pointee.input_count == 0 && SSL_has_pending(raw) == 0 }
-
-    /// Clearing visits all slots of OpenSSL's queue of errors, even if it is empty.
-    private static func clearErrors() { if ERR_peek_error() != 0 { ERR_clear_error() } }
 
     private func fail(_ stream: TCPStream, _ reason: String) {
         if phase == .handshaking {
@@ -191,7 +184,7 @@ extension TLSSession {
         while offset < bytes.count {
             let piece = bytes.extracting(offset..<min(offset + Self.recordBytes, bytes.count))
             var count = 0
-            Self.clearErrors()
+            ERR_clear_error()
             let result = server.withInput(Span()) {
                 piece.withUnsafeBytes { SSL_write_ex(raw, $0.baseAddress, $0.count, &count) }
             }
