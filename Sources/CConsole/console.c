@@ -81,6 +81,9 @@ static const unsigned char attributes_js[] = {
 static const unsigned char dynamodb_js[] = {
 #embed "page/dynamodb.js"
 };
+static const unsigned char feed_js[] = {
+#embed "page/feed.js"
+};
 
 #define FILE(name, bytes) {name, bytes, sizeof bytes}
 
@@ -111,6 +114,7 @@ static const hedgehog_console_file files[] = {
     FILE("expiry.js", expiry_js),
     FILE("attributes.js", attributes_js),
     FILE("dynamodb.js", dynamodb_js),
+    FILE("feed.js", feed_js),
 };
 
 size_t hedgehog_console_file_count(void) { return sizeof files / sizeof *files; }

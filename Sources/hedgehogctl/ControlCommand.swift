@@ -27,7 +27,7 @@ struct ControlCommand: ParsableCommand {
                 name: "Items",
                 subcommands: [
                     GetCommand.self, PutCommand.self, PatchCommand.self, IncrementCommand.self, DeleteCommand.self,
-                    TouchCommand.self, ScanCommand.self, ExportCommand.self, ImportCommand.self,
+                    TouchCommand.self, ScanCommand.self, WatchCommand.self, ExportCommand.self, ImportCommand.self,
                 ]),
             CommandGroup(
                 name: "Indexes",

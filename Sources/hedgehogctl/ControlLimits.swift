@@ -21,6 +21,10 @@ enum ControlLimits {
     /// How many times a backup or a restore repeats a request, once a second, while the node answers that it cannot
     /// serve it yet.
     static let repetitions = 60
+    /// How long a poll of `watch` waits for changes. It is short, because a frozen node shows only after it.
+    static let feedWaitSeconds = 2
+    /// How often `watch` lists the members, at which it goes on if its node fails.
+    static let feedMembersSeconds = 10
     /// The maximum number of trace spans that hedgehogctl fetches from a node in one request.
     static let spans = 5_000
     /// The most traces shown for one request id, newest first.

@@ -23,10 +23,12 @@ struct TableDefaults: ParsableArguments {
     @Option(help: "The default time after which items expire, such as 90, 30m, 12h or 7d; none for never.")
     var ttl: TTLOption?
     @Option(help: "The default consistency of requests: strong or eventual.") var consistency: ConsistencyOption?
+    @OptionGroup var feed: FeedOptions
 
     func write(to json: inout JSONWriter) {
         if let ttl { json.member("ttl", Int(ttl.seconds ?? 0)) }
         if let consistency { json.member("consistency", consistency.rawValue) }
+        feed.write(to: &json)
     }
 }
 
@@ -41,7 +43,7 @@ extension Call {
 struct UpdateTableCommand: ShowingCommand {
     typealias Answer = Confirmation
     static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "update-table", abstract: "Change the default TTL or consistency of a table.",
+        commandName: "update-table", abstract: "Change the default TTL, consistency or changes feed of a table.",
         discussion: "A new TTL applies to later writes. Stored items keep their expiry.")
 
     @OptionGroup var place: TablePlace
@@ -49,7 +51,9 @@ struct UpdateTableCommand: ShowingCommand {
     @OptionGroup var server: ServerOptions
 
     func validate() throws {
-        if defaults.ttl == nil, defaults.consistency == nil { throw ValidationError("give --ttl or --consistency") }
+        if defaults.ttl == nil, defaults.consistency == nil, defaults.feed.isEmpty {
+            throw ValidationError("give --ttl, --consistency, --changes, --changes-retention or --changes-max-bytes")
+        }
     }
 
     func call() -> Call { Call(.patch, Call.tables + [place.table], body: JSONWriter.line(defaults.write)) }
@@ -68,6 +72,9 @@ struct DescribeTableCommand: ShowingCommand {
         let itemCount: Int
         let ttl: Int?
         let consistency: String?
+        let changes: Bool?
+        let changesRetention: UInt64?
+        let changesMaxBytes: UInt64?
         let indexes: [IndexAnswer]?
 
         var text: String {
@@ -77,9 +84,16 @@ struct DescribeTableCommand: ShowingCommand {
                     "ttl          \(ttl.map { "\($0)s" } ?? "none")"
                 ]
             lines.append("consistency  \(consistency ?? "eventual")")
+            if keySchema == nil { lines.append("changes      \(feed)") }
             if deletionProtection == true { lines.append("protected    against deletion") }
             let indexes = (indexes ?? []).map { "index        \($0.name): \($0.fields.joined(separator: " "))" }
             return (lines + indexes).map { printable($0) + "\n" }.joined()
+        }
+
+        private var feed: String {
+            guard changes == true else { return "off" }
+            let kept = LogRetention(seconds: changesRetention, bytes: changesMaxBytes)
+            return "on, kept for \(kept.seconds)s, up to \(sizeText(Int(kept.bytes))) on each node"
         }
     }
 

@@ -13,6 +13,13 @@ final class Output {
         self.descriptor = descriptor
     }
 
+    /// Whether the reader of a pipe has gone. A command that has nothing to write would not notice otherwise.
+    var isClosed: Bool {
+        var state = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
+        guard poll(&state, 1, 0) > 0 else { return false }
+        return state.revents & Int16(POLLERR | POLLHUP) != 0
+    }
+
     func write(_ bytes: some Collection<UInt8>) throws(ControlFailure) {
         var rest = bytes[...]
         while !rest.isEmpty {

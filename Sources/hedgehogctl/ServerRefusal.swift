@@ -9,7 +9,7 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
         let outcome: String?
     }
 
-    let description: String
+    var description: String
     let status: Int
     /// The error code in the response body, such as `table_not_found`; nil if the response does not come from a
     /// database node but, for example, from a proxy.

@@ -14,7 +14,7 @@ internal import Darwin
 /// request that changes something goes to one node that is ready, and to another one only if it was not sent.
 final class Session {
     /// The addresses of the nodes that the user named, each one once.
-    private let addresses: [ServerAddress]
+    let addresses: [ServerAddress]
     /// The address of the node to which the next request goes first.
     private(set) var address: ServerAddress
     /// Whether hedgehogctl has chosen which of the nodes named by the user receives its write requests. If so,

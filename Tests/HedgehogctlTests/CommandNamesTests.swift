@@ -13,7 +13,7 @@ import Testing
     }
 
     @Test("Commands and options are no mistakes", arguments: [
-        [], ["get"], ["help", "get"], ["--version"], ["abandon-formation"],
+        [], ["get"], ["help", "get"], ["--version"], ["abandon-formation"], ["watch"],
     ])
     func known(arguments: [String]) {
         #expect(CommandNames.problem(with: arguments) == nil)

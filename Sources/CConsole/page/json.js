@@ -36,7 +36,7 @@ export function indented(text) {
   return withoutDirections(lines.join(""));
 }
 
-/** Parses the answer to a scan or a query. Each `item` becomes its text on one line, cut after `length` characters. */
+/** Parses a page of items or changes. Each `item` becomes its text on one line, cut after `length` characters. */
 export function parsePage(text, length) {
   const itemDepth = 4; // {"items":[{"item":{
   let depth = 0, page = "", item = "";

@@ -47,12 +47,14 @@ export async function showListing(place, {name, query, ask, whenEmpty,
     pageLinks(query, page.next));
 }
 
+export const itemLink = (name, key) =>
+  isAddressable(key) ? element("a", {class: "text", href: `#/tables/${path(name)}/items/${path(key)}`}, key) : key;
+
 function itemTable(name, items) {
   const expires = items.some((item) => item.expires_at);
   const times = [...(expires ? ["Expires"] : []), "Last change"].map((name) => ({name, kind: "name"}));
   return table([{name: "Key", kind: "key"}, {name: "Value", kind: "value"}, ...times], items.map((item) => [
-    isAddressable(item.key)
-      ? element("a", {class: "text", href: `#/tables/${path(name)}/items/${path(item.key)}`}, item.key) : item.key,
+    itemLink(name, item.key),
     element("span", {class: "text"}, item.item),
     ...(expires ? [item.expires_at ? moment(item.expires_at) : "never"] : []),
     moment(item.time),

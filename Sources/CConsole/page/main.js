@@ -9,6 +9,7 @@ import {showNewItem, showTable} from "./table.js";
 import {showItem} from "./item.js";
 import {showIndexes} from "./indexes.js";
 import {showQuery} from "./query.js";
+import {showFeed} from "./feed.js";
 import {showOptions} from "./options.js";
 import {showDynamoItem, showDynamoTable} from "./dynamodb.js";
 import {showActivity} from "./activity.js";
@@ -28,6 +29,7 @@ const views = [
   [/^tables\/([^/]+)\/items\/([^/]+)$/, ofTable(showItem, showDynamoItem)],
   [/^tables\/([^/]+)\/indexes$/, ofTable(showIndexes)],
   [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery)],
+  [/^tables\/([^/]+)\/changes$/, ofTable(showFeed)],
   [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
   [/^activity$/, showActivity],
   [/^traces(?:\/([^/]+))?$/, showTraces],

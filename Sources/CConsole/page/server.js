@@ -27,7 +27,8 @@ export function path(...parts) {
 }
 
 /** Sends a request and returns the text of its answer, with its ETag, expiry and trace id. Throws for every error. */
-export async function send(method, target, {body, fields = {}, isPolling = false, isReading = method === "GET"} = {}) {
+export async function send(method, target,
+  {body, signal, fields = {}, isPolling = false, isReading = method === "GET"} = {}) {
   if (!isReading && !isEditing) throw new Error("Turn on editing first.");
   const headers = {...fields};
   const token = sessionStorage.getItem(TOKEN);
@@ -35,9 +36,10 @@ export async function send(method, target, {body, fields = {}, isPolling = false
   if (isPolling) headers.traceparent = unrecorded();
   let response, text;
   try {
-    response = await fetch(target, {method, body, headers, cache: "no-store"});
+    response = await fetch(target, {method, body, headers, signal, cache: "no-store"});
     text = await response.text();
   } catch {
+    signal?.throwIfAborted();
     announce(true);
     throw new Error("The node that this page was loaded from does not answer.");
   }

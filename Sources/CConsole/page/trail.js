@@ -11,6 +11,6 @@ export function trail(table) {
 /** The name of a table, and the links to its views. `current` is the label of the open one. */
 export function tableHeading(table, current) {
   return [trail(), element("h1", {class: "text"}, table), element("nav", {class: "tabs", "aria-label": "Table"},
-    Object.entries({Items: "", Indexes: "/indexes", Options: "/options"}).map(([label, part]) =>
+    Object.entries({Items: "", Indexes: "/indexes", Changes: "/changes", Options: "/options"}).map(([label, part]) =>
       element("a", {href: `#/tables/${path(table)}${part}`, "aria-current": label === current && "page"}, label)))];
 }

@@ -1,0 +1,73 @@
+internal import HTTPClient
+
+/// The nodes from which `watch` reads: those that the user named, then the members. It stays with one until that fails.
+/// `Failover` does not fit, because it would send every long poll to all nodes.
+final class FeedSources {
+    private let session: Session
+    /// Whether to go on while all nodes fail. Before the first answer it never does, as the address may be wrong.
+    private let keepsTrying: Bool
+    private var current: ServerAddress
+    private var members: [ServerAddress] = []
+    private var mayListMembers: Bool = true
+    private var listedAt: ContinuousClock.Instant?
+
+    init(_ session: Session, keepsTrying: Bool) {
+        self.session = session
+        self.keepsTrying = keepsTrying
+        current = session.address
+        let answerMilliseconds: Int = session.timeoutMilliseconds ?? ControlLimits.readTimeoutMilliseconds
+        session.timeoutMilliseconds = ControlLimits.feedWaitSeconds * 1_000 + answerMilliseconds
+    }
+
+    func answer(to call: Call) throws -> [UInt8] {
+        var hasComplained = false
+        while true {
+            var failures: [ControlFailure] = []
+            for node in candidates {
+                do {
+                    let body: [UInt8] = try session.answer(to: call, at: node).body
+                    if hasComplained || node != current { Output.complain("going on at \(node)") }
+                    current = node
+                    listMembers()
+                    return body
+                } catch let failure as ControlFailure where Self.isTransient(failure) {
+                    failures.append(failure)
+                }
+            }
+            guard keepsTrying, listedAt != nil else {
+                throw failures.count == 1 ? failures[0] : ControlFailure.noNodeAnswers(failures.map { $0.description })
+            }
+            if !hasComplained { Output.complain("\(failures[0]); trying all nodes until one answers") }
+            hasComplained = true
+            if session.output.isClosed { throw ControlFailure.outputClosed }
+            Terminal.wait(seconds: 1)
+        }
+    }
+
+    private var candidates: [ServerAddress] {
+        var nodes: [ServerAddress] = [current]
+        for node in session.addresses + members where !nodes.contains(node) { nodes.append(node) }
+        return nodes
+    }
+
+    private static func isTransient(_ failure: ControlFailure) -> Bool {
+        switch failure {
+        case .noAnswer: true
+        case .refused(let refusal): refusal.status >= 500 && refusal.status != 501
+        default: false
+        }
+    }
+
+    /// Refreshes the addresses of the members when that is due. After a failure the known ones stay in use.
+    private func listMembers() {
+        let now: ContinuousClock.Instant = ContinuousClock.now
+        if let listedAt, listedAt.duration(to: now) < .seconds(ControlLimits.feedMembersSeconds) { return }
+        listedAt = now
+        guard mayListMembers else { return }
+        let answers = session.answers(to: [(call: Call.clusterNodes, address: current)])
+        guard case .success(let response) = answers[0] else { return }
+        mayListMembers = response.status != 403
+        guard let list = try? NodeList(decodingJSON: response.body) else { return }
+        members = list.nodes.compactMap { try? session.address(of: $0) }
+    }
+}
