@@ -73,8 +73,8 @@ struct DescribeTableCommand: ShowingCommand {
         let ttl: Int?
         let consistency: String?
         let changes: Bool?
-        let changesRetention: UInt64?
-        let changesMaxBytes: UInt64?
+        let changesRetention: Int?
+        let changesMaxBytes: Int?
         let indexes: [IndexAnswer]?
 
         var text: String {
@@ -92,8 +92,8 @@ struct DescribeTableCommand: ShowingCommand {
 
         private var feed: String {
             guard changes == true else { return "off" }
-            let kept = LogRetention(seconds: changesRetention, bytes: changesMaxBytes)
-            return "on, kept for \(kept.seconds)s, up to \(sizeText(Int(kept.bytes))) on each node"
+            let size: String = sizeText(changesMaxBytes ?? 1 << 30)
+            return "on, kept for \(changesRetention ?? 86_400)s, up to \(size) on each node"
         }
     }
 

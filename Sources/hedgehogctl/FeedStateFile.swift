@@ -1,3 +1,5 @@
+internal import Importing
+
 #if canImport(Glibc)
 internal import Glibc
 #else
