@@ -36,6 +36,7 @@ package enum ErrorCode: String, CaseIterable {
     case preconditionFailed = "precondition_failed"
     case incompatibleItem = "incompatible_item"
     case idempotencyKeyReused = "idempotency_key_reused"
+    case changesGone = "changes_gone"
 
     // Error codes for valid requests that the node cannot carry out now.
     case overloaded
@@ -68,6 +69,7 @@ package enum ErrorCode: String, CaseIterable {
         case .versionNotSupported: .versionNotSupported
         case .tableExists, .tooManyTableNames, .tooManyIndexes, .tableNotEmpty, .wrongState, .incompatibleItem:
             .conflict
+        case .changesGone: .gone
         case .preconditionFailed: .preconditionFailed
         case .idempotencyKeyReused: .unprocessableContent
         case .overloaded, .quorumNotReached, .operationTimeout, .diskFull, .storageUnavailable, .timeUnknown,

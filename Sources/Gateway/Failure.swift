@@ -282,6 +282,10 @@ extension Failure {
                 .tooManyIndexes,
                 "table \"\(name)\" may have \(TableOptions.maximumIndexes) indexes, and \(TableOptions.maximumBytes) "
                     + "bytes of definitions and names of deleted indexes; delete one, or use a former name")
+        case .noFeed(let name):
+            Failure(.wrongState, #"the table has no changes feed; PATCH /api/v1/tables/\#(name) with {"changes":true}"#)
+        case .changesGone(let loss):
+            Failure(.changesGone, "\(loss.rawValue); drop your copy of the table, and begin again with since=0")
         case .tableProtected(let name):
             Failure(
                 .wrongState,

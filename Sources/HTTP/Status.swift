@@ -20,6 +20,7 @@ package struct Status: Sendable {
     package static let methodNotAllowed = Status(405, "HTTP/1.1 405 Method Not Allowed\r\n")
     package static let requestTimeout = Status(408, "HTTP/1.1 408 Request Timeout\r\n")
     package static let conflict = Status(409, "HTTP/1.1 409 Conflict\r\n")
+    package static let gone: Status = Status(410, "HTTP/1.1 410 Gone\r\n")
     package static let lengthRequired = Status(411, "HTTP/1.1 411 Length Required\r\n")
     package static let preconditionFailed = Status(412, "HTTP/1.1 412 Precondition Failed\r\n")
     package static let contentTooLarge = Status(413, "HTTP/1.1 413 Content Too Large\r\n")

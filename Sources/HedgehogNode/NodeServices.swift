@@ -34,6 +34,7 @@ final class NodeServices {
     let transport: HTTPPeerTransport
     let member: ClusterNode
     let items: ItemService
+    let feeds: FeedRoutes
     let replacement: StoreReplacement
     let lateWrites: LateWrites = LateWrites()
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
@@ -102,6 +103,7 @@ final class NodeServices {
             NodeItemHost(member, store, tables, workers, recorder.coordinator),
             maximumItemBytes: configuration.maximumItemBytes,
             timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
+        feeds = FeedRoutes(items, access, loop: loop)
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
         if let secret = configuration.compatibility.plainSecret {

@@ -3,6 +3,12 @@ package indirect enum ItemError: Error, Sendable {
     /// The quorum that a failed operation did not reach: the one for reads or the one for writes.
     package enum Quorum: Sendable { case read, write }
 
+    package enum FeedLoss: String, Sendable {
+        case tooOld = "the logs no longer have all changes since this token"
+        case foreign = "this token is of another table or cluster"
+        case turnedOff = "the feed of this table was turned off"
+    }
+
     case noItem
     case noTable(TableName)
     case unavailable(Unavailable, Quorum, missing: [MissingMember])
@@ -15,6 +21,8 @@ package indirect enum ItemError: Error, Sendable {
     case tableNotCreated(TableName, Catalog.CreateError)
     case noIndex(String, TableName)
     case tooManyOptions(TableName)
+    case noFeed(TableName)
+    case changesGone(FeedLoss)
     case tableProtected(TableName)
     case tableNotEmpty(TableName)
     case tableMayHaveItems(TableName)

@@ -14,6 +14,11 @@ extension ItemService {
         return .unavailable(Unavailable(notBegun: .notReady(text)), .write, missing: [])
     }
 
+    func refusal(ofOptions options: [TableOption]) -> ItemError? {
+        if options.contains(where: \.isOfFeed) { return refusal(below: .changesFeed, of: "changes feeds") }
+        return options.isEmpty ? nil : optionsRefusal
+    }
+
     func refusal(of lifetime: Lifetime) -> ItemError? {
         switch lifetime {
         case .standard, .kept, .until(.never): nil
@@ -25,7 +30,7 @@ extension ItemService {
     package func configure(
         _ table: TableState, _ options: [TableOption], trace: RequestTrace, completion: @escaping Completion<TableState>
     ) {
-        if !options.isEmpty, let error = optionsRefusal { return host.enqueue { completion(.failure(error)) } }
+        if let error = refusal(ofOptions: options) { return host.enqueue { completion(.failure(error)) } }
         host.coordinator.configure(table, options, trace: trace) { [self] in
             completion(result($0, table.name).map { host.coordinator.services.tables.catalog.live(table.id) ?? table })
         }

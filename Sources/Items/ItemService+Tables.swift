@@ -2,7 +2,7 @@ extension ItemService {
     package func createTable(
         _ name: TableName, options: [TableOption] = [], trace: RequestTrace, completion: @escaping Completion<Void>
     ) {
-        if !options.isEmpty, let error = optionsRefusal { return host.enqueue { completion(.failure(error)) } }
+        if let error = refusal(ofOptions: options) { return host.enqueue { completion(.failure(error)) } }
         host.coordinator.createTable(name, options: options, trace: trace) { [self] in completion(result($0, name)) }
     }
 

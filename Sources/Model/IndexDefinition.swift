@@ -4,6 +4,8 @@ internal import Document
 package struct IndexID: Hashable, Comparable, Sendable {
     /// The list of the items that expire, in the order of their expiry.
     package static let expiry: IndexID = IndexID(rawValue: 0)
+    /// The log of the changes feed.
+    package static let log: IndexID = IndexID(rawValue: 1)
 
     package let rawValue: UInt64
 

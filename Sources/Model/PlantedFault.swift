@@ -145,6 +145,18 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case twinExecuted = "twin-executed"
     case displacedRequestExecuted = "displaced-request-executed"
     case lineageCountsSteps = "lineage-counts-steps"
+    case copyLeavesNoGap = "copy-leaves-no-gap"
+    case repairNotLogged = "repair-not-logged"
+    case adoptionLeavesNoGap = "adoption-leaves-no-gap"
+    case brokenLogTrusted = "broken-log-trusted"
+    case unequalLogTrusted = "unequal-log-trusted"
+    case unreadLogVouches = "unread-log-vouches"
+    case formerReplicaVouches = "former-replica-vouches"
+    case logNeverTrusted = "log-never-trusted"
+    case entryPassedByOlderRead = "entry-passed-by-older-read"
+    case entryDeliveredUnread = "entry-delivered-unread"
+    case feedOfOneLog = "feed-of-one-log"
+    case feedScanEventual = "feed-scan-eventual"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

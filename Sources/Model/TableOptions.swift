@@ -6,6 +6,13 @@ package struct TableOption: Hashable, Sendable {
     fileprivate static let keySchemaName: String = "key"
     fileprivate static let protectionName: String = "protected"
     fileprivate static let notePrefix: String = "note/"
+    fileprivate static let feedName: String = "changes"
+
+    /// The options that limit the log of a changes feed.
+    package enum FeedLimit: String, CaseIterable, Sendable {
+        case seconds = "changes_retention"
+        case bytes = "changes_max_bytes"
+    }
 
     package let name: String
     package let value: [UInt8]?
@@ -39,6 +46,13 @@ package struct TableOption: Hashable, Sendable {
         TableOption(name: notePrefix + name, value: value)
     }
 
+    package static func feed(_ isOn: Bool) -> TableOption { TableOption(name: feedName, value: isOn ? [1] : nil) }
+
+    package static func feed(_ limit: FeedLimit, _ number: UInt64?) -> TableOption {
+        TableOption(name: limit.rawValue, value: number.map { Array("\($0)".utf8) })
+    }
+
+    package var isOfFeed: Bool { name.hasPrefix(Self.feedName) }
     package var isTTL: Bool { name == Self.ttlName }
 
     fileprivate var text: String { String(decoding: value ?? [], as: UTF8.self) }
@@ -79,7 +93,8 @@ package struct TableOptions: Hashable, Sendable {
             let key = entries.first { $0.option.name == TableOption.keySchemaName }
             var schema = key?.option.value?[...] ?? []
             keySchema = KeySchema(taking: &schema)
-            let kept = [level, key, ttl].compactMap(\.self)
+            let feed = entries.filter(\.option.isOfFeed)
+            let kept = feed + [level, key, ttl].compactMap(\.self)
             defaults = kept.count == entries.count ? nil : TableOptions(sorted: kept)
         }
     }
@@ -129,6 +144,13 @@ package struct TableOptions: Hashable, Sendable {
     /// TTL.]
     package var defaults: TableOptions {
         PlantedFault.callsWithoutDefaults.isPlanted ? TableOptions() : contents?.defaults ?? self
+    }
+
+    package var hasFeed: Bool { entries.contains { $0.option == .feed(true) } }
+    package var retention: LogRetention { LogRetention(seconds: feed(.seconds), bytes: feed(.bytes)) }
+
+    package func feed(_ limit: TableOption.FeedLimit) -> UInt64? {
+        entries.first { $0.option.name == limit.rawValue }.flatMap { UInt64($0.option.text) }
     }
 
     package func note(_ name: String) -> [UInt8]? { all.first { $0.name == TableOption.notePrefix + name }?.value }

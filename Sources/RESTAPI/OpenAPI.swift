@@ -44,7 +44,7 @@ extension Route {
             .tableCount(any), .items(any), .item(table: any, key: any),
             .increment(table: any, key: any), .batch(table: any), .importItems(table: any), .exportItems(table: any),
             .touch(table: any, key: any), .indexes(table: any), .index(table: any, name: any),
-            .query(table: any, index: any),
+            .query(table: any, index: any), .changes(table: any),
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
             .memberChanges, .changePlan, .clusterItems(any),
             .replicaNodes, .replicationBacklog, .replayHints(node: any), .traces, .console, .consoleFile(any),
@@ -67,6 +67,7 @@ extension Route {
             failures.append(.conflict)
         case .clusterNodes where method == .post: failures += [.notFound, .conflict, .serviceUnavailable]
         case .memberChanges: failures += [.notFound, .conflict, .preconditionFailed]
+        case .changes: failures += [.conflict, .gone]
         case .changePlan: failures += [.notFound, .conflict]
         default: break
         }
@@ -92,6 +93,7 @@ extension Route {
 
     fileprivate func requestFields(of method: Method) -> [String] {
         var fields = conditions(of: method)
+        if case .changes = self { fields.append("Last-Event-ID") }
         if case .item = self, method == .get { fields.append("If-None-Match") }
         if parameters(of: method).contains(where: { "\($0)" == "consistency" }) { fields.append("X-Consistency") }
         return fields
@@ -123,12 +125,13 @@ extension Route {
         case .tables where method == .post: ("Create a table", .change, .newTable)
         case .tables: ("List all tables", .tables, nil)
         case .table where method == .delete: ("Delete a table with its items", .change, nil)
-        case .table where method == .patch: ("Change the default TTL or consistency of a table", .change, .options)
+        case .table where method == .patch: ("Change the options of a table", .change, .options)
         case .indexes: ("List the indexes of a table", .indexes, nil)
         case .index where method == .put: ("Create or redefine an index, which is built online", .index, .newIndex)
         case .index where method == .delete: ("Delete an index", .change, nil)
         case .index: ("Describe an index and the progress of its build", .index, nil)
         case .query: ("List items in the order of an index", .items, .query)
+        case .changes: ("Follow the changes of a table", .changes, nil)
         case .touch: ("Change the expiry of an item", .savedItem, nil)
         case .table: ("Describe a table", .table, nil)
         case .tableCount: ("Count the items of a table or of a range of keys", .count, nil)
@@ -286,6 +289,9 @@ extension JSONWriter {
                         $0.member("schema") { $0.object { $0.member("$ref", reference) } }
                         if let example { $0.member("example") { $0.raw { $0.append(example) } } }
                     }
+                }
+                if reference == OpenAPISchema.changes.reference {
+                    $0.member("text/event-stream") { $0.object { _ in } }
                 }
             }
         }

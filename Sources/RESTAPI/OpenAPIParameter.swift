@@ -30,6 +30,14 @@ struct OpenAPIParameter {
         case "limit": Self(description: "The most entries that one request returns or deletes.", schema: count)
         case "max_errors": Self(description: "The number of failed lines that ends an import.", schema: count)
         case "prefix": Self(description: "Only keys that begin with this text.", example: "a")
+        case "since": Self(description: "The token `next` of an answer, now, or 0 for all items.", example: "0")
+        case "Last-Event-ID": Self(description: "A token that takes the place of since.")
+        case "feed":
+            Self(
+                description: "Answer at once, wait for a change, or send events.",
+                schema: #"{"type":"string","enum":["normal","longpoll","sse"]}"#)
+        case "wait": Self(description: "The seconds that a long poll waits, up to 300.", schema: count)
+        case "include": Self(description: "Adds the items.", schema: #"{"type":"string","enum":["item"]}"#)
         case "start": Self(description: "Only this key and those after it.")
         case "end": Self(description: "Only keys before this one.")
         case "after", "from": Self(description: "The cursor `next` of the previous answer.")

@@ -21,6 +21,7 @@ enum OpenAPISchema: String, CaseIterable {
     case index = "Index"
     case indexes = "Indexes"
     case query = "Query"
+    case changes = "Changes"
     case newNode = "NewNode"
     case memberChange = "MemberChange"
     case plan = "ChangePlan"
@@ -70,6 +71,7 @@ enum OpenAPISchema: String, CaseIterable {
         case .index: #"{"name":"by_city","fields":["/city","/age"],"state":"building","percent":40}"#
         case .indexes: #"{"indexes":[{"name":"by_city","fields":["/city","/age"],"state":"active","percent":100}]}"#
         case .query: #"{"equals":["Rome"],"ge":18,"lt":65,"limit":100}"#
+        case .changes: #"{"changes":[{"key":"ann","version":"01a3","op":"delete"}],"next":"AZ3k","more":false}"#
         case .newNode: #"{"node":"node-4"}"#
         case .memberChange: #"{"join":"node-4","epoch":1}"#
         case .plan:
@@ -155,11 +157,13 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["name"],"properties":{"name":{"type":"string","maxLength":128},\
             "ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
+            "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "consistency":{"$ref":"#/components/schemas/Consistency"}}}
             """
         case .options:
             """
             {"type":"object","properties":{"ttl":{"type":["integer","null"],"minimum":0,"maximum":3155760000},\
+            "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "consistency":{"$ref":"#/components/schemas/Consistency"}},"additionalProperties":false}
             """
         case .newIndex:
@@ -190,6 +194,14 @@ enum OpenAPISchema: String, CaseIterable {
             "after":{"type":"string"},"fields":{"type":"array","minItems":1,"maxItems":64,"items":{"type":"string"}},\
             "keys_only":{"type":"boolean"},"count_only":{"type":"boolean"},"versions":{"type":"boolean"}},\
             "additionalProperties":false}
+            """
+        case .changes:
+            """
+            {"type":"object","required":["changes","next","more"],"properties":{"changes":{"type":"array","items":{\
+            "type":"object","required":["key","version","op"],"properties":{"key":{"type":"string"},\
+            "version":{"type":"string"},"op":{"enum":["put","delete"]},"item":{"$ref":"#/components/schemas/Item"},\
+            "expires_at":{"type":"string"},"expired":{"type":"boolean"}}}},\
+            "next":{"type":"string"},"more":{"type":"boolean"}}}
             """
         case .newNode:
             """
@@ -225,6 +237,7 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["name"],\
             "properties":{"name":{"type":"string"},"message":{"type":"string"},\
             "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
+            "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\
             "items":{"type":"object","properties":{"name":{"type":"string"},"type":{"type":"string"}}}},\
             "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}},\
@@ -236,6 +249,7 @@ enum OpenAPISchema: String, CaseIterable {
             "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
             "tombstones":{"type":"integer"},"partitions":{"type":"integer"},\
             "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
+            "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\
             "items":{"type":"object","properties":{"name":{"type":"string"},"type":{"type":"string"}}}},\
             "indexes":{"type":"array","items":{"$ref":"#/components/schemas/Index"}}}}

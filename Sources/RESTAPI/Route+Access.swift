@@ -35,7 +35,7 @@ extension Route {
         switch self {
         case .table(let table), .tableCount(let table), .items(let table), .clusterItems(let table), .batch(let table),
             .item(let table, _), .increment(let table, _), .importItems(let table), .exportItems(let table),
-            .touch(let table, _), .indexes(let table), .index(let table, _), .query(let table, _):
+            .touch(let table, _), .indexes(let table), .index(let table, _), .query(let table, _), .changes(let table):
             .named(table)
         case .tables, .openAPI: .checkedByHandler
         default: .any

@@ -2,7 +2,7 @@
 extension Route {
     var tag: String {
         switch self {
-        case .tables, .table: "tables"
+        case .tables, .table, .changes: "tables"
         case .items, .clusterItems, .item, .increment, .touch, .batch, .importItems, .exportItems, .tableCount: "items"
         case .indexes, .index, .query: "indexes"
         case .replicaNodes, .replicationBacklog, .replayHints, .traces: "debug"
@@ -24,6 +24,7 @@ extension Route {
         case .batch: method == .post ? "runBatch" : "getItems"
         case .importItems: "importItems"
         case .exportItems: "exportItems"
+        case .changes: "getChanges"
         case .indexes: "listIndexes"
         case .index: verb + "Index"
         case .query: "queryIndex"

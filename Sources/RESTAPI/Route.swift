@@ -18,6 +18,7 @@ package enum Route {
     case indexes(table: Range<Int>)
     case index(table: Range<Int>, name: Range<Int>), query(table: Range<Int>, index: Range<Int>)
     case batch(table: Range<Int>)
+    case changes(table: Range<Int>)
     case importItems(table: Range<Int>), exportItems(table: Range<Int>)
     case clusterStatus, clusterNodes, clusterTableCounts
     /// The route at which any node returns the metrics, status, hints or traces of another member, which it requests
@@ -61,7 +62,7 @@ package enum Route {
         switch self {
         case .root, .console, .consoleFile, .health, .live, .ready, .metrics, .serviceDiscovery, .openAPI, .tableCount,
             .clusterItems, .exportItems, .clusterStatus, .clusterTableCounts, .memberView, .replicaNodes,
-            .replicationBacklog, .traces, .indexes, .unknown:
+            .replicationBacklog, .traces, .indexes, .changes, .unknown:
             [.get, .head]
         case .tables, .clusterNodes, .batch: [.get, .head, .post]
         case .items: [.get, .head, .post, .delete]
@@ -101,6 +102,7 @@ package enum Route {
             ]
         case .tableCount: ["prefix", "start", "end", "after", "filter", "consistency"]
         case .table where method == .delete: ["confirm"]
+        case .changes: ["since", "feed", "wait", "limit", "prefix", "include"]
         case .replicaNodes: ["table", "key"]
         case .replicationBacklog: ["limit"]
         case .traces: ["trace_id", "request_id", "limit", "failed"]
@@ -127,6 +129,7 @@ package enum Route {
         case .indexes, .index: .indexes
         case .query: .queryIndex
         case .batch: .batch
+        case .changes: .changes
         case .importItems: .importItems
         case .exportItems: .exportItems
         case .clusterStatus, .clusterNodes, .clusterTableCounts, .memberView, .clusterNode, .memberChange,
@@ -163,6 +166,7 @@ package enum Route {
         case .indexes: "/api/v1/tables/{name}/indexes"
         case .index: "/api/v1/tables/{name}/indexes/{index}"
         case .query: "/api/v1/tables/{name}/indexes/{index}/query"
+        case .changes: "/api/v1/tables/{name}/changes"
         case .batch: "/api/v1/tables/{name}/batch"
         case .importItems: "/api/v1/tables/{name}/import"
         case .exportItems: "/api/v1/tables/{name}/export"
@@ -194,7 +198,7 @@ package enum Route {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
             .clusterTableCounts, .clusterNode, .memberChange, .replicaNodes, .replicationBacklog, .replayHints, .backUp,
-            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .indexes, .index, .query:
+            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .indexes, .index, .query, .changes:
             true
         default: false
         }
@@ -325,6 +329,7 @@ private struct Path {
             return .increment(table: segments[start + 1], key: segments[start + 3])
         case 5 where matches(start + 2, "items") && matches(start + 4, "touch") && isCollection:
             return .touch(table: segments[start + 1], key: segments[start + 3])
+        case 3 where matches(start + 2, "changes") && isCollection: return .changes(table: segments[start + 1])
         case 3 where matches(start + 2, "indexes") && isCollection: return .indexes(table: segments[start + 1])
         case 4 where matches(start + 2, "indexes") && isCollection:
             return .index(table: segments[start + 1], name: segments[start + 3])

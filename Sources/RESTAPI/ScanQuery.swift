@@ -75,7 +75,7 @@ struct ScanQuery {
 
     /// Returns a bound of a scan (`prefix`, `start` or `end`), or nil if it is absent. Throws if it is longer than any
     /// key, because such a bound is a mistake.
-    private static func bound(_ name: StaticString, _ query: Query, isHex: Bool) throws(Failure) -> [UInt8]? {
+    static func bound(_ name: StaticString, _ query: Query, isHex: Bool) throws(Failure) -> [UInt8]? {
         guard let bound = try query.single(name) else { return nil }
         if isHex {
             if let bytes = Array(lowercaseHex: bound[...]) { return bytes }

@@ -1,12 +1,13 @@
 extension TableRoutes {
-    static let optionNames: [String] = ["ttl", "consistency"]
+    static let optionNames: [String] =
+        ["ttl", "consistency", "changes"] + TableOption.FeedLimit.allCases.map(\.rawValue)
 
     /// Changes the options that the body names, and leaves the others.
     func configure(_ exchange: Exchange, _ table: TableState) throws(Failure) {
         try exchange.rejectConditions()
         let members = JSONMembers(try checkedObject(exchange.takeBody())[...])
         _ = try BodyMembers.only(Self.optionNames).check(members.all)
-        guard !members.all.isEmpty else { throw .missingInBody(#""ttl" or "consistency""#) }
+        guard !members.all.isEmpty else { throw .missingInBody(#""ttl", "consistency" or "changes""#) }
         items.configure(table, try Self.options(in: members), trace: exchange.trace) {
             guard let table = exchange.unwrap($0) else { return }
             exchange.answer {
@@ -30,6 +31,31 @@ extension TableRoutes {
             }
             options.append(.consistency(text.asksForNothing ? nil : .strong))
         }
+        return options + (try feedOptions(in: members))
+    }
+
+    private static func feedOptions(in members: JSONMembers) throws(Failure) -> [TableOption] {
+        var options: [TableOption] = []
+        if let text = members["changes"] {
+            guard text.asksForNothing || text.elementsEqual("true".utf8) else {
+                throw Failure(.invalidBody, #""changes" is true or false; nothing was changed"#)
+            }
+            options.append(.feed(!text.asksForNothing))
+        }
+        let limits = [
+            (TableOption.FeedLimit.seconds, members["changes_retention"], LogRetention.allowedSeconds),
+            (.bytes, members["changes_max_bytes"], LogRetention.allowedBytes),
+        ]
+        for case (let limit, let text?, let allowed) in limits {
+            let number = UInt64(String(decoding: text, as: UTF8.self)).flatMap { allowed.contains($0) ? $0 : nil }
+            guard number != nil || text.asksForNothing else {
+                throw Failure(
+                    .invalidBody,
+                    "\"\(limit.rawValue)\" is a number of \(limit) from \(allowed.lowerBound) to "
+                        + "\(allowed.upperBound); nothing was changed")
+            }
+            options.append(.feed(limit, number))
+        }
         return options
     }
 }
@@ -44,6 +70,10 @@ extension JSONWriter {
     mutating func options(_ options: TableOptions) {
         if let seconds = options.ttlSeconds { member("ttl", Int(seconds)) }
         if let level = options.consistency { member("consistency", level.rawValue) }
+        if options.hasFeed { member("changes", true) }
+        for limit in TableOption.FeedLimit.allCases {
+            if let number = options.feed(limit) { member(named: limit.rawValue) { $0.number(number) } }
+        }
         if options.isProtected { member("deletion_protection", true) }
         if let schema = options.keySchema {
             return array("key_schema", schema.attributes) { json, attribute in json.object { $0.key(attribute) } }

@@ -21,6 +21,8 @@ struct MetaSnapshot: Sendable {
     var backfills: [IndexPlace: Backfill] = [:]
     /// For each table with items that expire, a time that is not after the first expiry.
     var expiries: [TableID: Expiry] = [:]
+    /// The logs of changes feeds. As a change, nil stands for a removal.
+    var logs: [TableID: LogBounds?] = [:]
 
     mutating func noteExpiry(_ expiry: Expiry, in table: TableID) {
         if expiry < expiries[table] ?? .never { expiries[table] = expiry }
@@ -34,6 +36,7 @@ struct MetaSnapshot: Sendable {
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
         for (place, backfill) in changes.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         for (table, expiry) in changes.expiries { noteExpiry(expiry, in: table) }
+        for (table, bounds) in changes.logs { logs[table] = bounds.map(Optional.some) }
     }
 
     /// Returns two timestamps for each partition: the one up to which its tombstones are purged, and the one up to

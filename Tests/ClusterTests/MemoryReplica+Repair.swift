@@ -178,6 +178,12 @@ extension MemoryReplica {
 
 // Indexes and expiry are tested in the simulation and with the real store.
 extension MemoryReplica {
+    func logEnd(of table: TableID) -> UInt64? { nil }
+
+    func log(of table: TableID, _ request: LogRequest, completion: @escaping (Result<LogPage, StoreError>) -> Void) {
+        preconditionFailure("a table without a log was asked for it")
+    }
+
     var backfills: [IndexPlace: Backfill] { [:] }
     var expiries: [TableID: Expiry] { [:] }
 

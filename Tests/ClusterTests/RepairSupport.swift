@@ -41,6 +41,7 @@ extension PeerCall.Operation {
         case .purge: "purge"
         case .change: "change"
         case .fence(_, let key, _): "fence \(text(key))"
+        case .log: "log"
         case .settleFences: "settle fences"
         }
     }

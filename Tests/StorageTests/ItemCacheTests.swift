@@ -60,6 +60,17 @@ struct ItemCacheTests {
         #expect(cache.item(at: old.place) == nil)
     }
 
+    @Test("A full cache takes few of the items that are read once, and soon one that is read often")
+    func admission() {
+        let (cache, table) = (ItemCache(budgetBytes: 1 << 16), TableID(rawValue: 1))
+        func isCached(_ write: ReplicaWrite) -> Bool {
+            cache.keep(write.item, at: write.place)
+            return cache.item(at: write.place) != nil
+        }
+        let taken = (0..<3_200).map { isCached(put(table, "k\($0)", 1)) }
+        #expect(taken.suffix(1_600).count { $0 } < 200 && (0..<64).contains { _ in isCached(put(table, "hot", 1)) })
+    }
+
     @Test("The items of a deleted table are not read from the cache")
     func deletedTable() throws {
         let (fixture, state) = try fixture()

@@ -427,7 +427,7 @@ extension PeerCall {
             guard trace != .none else { return nil }
             return (item.isTombstone ? .delete : .put, table)
         case .readTable, .writeTable, .page, .sums, .readCatalog, .compare, .leaves, .list, .promise, .purge, .fence,
-            .settleFences, .change, .rowPage:
+            .settleFences, .change, .rowPage, .log:
             return nil
         }
     }

@@ -10,6 +10,7 @@ final class API: RequestHandler {
     private let bulk: BulkRoutes
     private let tables: TableRoutes
     private let indexes: IndexRoutes
+    private let lookup: TableLookup
     private let dynamo: DynamoRoutes
     private let backups: BackupRoutes
     private let changes: MemberChangeRoutes
@@ -28,7 +29,7 @@ final class API: RequestHandler {
         self.observer = observer
         self.spans = spans
         let (configuration, member) = (node.configuration, node.member)
-        let lookup = TableLookup(node.tables) { member.knowsCatalog }
+        lookup = TableLookup(node.tables) { member.knowsCatalog }
         items = ItemRoutes(node.items, lookup)
         bulk = BulkRoutes(node.items, lookup, node.workers)
         tables = TableRoutes(
@@ -94,7 +95,7 @@ final class API: RequestHandler {
             try dispatch(exchange, route)
         } catch {
             node.access.countRefused(error)
-            exchange.fail(error)
+            if case .changes = route { node.feeds.fail(exchange, error) } else { exchange.fail(error) }
         }
     }
 
@@ -176,6 +177,7 @@ final class API: RequestHandler {
         case .indexes(let table): try indexes.list(exchange, table: table)
         case .index(let table, let name), .query(let table, let name):
             try indexes.handle(exchange, table: table, name: name)
+        case .changes(let table): try node.feeds.handle(exchange, try lookup.table(table, exchange))
         case .batch(let table): try bulk.batch(exchange, table: table)
         case .importItems(let table): try bulk.importItems(exchange, table: table)
         case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)
@@ -243,7 +245,7 @@ final class API: RequestHandler {
             fields.appendList("Access-Control-Allow-Methods", of: methods)
             fields.append("Access-Control-Allow-Headers: Authorization, Content-Encoding, Content-Type, ")
             fields.append("Idempotency-Key, If-Match, If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, ")
-            fields.append("baggage, traceparent, tracestate\r\n")
+            fields.append("Last-Event-ID, baggage, traceparent, tracestate\r\n")
             fields.append("Access-Control-Max-Age: 86400\r\n")
         }
     }

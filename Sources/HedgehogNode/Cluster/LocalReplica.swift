@@ -106,6 +106,14 @@ final class LocalReplica: ReplicaStore {
         }
     }
 
+    // The changes feed.
+
+    func logEnd(of table: TableID) -> UInt64? { store.logEnd(of: table) }
+
+    func log(of table: TableID, _ request: LogRequest, completion: @escaping (Result<LogPage, StoreError>) -> Void) {
+        workers.read(store.logRead(of: table, request), then: completion)
+    }
+
     // Damage.
 
     var damagedRows: Set<RowPlace> { store.damagedRows }

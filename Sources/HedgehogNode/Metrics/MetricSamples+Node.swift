@@ -100,6 +100,11 @@ extension MetricSamples {
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))
         gauge(.backfills, value: Int64(services.store.backfills.count))
         gauge(.receiptBytes, value: Int64(services.store.total(of: TableState.receipts.id).bytes))
+        gauge(.feedReaders, value: Int64(services.feeds.readerCount))
+        counter(.feedChanges, value: services.feeds.changesCount)
+        counter(.feedGone, value: services.feeds.goneCount)
+        gauge(.feedLag, value: Int64(min(services.feeds.lagMicroseconds, 1 << 50)) * 1_000)
+        gauge(.feedLogBytes, value: Int64(services.store.logBytes))
         gauge(.tables, value: Int64(services.tables.all.count))
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }

@@ -45,10 +45,13 @@ final class PartitionStream {
     ) {
         let rows = rows.filter { session.replica.catalog.catalog.live($0.place.table) != nil }
         guard !rows.isEmpty else { return completion([]) }
+        let roster = session.calls.roster
+        let isReplica = roster.selfIndex.map(roster.preferenceList(partition: partition).contains) ?? false
+        let isNew = !isReplica || !session.replica.policy.votes
         let writes = rows.map {
             ReplicaWrite(
                 table: $0.place.table, key: $0.place.key, item: $0.item, isRepair: true,
-                passesFence: session.passesFences)
+                passesFence: session.passesFences, isBulkCopy: isNew)
         }
         session.store.submit(writes) { results in
             completion(zip(rows, results).filter { $0.1 == .committed }.map(\.0))

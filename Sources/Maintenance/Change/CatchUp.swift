@@ -230,7 +230,8 @@ package final class CatchUp: BackgroundTask {
         }.first
         guard let (partition, mark) = next, !isCancelled else { return problem = nil }
         isAdoptingMarks = true
-        store.submit(promise: mark, partition: partition) { [self] promised in
+        // Unlike a promise, this tells the logs of changes that they have missed tombstones.
+        store.submit(Purge(partition: partition, mark: mark, rows: [])) { [self] promised in
             LocalPurge(store, partition: partition, mark: mark) { [self] answer in
                 isAdoptingMarks = false
                 if promised == .committed, answer == .stored { adoptMarks() }

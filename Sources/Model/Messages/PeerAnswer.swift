@@ -65,6 +65,7 @@ package enum PeerAnswer: Equatable, Sendable {
     indirect case progress(CopyProgress)
     /// The answer to a request for a plan: the cluster record that would begin the membership change.
     indirect case planned(ClusterRecord)
+    indirect case log(LogPage)
 
     // Answers that report a failure. A member may give them to any kind of request from another node.
 
@@ -90,7 +91,7 @@ extension PeerAnswer {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
             .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
-            .rowPage, .positions, .building, .failed:
+            .rowPage, .positions, .log, .building, .failed:
             true
         }
     }
@@ -110,7 +111,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress, .planned, .acceptorState, .rowPage, .positions:
+            .progress, .planned, .acceptorState, .rowPage, .positions, .log:
             "unexpected answer"
         }
     }
@@ -119,7 +120,7 @@ extension PeerAnswer {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
             .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
-            .acceptorState, .rowPage, .positions:
+            .acceptorState, .rowPage, .positions, .log:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed, .building: false
         }

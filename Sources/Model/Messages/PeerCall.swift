@@ -47,6 +47,7 @@ package struct PeerCall: Equatable, Sendable {
         /// ago. Only partitions that the sender also holds are checked. The response `stored` means that there are
         /// none. Otherwise the replica responds with a refusal, and at once starts to complete or abort these writes.
         case settleFences(olderThanMilliseconds: UInt32)
+        case log(TableState, LogRequest)
     }
 
     package let operation: Operation

@@ -11,6 +11,8 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let keySchemas: FeatureLevel = FeatureLevel(4)
     /// All members keep the lineage of changes that share a write.
     package static let sharedWrites: FeatureLevel = keySchemas
+    /// All members keep logs for the changes feed.
+    package static let changesFeed: FeatureLevel = keySchemas
     /// The highest level that this program knows.
     package static let latest: FeatureLevel = keySchemas
 

@@ -37,10 +37,12 @@ package struct ReplicaWrite: Sendable {
     /// Whether the write is stored even if a newer conditional write of the key is pending, whose fence then stays.
     /// Only `CatchUp` asks for this, and only where the conditional write cannot have missed the item.
     package let passesFence: Bool
+    /// Whether the write is part of the first copy of a partition to this store.
+    package let isBulkCopy: Bool
 
     package init(
         table: TableID, key: ItemKey, item: StoredItem, isRepair: Bool = false, replaces: Version? = nil,
-        passesFence: Bool = false
+        passesFence: Bool = false, isBulkCopy: Bool = false
     ) {
         self.table = table
         self.key = key
@@ -48,6 +50,7 @@ package struct ReplicaWrite: Sendable {
         self.isRepair = isRepair
         self.replaces = replaces
         self.passesFence = passesFence
+        self.isBulkCopy = isBulkCopy
     }
 
     package var place: RowPlace { RowPlace(table: table, key: key) }
@@ -241,6 +244,13 @@ package protocol ReplicaStore: AnyObject {
 
     /// Returns the writes that replace the next items of a table which are due at `now`, the earliest first.
     func due(in table: TableID, at now: Expiry, completion: @escaping (Result<[ReplicaWrite], StoreError>) -> Void)
+
+    // The changes feed.
+
+    /// The last position in the log of a table, as of the last commit; nil if the table has no log here.
+    func logEnd(of table: TableID) -> UInt64?
+
+    func log(of table: TableID, _ request: LogRequest, completion: @escaping (Result<LogPage, StoreError>) -> Void)
 
     // Damage.
 

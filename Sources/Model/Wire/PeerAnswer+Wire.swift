@@ -29,6 +29,7 @@ enum AnswerCode: UInt8 {
     case acceptorState = 28
     case positions = 29
     case building = 30
+    case log = 31
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -51,6 +52,7 @@ extension PeerAnswer {
         case .table(let state): 3 + (state?.wireBytes ?? 0)
         case .page(let page), .positions(let page): 1 + page.wireBytes
         case .building: 17
+        case .log(let page): 1 + page.wireBytes
         case .sums(let sums): 5 + PartitionSums.wireBytes * sums.count
         case .catalog(let states): 5 + states.reduce(0) { $0 + $1.wireBytes }
         case .roots(let roots): 5 + 8 * (roots?.count ?? 0)
@@ -86,6 +88,7 @@ extension PeerAnswer {
         case .page: .page
         case .positions: .positions
         case .building: .building
+        case .log: .log
         case .sums: .sums
         case .catalog: .catalog
         case .roots(let roots): roots == nil ? .equal : .roots
@@ -121,6 +124,7 @@ extension PeerAnswer {
             if let state { bytes.appendBigEndian(tables.index(of: state)) }
         case .page(let page), .positions(let page): page.append(to: &bytes)
         case .building(let rows, let total): for count in [rows, total] { bytes.appendBigEndian(count) }
+        case .log(let page): page.append(to: &bytes)
         case .sums(let sums): Self.append(sums, to: &bytes)
         case .catalog(let states): bytes.appendCatalog(states)
         case .roots(let roots): if let roots { bytes.appendRoots(roots) }
@@ -184,6 +188,7 @@ extension PeerAnswer {
         case .building:
             let rows = try reader.integer(UInt64.self, .number)
             self = .building(rows: rows, total: try reader.integer(UInt64.self, .number))
+        case .log: self = .log(try LogPage(reading: &reader))
         case .sums: self = .sums(try Self.sums(reading: &reader))
         case .catalog: self = .catalog(try reader.catalog())
         case .equal: self = .roots(nil)

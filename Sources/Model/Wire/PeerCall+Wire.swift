@@ -19,6 +19,7 @@ enum CallCode: UInt8 {
     case fence = 16
     case settleFences = 17
     case change = 19
+    case log = 20
     case rowPage = 27
 }
 
@@ -73,6 +74,7 @@ extension PeerCall {
             bytes.appendKey(key)
             request.append(to: &bytes)
         case .settleFences(let milliseconds): bytes.appendBigEndian(milliseconds)
+        case .log(_, let request): request.append(to: &bytes)
         case .change(let change): change.append(to: &bytes)
         case .writeTable, .sums, .readCatalog: break
         }
@@ -111,6 +113,7 @@ extension PeerCall.Operation {
         case .fence: .fence
         case .settleFences: .settleFences
         case .change: .change
+        case .log: .log
         }
     }
 
@@ -120,7 +123,7 @@ extension PeerCall.Operation {
     package var table: TableState? {
         switch self {
         case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
-            .sums(let table), .fence(let table, _, _):
+            .sums(let table), .fence(let table, _, _), .log(let table, _):
             table.brief
         case .writeTable(let table): table
         case .page(let request): request.table.brief
@@ -141,6 +144,7 @@ extension PeerCall.Operation {
         case .leaves(let partitions): 2 + 2 * partitions.count
         case .list(let request): request.wireBytes
         case .rowPage(let start, _): start.wireBytes + 8
+        case .log: table + LogRequest.wireBytes
         case .change(let change): change.wireBytes
         case .writeTable, .sums, .readCatalog: table
         }
@@ -174,6 +178,7 @@ extension PeerCall.Operation {
         case .fence:
             self = .fence(try tables.briefTable(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
         case .settleFences: self = .settleFences(olderThanMilliseconds: try reader.integer(UInt32.self, .number))
+        case .log: self = .log(try tables.briefTable(reading: &reader), try LogRequest(reading: &reader))
         case .change: self = .change(try ChangeCall(reading: &reader))
         }
     }

@@ -5,9 +5,8 @@
 
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
-        requests + connections + replication + hints + repair + coordinator + indexes + dynamoDB + records + members
-            + eventLoop + storage
-        + rocksDB + tracing + node + scrapes + process
+        requests + connections + replication + hints + repair + coordinator + indexes + feed + dynamoDB + records
+        + members + eventLoop + storage + rocksDB + tracing + node + scrapes + process
 
     private static let requests = [
         httpRequests, httpRequestDuration, itemOperations, itemNotFound, httpResponses, httpRequestLatency,

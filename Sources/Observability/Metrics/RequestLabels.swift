@@ -25,6 +25,8 @@ package enum RequestOperation: String, LabelValue {
     case queryIndex = "query_index"
     /// The creation, description or deletion of an index.
     case indexes
+    /// A poll or a stream of a changes feed.
+    case changes
     case tableCount = "table_count"
     case health, metrics, cluster, debug
     case replicate, gossip
@@ -40,9 +42,9 @@ package enum RequestOperation: String, LabelValue {
     /// the reads and writes that they carry instead.
     package var isBetweenNodes: Bool { self == .replicate || self == .gossip }
 
-    /// Whether the operation is an import or an export. Its requests have no size limit, so one that takes long does
-    /// not count as slow.
-    package var lastsAsLongAsItsData: Bool { self == .importItems || self == .exportItems }
+    /// Whether the operation is an import, an export or a feed. Its requests have no size limit, so one that takes long
+    /// does not count as slow.
+    package var lastsAsLongAsItsData: Bool { self == .importItems || self == .exportItems || self == .changes }
 
     /// The HTTP method that this API operation normally uses, such as PUT for storing an item. Request counters with
     /// this method are registered in advance, so that the metrics page shows them before the first request.

@@ -50,6 +50,7 @@ package final class Replica {
         case .page(let request): page(request, completion: completion)
         case .sums(let table) where table.isDeleted: seal(table, completion: completion)
         case .sums(let table): sums(table, completion: completion)
+        case .log(let table, let request): log(of: table, request, completion: completion)
         case .readCatalog: completion(readCatalog())
         case .compare(let digest): completion(compare(digest, with: sender))
         case .leaves(let partitions): leaves(of: partitions, completion: completion)

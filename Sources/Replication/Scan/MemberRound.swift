@@ -17,6 +17,8 @@ final class MemberRound<Value> {
     /// The replicas of the only partition that is asked; nil for all partitions. Set before `start`.
     var replicas: ReplicaSet?
     var lane: PeerLane = .bulk
+    /// The members that get a call of their own.
+    var ownOperations: [MemberIndex: PeerCall.Operation] = [:]
     private var answers: [Value?]
     private var holders: [Holder] = []
     /// The live members that are waited for only until a strong quorum of each partition has answered.
@@ -62,7 +64,7 @@ final class MemberRound<Value> {
         finishIfDecided()
         guard completion != nil else { return }
         for member in pending.sorted() {
-            context.call(member, operation, over: lane) { self.answered($0, by: member) }
+            context.call(member, ownOperations[member] ?? operation, over: lane) { self.answered($0, by: member) }
         }
     }
 

@@ -15,12 +15,14 @@ extension CommitBatch {
         if !table.options.isEmpty {
             if let refusal = raiseFormat(of: database) { return refusal }
             stageIndexes(of: table, against: state, in: database)
+            stageLog(of: table, against: state, in: database)
         }
         let dropped = known.flatMap { $0.isDeleted || (!table.isDeleted && table.id == $0.id) ? nil : $0.id }
         rows.put(
             database.handle(.meta), key: MetaRow.tableKey(table.name), value: MetaRow.tableValue(table))
         if let dropped {
             DroppedTableCleanup.stage(dropped, in: rows, of: database)
+            staged.setLog(nil, of: dropped)
             for place in state.fences.keys where place.table == dropped { removeFence(at: place, in: database) }
             for place in known?.indexPlaces ?? [] { staged.setBackfill(Backfill(isComplete: true), of: place) }
         }

@@ -37,6 +37,7 @@ extension CommitBatch {
         let leaf = LeafAddress(table: write.table, place: place)
         staged.replace(held, by: header, at: address, leaf: leaf, stored: state.leaves.sums)
         setRow(to: (write.item, header), at: address, leaf, hash: hash, replacing: held, state, in: database)
+        if !state.logs.isEmpty { log(write.logged(in: place.partition), of: write.table, state, in: database) }
         report.applied += 1
         if write.item.isTombstone { deletedBytes += held?.valueBytes ?? 0 }
         report.bytes += write.key.bytes.count + write.item.value.count

@@ -32,6 +32,9 @@ extension CommitBatch {
             return refusal(after: error)
         }
         if mark != current { stage(mark, of: purge.partition, in: database) }
+        for table in state.logs.keys where purge.leavesGap(after: current) {
+            log(.gap(purge.partition), of: table, state, in: database)
+        }
         if purge.isRelease {
             let partitions = options.partitions
             for place in state.fences.keys
@@ -58,6 +61,9 @@ extension CommitBatch {
             let leaf = LeafAddress(table: row.table, place: place)
             setRow(to: nil, at: address, leaf, hash: hash, replacing: held, state, in: database)
             staged.remove(held, at: address, leaf: leaf, stored: state.leaves.sums)
+            if !held.isTombstone, !purge.isRelease {
+                log(.key(row.key, row.version), of: row.table, state, in: database)
+            }
             removed.insert(address)
         }
     }

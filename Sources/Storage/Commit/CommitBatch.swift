@@ -101,6 +101,7 @@ struct CommitBatch {
             journal.stage(staged.leaves, in: rows, of: database, stored: state.leaves.sums)
         }
         stageHintTotals(in: database)
+        stageLogBounds(in: database)
         guard staged.highestClock > state.highestClock else { return }
         rows.put(database.handle(.meta), key: MetaRow.clock, value: MetaRow.number(staged.highestClock.rawValue))
     }

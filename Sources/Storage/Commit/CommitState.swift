@@ -26,6 +26,7 @@ final class CommitState {
     /// The indexes of the tables that have some.
     private(set) var indexes: [TableID: [IndexDefinition]] = [:]
     private(set) var backfills: [IndexPlace: Backfill] = [:]
+    private(set) var logs: [TableID: LogBounds] = [:]
     let leaves: SharedLeaves
 
     /// Creates the commit thread's state in memory from `loaded`, the contents of the database. Requires: `leaves`
@@ -44,6 +45,7 @@ final class CommitState {
 
     private func loadIndexes(_ loaded: LoadedState) {
         (indexes, backfills) = ([:], loaded.meta.backfills)
+        logs = loaded.meta.logs.compactMapValues(\.self)
         for table in loaded.tables where !table.options.indexes.isEmpty { indexes[table.id] = table.options.indexes }
     }
 
@@ -66,6 +68,7 @@ final class CommitState {
         if !changes.meta.hintTotals.isEmpty { hintTotals.merge(changes.meta.hintTotals) { $1 } }
         for (place, version) in changes.meta.fences { fences[place] = version == .zero ? nil : version }
         for (place, backfill) in changes.meta.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
+        for (table, bounds) in changes.meta.logs { logs[table] = bounds }
         if !changes.leaves.isEmpty { leaves.apply(changes.leaves) }
     }
 

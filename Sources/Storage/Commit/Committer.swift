@@ -33,6 +33,7 @@ final class Committer {
     /// The time of the oldest write since the last periodic sync of RocksDB's log; nil when no write needs that sync.
     var unsyncedSinceNanoseconds: UInt64?
     var tickedAtNanoseconds: UInt64 = 0
+    private var trimmedAtNanoseconds: UInt64 = 0
     var reopens: UInt64 = 0
     var logs = LogWatch()
     /// How many errors of RocksDB's flushes and compactions are known not to prevent writes. When RocksDB counts more
@@ -88,6 +89,7 @@ final class Committer {
             syncLogIfDue()
             tickIfDue()
             copyDamagedFamily()
+            if !state.logs.isEmpty { trimLogsIfDue() }
         }
     }
 
@@ -196,6 +198,15 @@ extension Committer {
             batch.judge(command, against: state, in: Self.require(database))
         }
         return finishBatch(database, synced: true, raisesDurableSequence: command.raisesDurableSequence)
+    }
+
+    /// Trims the logs of the changes feeds, once for each tick.
+    private func trimLogsIfDue() {
+        guard exchange(&trimmedAtNanoseconds, with: tickedAtNanoseconds) != tickedAtNanoseconds,
+            health.refusal(reserveQuarters: 0, bytes: 0) == nil, let database = engine.commitThreadDatabase
+        else { return }
+        batch.trimLogs(against: state, in: database)
+        if !batch.rows.isEmpty { _ = finishBatch(database, synced: true, raisesDurableSequence: false) }
     }
 
     /// Returns the open database, or ends the process if it is nil. It is nil only after a failed attempt to reopen it,

@@ -28,8 +28,11 @@ struct StagedChanges {
     /// The values that this batch has written to tables with indexes. [Otherwise: of two writes of a key in one batch,
     /// the first leaves its index rows behind.]
     var indexedValues: [ItemAddress: [UInt8]] = [:]
+    /// The partition of the last gap that this batch has logged for a table.
+    var gaps: [TableID: PartitionID] = [:]
 
     mutating func removeAll() {
+        if !gaps.isEmpty { gaps = [:] }
         if !indexedValues.isEmpty { indexedValues.removeAll(keepingCapacity: true) }
         if !headers.isEmpty { headers.removeAll(keepingCapacity: true) }
         leaves.removeAll(keepingCapacity: true)
@@ -136,6 +139,8 @@ extension StagedChanges {
     mutating func setBackfill(_ backfill: Backfill, of place: IndexPlace) { meta.backfills[place] = backfill }
 
     mutating func noteExpiry(_ expiry: Expiry, in table: TableID) { meta.noteExpiry(expiry, in: table) }
+
+    mutating func setLog(_ bounds: LogBounds?, of table: TableID) { meta.logs[table] = .some(bounds) }
 
     mutating func setStoreID(_ id: StoreID) { meta.storeID = id }
 

@@ -53,8 +53,16 @@ extension MetaSnapshot {
             let backfill = (try? stored.get()) ?? Backfill()
             if !backfill.isComplete { backfills[place] = backfill }
         }
+        if table.options.hasFeed { logs[table.id] = LogBounds(of: table.id, in: database) }
         let start = Expiry(milliseconds: 0)
         let due = try? database.due(in: table.id, from: start, to: start, DamageRegister())
         noteExpiry(due?.first ?? start, in: table.id)
+    }
+}
+
+extension LogBounds {
+    /// A log whose bounds cannot be read begins anew, so readers notice that it has a gap.
+    fileprivate init(of table: TableID, in database: Database) {
+        self = (try? ChangeLogScan(table, in: database))?.bounds ?? LogBounds()
     }
 }

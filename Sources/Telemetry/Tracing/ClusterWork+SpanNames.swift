@@ -55,6 +55,7 @@ extension PeerCall.Operation {
         case .fence: "fence"
         case .settleFences: "settle_fences"
         case .change: "change"
+        case .log: "changes"
         }
     }
 
@@ -72,7 +73,7 @@ extension PeerAnswer {
     package var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress, .planned, .acceptorState, .rowPage, .positions:
+            .progress, .planned, .acceptorState, .rowPage, .positions, .log:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"

@@ -12,6 +12,7 @@ struct IndexScript {
     var a: SimulatedNode { run.nodes[0] }
     var b: SimulatedNode { run.nodes[1] }
     var c: SimulatedNode { run.nodes[2] }
+    var members: [SimulatedNode] { run.nodes.filter { $0.member?.hasLeft != true } }
 
     static func steps(of situation: Situation) -> ((IndexScript) -> () -> Void)? {
         switch situation {
@@ -43,6 +44,15 @@ struct IndexScript {
         case .repetitionBehindGroup: repetitionBehindGroup
         case .refusalInLostWrite: refusalInLostWrite
         case .attemptBehindGroups: attemptBehindGroups
+        case .feedThroughFailures: feedThroughFailures
+        case .feedOfLostLogs: feedOfLostLogs
+        case .feedBesideHiddenRow: feedBesideHiddenRow
+        case .feedBehindPurge: feedBehindPurge
+        case .feedOfMovedItem: feedOfMovedItem
+        case .feedOfMovedPurge: feedOfMovedPurge
+        case .feedOfRepairedItem: feedOfRepairedItem
+        case .feedOfUnreadItem: feedOfUnreadItem
+        case .feedAtLoneNode: feedAtLoneNode
         default: nil
         }
     }
@@ -57,7 +67,7 @@ struct IndexScript {
         run.network.holds = nil
         reconnect()
         for node in run.nodes { node.disk.delaysBackgroundWork = false }
-        _ = ask(a) { $0.deleteTable($1.name, trace: .none, completion: $2) }
+        _ = ask(members[0]) { $0.deleteTable($1.name, trace: .none, completion: $2) }
     }
 
     func expect(_ condition: Bool, otherwise complaint: @autoclosure () -> String) {

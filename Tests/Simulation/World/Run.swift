@@ -51,6 +51,7 @@ package final class Run {
     private let catalogClient: CatalogClient
     private let batchClient: BatchClient
     private let indexClient: IndexClient?
+    private let feedClient: FeedClient?
     private let memberOperator: MemberOperator
     private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
@@ -87,6 +88,7 @@ package final class Run {
         catalogClient = CatalogClient(world, nodes, tables: scenario.changingTables)
         batchClient = BatchClient(scenario.clients + 1, world, nodes, scenario, checker)
         indexClient = scenario.indexesItems ? IndexClient(world, nodes, scenario, checker) : nil
+        feedClient = scenario.indexesItems ? FeedClient(world, nodes, scenario, checker) : nil
         memberOperator = MemberOperator(world, nodes, scenario)
         replicationOperator = ReplicationOperator(world, nodes, scenario)
         self.world = world
@@ -164,6 +166,7 @@ extension Run {
         catalogClient.start()
         batchClient.start()
         indexClient?.start()
+        feedClient?.start()
         memberOperator.start()
         replicationOperator.start()
         run(microseconds: UInt64(scenario.workMilliseconds) * 1000)
@@ -172,6 +175,7 @@ extension Run {
         catalogClient.stop()
         batchClient.stop()
         indexClient?.stop()
+        feedClient?.stopWriting()
     }
 
     /// Undoes all injected faults and waits until the cluster has converged: all members are alive and know the same
@@ -210,6 +214,8 @@ extension Run {
         waitUntil("replicas do not converge after all faults ended") { self.agreesWithReplicas($0) }
         waitUntil("purge marks do not converge after all faults ended") { self.agreesOnPurgeMarks($0) }
         waitUntil("a node keeps rows of partitions that it no longer holds") { self.holdsOnlyOwnPartitions($0) }
+        waitUntil("a reader's copy differs from its table") { _ in feedClient?.isUpToDate(with: members) ?? true }
+        feedClient?.finish()
         // The operation that has settled the last fence may still be waiting for an answer.
         waitUntil("operations are left over") { $0.member?.operationsRunning == 0 }
         for node in members where checker.failure == nil { checkBounds(of: node) }

@@ -26,8 +26,14 @@ extension Scenario {
         case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
         case .damageBehindFence: readQuorum = 3
         case .refusalInLostWrite, .attemptBehindGroups: timing.replicaMilliseconds = 4_500
+        case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
+        case .feedThroughFailures, .feedBehindPurge: members = 4
         default: break
         }
+        guard situation.rawValue.hasPrefix("feed"), situation != .feedAtLoneNode else { return }
+        (faults.losesDisks, faults.membersChange, antiEntropyIntervalMilliseconds) = (true, true, 1_000)
+        timing = Timing()
+        if situation == .feedBehindPurge || situation == .feedOfMovedPurge { gcGraceMilliseconds = 2_000 }
     }
 }
 

@@ -23,6 +23,7 @@ final class SimulatedDisk {
     /// Whether backfills and the sweep of expired items make no progress.
     var delaysBackgroundWork = false
     private(set) var backfills: [IndexPlace: Backfill] = [:]
+    private(set) var logs: [TableID: SimulatedLog] = [:]
     /// The range from which the duration of a sync is drawn on a healthy disk.
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds
@@ -79,7 +80,7 @@ final class SimulatedDisk {
         (items, tables, dropped, rows) = (other.items, other.tables, other.dropped, other.rows)
         (marks, hints, hintTotals) = (other.marks, other.hints, other.hintTotals)
         (sequence, highestClock, damaged) = (other.sequence, other.highestClock, other.damaged)
-        (fences, fencedClock, backfills) = (other.fences, other.fencedClock, other.backfills)
+        (fences, fencedClock, backfills, logs) = (other.fences, other.fencedClock, other.backfills, other.logs)
     }
 
     /// Marks an item on the simulated disk as corrupt. The background check of the disk finds the corruption at the
@@ -133,6 +134,7 @@ final class SimulatedDisk {
         highestClock = max(highestClock, batch.highestClock)
         fencedClock = max(fencedClock, batch.fencedClock)
         sequence += batch.changes
+        logs.apply(batch, tables: tables.values)
     }
 
     var catalog: [TableState] { tables.values.sorted { $0.name < $1.name } }
@@ -160,6 +162,9 @@ struct SimulatedBatch {
     var highestClock = HybridTimestamp(rawValue: 0)
     var fencedClock = HybridTimestamp(rawValue: 0)
     var changes: UInt64 = 0
+    /// An entry without a table is for all logs.
+    var logged: [(TableID?, LogEntry.Content?)] = []
+    var wallMicroseconds: UInt64 = 1
 
     mutating func stage(_ item: StoredItem, at address: SimulatedDisk.Address) {
         items[address] = .some(item)

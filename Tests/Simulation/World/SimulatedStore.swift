@@ -199,12 +199,18 @@ extension SimulatedStore {
     }
 }
 
-// Indexes and expiry.
+// Indexes, logs and expiry.
 extension SimulatedStore {
     var backfills: [IndexPlace: Backfill] { disk.backfills }
 
     func backfill(_ place: IndexPlace, completion: @escaping (WriteResult) -> Void) {
         submit(Command(change: .backfill(place), completion: completion))
+    }
+
+    func logEnd(of table: TableID) -> UInt64? { disk.logs[table]?.end }
+
+    func log(of table: TableID, _ request: LogRequest, completion: @escaping (Result<LogPage, StoreError>) -> Void) {
+        read(table, completion: completion) { $0.logs[table]?.page(request) ?? LogPage(entries: nil, end: 1) }
     }
 
     var expiries: [TableID: Expiry] { disk.expiries }
@@ -249,6 +255,7 @@ extension SimulatedStore {
             if isBelowFence, !restoration.passesFence { return .refused(.damaged(Self.damage)) }
             if !isBelowFence { batch.fences[address] = .some(nil) }
         }
+        batch.logged.append((address.table, restoration.item.map { .key(address.key, $0.version) }))
         if let item = restoration.item { batch.stage(item, at: address) } else { batch.items[address] = .some(nil) }
         return .committed
     }
@@ -330,6 +337,7 @@ extension SimulatedStore {
             return answer(commands, commands.map { _ in .refused(.inputOutput(Self.brokenMessage)) })
         }
         var batch = SimulatedBatch()
+        batch.wallMicroseconds = clock.wallMicroseconds
         let results = commands.map { decide($0.change, &batch) }
         committing = batch
         let answersEarly = PlantedFault.skipSync.isPlanted
@@ -418,6 +426,7 @@ extension SimulatedStore {
             if write.ends(fence) { batch.fences[address] = .some(nil) }
         }
         onWrite(write)
+        batch.logged.append((write.table, write.logged(in: partition)))
         batch.stage(write.item, at: address)
         return .committed
     }
@@ -429,7 +438,9 @@ extension SimulatedStore {
 
     private func apply(_ purge: Purge, _ batch: inout SimulatedBatch) {
         let partition = purge.partition
-        batch.marks[partition] = purge.mark(after: batch.marks[partition] ?? disk.mark(of: partition))
+        let mark = batch.marks[partition] ?? disk.mark(of: partition)
+        if purge.leavesGap(after: mark) { batch.logged.append((nil, .gap(partition))) }
+        batch.marks[partition] = purge.mark(after: mark)
         if purge.isRelease {
             for address in disk.fences.keys
             where KeyPlace(key: address.key, partitions: partitions).partition == partition {
@@ -441,6 +452,7 @@ extension SimulatedStore {
             let address = SimulatedDisk.Address(table: row.table, key: row.key)
             let held = batch.items[address] ?? disk.items[address]
             guard let held, held.version == row.version else { continue }
+            if !held.isTombstone, !purge.isRelease { batch.logged.append((row.table, .key(row.key, row.version))) }
             batch.items[address] = .some(nil)
         }
     }

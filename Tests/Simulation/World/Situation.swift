@@ -288,6 +288,24 @@ package enum Situation: String, CaseIterable, Sendable {
     case refusalInLostWrite = "refusal-in-lost-write"
     /// A shared write takes effect from one replica, and 198 changes follow before its coordinator learns of it.
     case attemptBehindGroups = "attempt-behind-groups"
+    /// A reader keeps up while a replica leaves, and the others lose their disks in turn.
+    case feedThroughFailures = "feed-through-failures"
+    /// A reader sleeps while all disks are replaced, and again while all logs are trimmed.
+    case feedOfLostLogs = "feed-of-lost-logs"
+    /// A new store gets a row before the reader knows its log. Then the other logs are lost.
+    case feedBesideHiddenRow = "feed-beside-hidden-row"
+    /// A reader lags behind purged deletes when it finds a new, empty store. Then the other logs are lost.
+    case feedBehindPurge = "feed-behind-purge"
+    /// The only replica leaves with an entry that the reader has not seen.
+    case feedOfMovedItem = "feed-of-moved-item"
+    /// The only replica leaves after it has purged a delete that the reader has not seen.
+    case feedOfMovedPurge = "feed-of-moved-purge"
+    /// A write spreads from one replica by repair, and that replica loses its disk.
+    case feedOfRepairedItem = "feed-of-repaired-item"
+    /// One replica logs a write that the strong read misses. Then the other logs are lost.
+    case feedOfUnreadItem = "feed-of-unread-item"
+    /// A poll and a first scan ask a node that has missed a write and is cut off.
+    case feedAtLoneNode = "feed-at-lone-node"
     /// Three nodes create one name at once, each with another key schema; and again after its deletion.
     case creationsWithTwoSchemas = "creations-with-two-schemas"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.

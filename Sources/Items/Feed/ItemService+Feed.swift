@@ -1,0 +1,104 @@
+package struct FeedQuery {
+    package enum Start: Equatable {
+        case now
+        /// All items first, and then their changes.
+        case beginning
+        case token(FeedToken)
+    }
+
+    package var table: TableState
+    package var start: Start
+    package var prefix: [UInt8] = []
+    package var limit: Int = LogRequest.maximumEntries
+    package var includesItems: Bool = false
+    /// Whether the request has already found nothing. Its further looks then do not slow repairs down as clients do.
+    package var isWaiting: Bool = false
+
+    package init(_ table: TableState, from start: Start) { (self.table, self.start) = (table, start) }
+}
+
+package struct FeedPage {
+    /// The newest rows of the keys that have changed, tombstones included.
+    package let changes: [Page.Entry]
+    package let token: FeedToken
+    package let hasMore: Bool
+    package var lagMicroseconds: UInt64 = 0
+}
+
+extension ItemService {
+    package func token(parsing text: [UInt8], of table: TableState) throws(FeedToken.Flaw) -> FeedToken {
+        let record = host.coordinator.services.roster.record
+        return try FeedToken(
+            parsing: text, feed: FeedToken.feed(of: table.id, in: record), partitions: record.partitions)
+    }
+
+    /// Reads the next page of a changes feed. The first one has only a token, so a reader has it before any item.
+    package func changes(_ query: FeedQuery, for caller: any Caller, completion: @escaping Completion<FeedPage>) {
+        guard let table = host.coordinator.services.tables.catalog.live(query.table.id) else {
+            return host.enqueue { completion(.failure(.noTable(query.table.name))) }
+        }
+        guard table.options.hasFeed else { return askForFeed(query, caller, completion) }
+        var query = query
+        query.table = table
+        guard case .token(let token) = query.start else { return firstToken(query, caller, completion) }
+        guard token.epoch <= host.coordinator.services.roster.record.epoch else {
+            let late = Unavailable(notBegun: .notReady("this node has not learned the new members yet"))
+            return host.enqueue { completion(.failure(self.error(late, .read))) }
+        }
+        guard token.scanned == nil else { return scan(query, token, caller, completion) }
+        FeedRead(self, query, token, caller, completion: completion).start()
+    }
+
+    /// Only a majority of the members can tell that the feed is off.
+    private func askForFeed(_ query: FeedQuery, _ caller: any Caller, _ completion: @escaping Completion<FeedPage>) {
+        configure(query.table, [], trace: caller.trace) { [self] in
+            switch ($0, query.start) {
+            case (.failure(let error), _): completion(.failure(error))
+            case (.success(let table), _) where table.options.hasFeed:
+                changes(query, for: caller, completion: completion)
+            case (_, .token): completion(.failure(.changesGone(.turnedOff)))
+            default: completion(.failure(.noFeed(query.table.name)))
+            }
+        }
+    }
+
+    private func firstToken(_ query: FeedQuery, _ caller: any Caller, _ completion: @escaping Completion<FeedPage>) {
+        let roster = host.coordinator.services.roster
+        let page = { (pages: [LogPage?]) in
+            let record = roster.record
+            var token = FeedToken(feed: FeedToken.feed(of: query.table.id, in: record), epoch: record.epoch)
+            token.cursors = FeedLogs(pages, after: nil, roster).cursors
+            token.scanned = query.start == .beginning ? [] : nil
+            return FeedPage(changes: [], token: token, hasMore: query.start == .beginning)
+        }
+        host.coordinator.logs(of: query.table, trace: caller.beginStep()) { _ in
+            LogRequest(after: 0, limit: 1)
+        } completion: { [self] in
+            completion($0.map(page).mapError { error($0, query.table) })
+        }
+    }
+
+    /// [An eventual scan misses a write from before the token.]
+    private func scan(
+        _ query: FeedQuery, _ token: FeedToken, _ caller: any Caller, _ completion: @escaping Completion<FeedPage>
+    ) {
+        var request = PageRequest(table: query.table)
+        (request.prefix, request.limit, request.keysOnly) = (query.prefix, query.limit, !query.includesItems)
+        request.after = token.scanned == [] ? nil : token.scanned
+        let level: Consistency = PlantedFault.feedScanEventual.isPlanted ? .eventual : .strong
+        host.coordinator.page(request, level, trace: caller.beginStep()) { [self] in
+            switch $0 {
+            case .page(let page):
+                var next = token
+                next.scanned = page.next?.bytes
+                completion(.success(FeedPage(changes: page.entries, token: next, hasMore: true)))
+            case .noTable: completion(.failure(.noTable(query.table.name)))
+            case .unavailable(let unavailable): completion(.failure(error(unavailable, .read)))
+            }
+        }
+    }
+
+    func error(_ obstacle: Coordinator.Obstacle, _ table: TableState) -> ItemError {
+        if case .unavailable(let unavailable) = obstacle { error(unavailable, .read) } else { .noTable(table.name) }
+    }
+}

@@ -1,0 +1,110 @@
+/// The route of the changes feed, and its open requests.
+package final class FeedRoutes {
+    private static let maximumReaders: Int = 256
+    private static let lagPeriodMilliseconds: UInt64 = 30_000
+
+    let items: ItemService
+    let access: AccessControl
+    let loop: EventLoop
+    /// The readers of each table, with the end of this node's own log when they were last woken.
+    private var readers: [TableID: (end: UInt64?, open: [FeedResponse])] = [:]
+    private var isHooked: Bool = false
+    /// The greatest lag of the last periods, by their numbers.
+    private var lags: [UInt64: UInt64] = [:]
+    package internal(set) var changesCount: UInt64 = 0
+    package private(set) var goneCount: UInt64 = 0
+
+    package init(_ items: ItemService, _ access: AccessControl, loop: EventLoop) {
+        (self.items, self.access, self.loop) = (items, access, loop)
+    }
+
+    package var readerCount: Int { readers.values.reduce(0) { $0 + $1.open.count } }
+    package var lagMicroseconds: UInt64 { max(lags[period] ?? 0, lags[period &- 1] ?? 0) }
+    private var period: UInt64 { loop.nowMilliseconds / Self.lagPeriodMilliseconds }
+
+    package func handle(_ exchange: Exchange, _ table: TableState) throws(Failure) {
+        let (query, form) = (try query(of: exchange, table), try FeedResponse.Form(exchange))
+        guard readerCount < Self.maximumReaders else {
+            throw Failure(.overloaded, "this node has \(Self.maximumReaders) readers of changes; use another one")
+        }
+        if !isHooked { loop.addIterationHook { [weak self] _ in self?.wakeReaders() } }
+        isHooked = true
+        let response = FeedResponse(exchange, query, as: form, self)
+        readers[table.id, default: (logEnd(of: table.id), [])].open.append(response)
+        response.start()
+    }
+
+    /// Answers with an error. EventSource gives up for good on a 503, but connects again if a stream ends.
+    package func fail(_ exchange: Exchange, _ failure: Failure, isStreaming: Bool = false) {
+        if failure.code == .changesGone { goneCount += 1 }
+        guard isStreaming || failure.status == .serviceUnavailable && exchange.head.acceptsEvents else {
+            return exchange.fail(failure)
+        }
+        if !isStreaming { exchange.startEvents() }
+        exchange.context.note(failure)
+        _ = exchange.send(Array("event: failure\ndata: ".utf8) + failure.body(exchange.context.identity) + "\n".utf8)
+        exchange.finishStream()
+    }
+
+    func remove(_ response: FeedResponse, of table: TableID) {
+        readers[table]?.open.removeAll { $0 === response }
+        if readers[table]?.open.isEmpty == true { readers[table] = nil }
+    }
+
+    func note(lagMicroseconds lag: UInt64) {
+        if lag > lags[period] ?? 0 { lags = [period &- 1: lags[period &- 1] ?? 0, period: lag] }
+    }
+
+    private func logEnd(of table: TableID) -> UInt64? { items.host.coordinator.services.store.logEnd(of: table) }
+
+    private func wakeReaders() {
+        for (table, (end, open)) in readers where logEnd(of: table) != end {
+            readers[table]?.end = logEnd(of: table)
+            loop.enqueue { for response in open { response.wake() } }
+        }
+    }
+
+    private func query(of exchange: Exchange, _ table: TableState) throws(Failure) -> FeedQuery {
+        let parameters = exchange.context.query
+        let since = try parameters.single("since")
+        var query = FeedQuery(table, from: try start(exchange.head.lastEventID ?? since, table))
+        query.prefix = try ScanQuery.bound("prefix", parameters, isHex: false) ?? []
+        query.limit = try parameters.limit(default: query.limit, maximum: query.limit)
+        if let included = try parameters.single("include") {
+            guard included.span.equals("item") else { throw .badParameter("include", given: included, allowed: "item") }
+            query.includesItems = true
+        }
+        return query
+    }
+
+    private func start(_ text: [UInt8]?, _ table: TableState) throws(Failure) -> FeedQuery.Start {
+        guard let text, !text.span.equals("now") else { return .now }
+        if text.span.equals("0") { return .beginning }
+        do {
+            return .token(try items.token(parsing: text, of: table))
+        } catch .foreign {
+            throw Failure(.changesGone(.foreign))
+        } catch {
+            throw .badParameter(
+                "since", given: Array(text.prefix(64)), allowed: #"now, 0 or a whole token from "next""#)
+        }
+    }
+}
+
+extension RequestHead {
+    var acceptsEvents: Bool { preferences(of: .accept)?.first?.name == "text/event-stream" }
+
+    fileprivate var lastEventID: [UInt8]? {
+        var id: [UInt8]?
+        forEachField { if matches($0, lowercase: "last-event-id"), !$1.isEmpty { id = Array(bytes[$1]) } }
+        return id
+    }
+}
+
+extension Exchange {
+    /// Begins server-sent events, which nginx then does not hold back.
+    func startEvents() {
+        startStream(as: "text/event-stream") { $0.append("X-Accel-Buffering: no\r\n") }
+        _ = send(Array("retry: 1000\n".utf8))
+    }
+}

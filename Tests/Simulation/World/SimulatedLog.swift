@@ -1,0 +1,39 @@
+internal import Cluster
+
+/// The log of a changes feed on a simulated disk. It is trimmed by size alone; StorageTests checks the real one.
+struct SimulatedLog {
+    private static let entryBytes: UInt64 = 64
+
+    private var start: UInt64
+    private var entries: [LogEntry] = []
+
+    init(at microseconds: UInt64) { start = microseconds }
+
+    var end: UInt64 { entries.last?.position ?? start }
+
+    mutating func append(_ content: LogEntry.Content, at microseconds: UInt64, keeping retention: LogRetention) {
+        entries.append(LogEntry(content, at: max(end + 1, microseconds)))
+        while entries.count > retention.bytes / Self.entryBytes { start = entries.removeFirst().position }
+    }
+
+    func page(_ request: LogRequest) -> LogPage {
+        let isKnown = request.after == start || entries.contains { $0.position == request.after }
+        let following = entries.drop { $0.position <= request.after }.prefix(request.limit)
+        return LogPage(entries: isKnown ? Array(following) : nil, end: end)
+    }
+}
+
+extension [TableID: SimulatedLog] {
+    mutating func apply(_ batch: SimulatedBatch, tables: some Sequence<TableState>) {
+        guard !isEmpty || !batch.tables.isEmpty else { return }
+        var logs: Self = [:]
+        for table in tables where table.options.hasFeed {
+            var log = self[table.id] ?? SimulatedLog(at: batch.wallMicroseconds)
+            for case (let id, let content?) in batch.logged where id ?? table.id == table.id {
+                log.append(content, at: batch.wallMicroseconds, keeping: table.options.retention)
+            }
+            logs[table.id] = log
+        }
+        self = logs
+    }
+}
