@@ -12,6 +12,7 @@ import statistics
 import timeit
 from urllib.parse import quote
 
+import console_changes
 import console_dynamodb
 import console_tables
 from harness.browser import Browser
@@ -72,6 +73,7 @@ def run(test):
     browse(test, user, cluster)
     console_tables.use_table(test, user)
     console_dynamodb.use_table(test, user)
+    console_changes.follow(test, user, cluster)
     lose_nodes(test, user, cluster)
     foreign = [url for url in user.browser.requests if not url.startswith(cluster.node(1).url + "/")]
     test.checks.expect(not foreign, f"all {len(user.browser.requests)} requests went to the page's own node: {foreign}")
@@ -220,3 +222,4 @@ def use_tokens(test, pictures):
     user.see("There are no tables yet")
     test.checks.expect(True, "with a token, an item and a table are created and deleted")
     console_tables.use_limited_token(test, user)
+    console_changes.use_limited_token(test, user)

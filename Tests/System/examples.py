@@ -2,16 +2,24 @@
 
 The notes apps run against one node. Each edits one note from several threads or tasks at once, and exits with 0 only if
 no edit is lost or doubled. The session store and the order service run against three nodes and must print the expected
-results. The order service uses a client that openapi-python-client generates from a node's /openapi.json.
+results. The order service uses a client that openapi-python-client generates from a node's /openapi.json. The copy in
+SQLite must equal its table after a 410 and after the loss of a node.
 """
 
+import contextlib
+import json
 import os
+import random
+import sqlite3
 import subprocess
 import sys
 from pathlib import Path
 
+from harness.checks import wait_until
 from harness.cluster import Cluster
+from harness.control import delete_all, put_all, random_items
 from harness.node import ROOT
+from harness.tables import call
 
 PROGRAMS = [[sys.executable, "examples/notes.py"], ["node", "examples/notes.mjs"]]
 LIMIT_SECONDS = 100
@@ -69,6 +77,34 @@ def check_program(test, program, cluster, expected=None):
     test.checks.expect(has_passed, f"{program[1]}: {output}")
 
 
+def check_mirror(test, cluster):
+    node, path = cluster.node(1), os.path.join(test.folder, "copy.db")
+    program = [sys.executable, "examples/mirror.py"]
+
+    def is_equal():
+        with contextlib.closing(sqlite3.connect(path, timeout=LIMIT_SECONDS)) as copy:
+            return {key: json.loads(item) for key, item in copy.execute("SELECT key, item FROM items")} == items
+
+    for count, notice in (1100, ""), (20, "the changes are gone; copying the table again\n"):
+        if notice:
+            call(node, "DELETE", "stock?confirm=stock")
+        call(node, "POST", "", {"name": "stock", "changes": True})
+        items = random_items(random.Random(count), count)
+        put_all(node, "stock", items)
+        check_program(test, [*program, "--once", "stock", path], cluster, f"{notice}items in the copy: {count}\n")
+        test.checks.expect(is_equal(), "the copy equals the table")
+    with subprocess.Popen([*program, "stock", path, *(node.url for node in cluster.nodes)], cwd=ROOT) as mirror:
+        try:
+            delete_all(node, "stock", [items.popitem()[0]])
+            wait_until(is_equal, "the copy follows a delete")
+            cluster.kill(1)
+            items = {key: {"left": 0} for key in items}
+            put_all(cluster.node(2), "stock", items)
+            test.checks.expect(wait_until(is_equal, "the copy catches up"), "the copy goes on at another node")
+        finally:
+            mirror.kill()
+
+
 def run(test):
     cluster = start_cluster(test, 1)
     for program in PROGRAMS:
@@ -80,3 +116,4 @@ def run(test):
     for _ in range(2):  # the second run finds the tables and indexes of the first
         check_program(test, [sys.executable, "examples/sessions.py"], cluster, SESSIONS_OUTPUT)
         check_program(test, [sys.executable, "examples/orders.py"], cluster, ORDERS_OUTPUT)
+    check_mirror(test, cluster)
