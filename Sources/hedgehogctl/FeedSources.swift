@@ -25,11 +25,7 @@ final class FeedSources {
             var failures: [ControlFailure] = []
             for node in candidates {
                 do {
-                    let body: [UInt8] = try session.answer(to: call, at: node).body
-                    if hasComplained || node != current { Output.complain("going on at \(node)") }
-                    current = node
-                    listMembers()
-                    return body
+                    return try answer(to: call, at: node, announces: hasComplained || node != current)
                 } catch let failure as ControlFailure where Self.isTransient(failure) {
                     failures.append(failure)
                 }
@@ -42,6 +38,14 @@ final class FeedSources {
             if session.output.isClosed { throw ControlFailure.outputClosed }
             Terminal.wait(seconds: 1)
         }
+    }
+
+    private func answer(to call: Call, at node: ServerAddress, announces: Bool) throws -> [UInt8] {
+        let body: [UInt8] = try session.answer(to: call, at: node).body
+        if announces { Output.complain("going on at \(node)") }
+        current = node
+        listMembers()
+        return body
     }
 
     private var candidates: [ServerAddress] {
