@@ -24,6 +24,7 @@ from workload import CLIENTS, SCRAMBLE
 
 # Keys are decimal numbers that are as long as the node's keys, so the server need not format them.
 FIRST_KEY = 10 ** 12
+ITEMS_PER_WARMING_SECOND = 150_000
 # PostgreSQL refuses to run as root.
 AS_OWNER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
 SETTINGS = ("listen_addresses=127.0.0.1", "unix_socket_directories=", "checkpoint_timeout=1d", "max_wal_size=64GB",
@@ -57,6 +58,7 @@ class PostgresItems(ItemStore):
         self.settings = (*SETTINGS, f"port={self.ports[0]}", f"shared_buffers={memory_bytes >> 20}MB")
         self.address = f"hostaddr=127.0.0.1 port={self.ports[0]} user=postgres dbname=postgres"
         self.version_command = (program("postgres"), "--version")
+        self.pgbench = self.workload = self.rates = None
 
     def start(self, items, item_bytes):
         if AS_OWNER:
@@ -82,6 +84,7 @@ class PostgresItems(ItemStore):
 
     def end(self):
         """On SIGQUIT, the server ends its child processes and frees its shared memory, without a checkpoint."""
+        self._end_clients()
         for process in self.processes:
             process.send_signal(signal.SIGQUIT)
             process.wait()
@@ -96,23 +99,36 @@ class PostgresItems(ItemStore):
                     seconds += (int(fields[11]) + int(fields[12])) / TICKS
         return seconds
 
-    def perform(self, workload, seconds, seed):
-        """Leaves out the first second, in which the server starts a process for each client."""
+    def _end_clients(self):
+        if self.pgbench:
+            self.pgbench.kill()
+            self.pgbench.communicate()
+        self.pgbench = None
+
+    def _start_clients(self, workload, seed):
+        """The process of a new client is slow until it has mapped the pages of the shared buffers."""
+        self._end_clients()
         script = pathlib.Path(self.folder, "script")
         script.write_text(script_of(workload, self.items))
         command = [*self.generator_prefix, program("pgbench"), "--no-vacuum", "--protocol=prepared", "--progress=1",
-                   f"--client={CLIENTS}", f"--time={seconds + 60}", f"--random-seed={seed}", f"--file={script}",
+                   f"--client={CLIENTS}", "--time=86400", f"--random-seed={seed}", f"--file={script}",
                    f"--define=fill={self.fill}", self.address]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as pgbench:
-            try:
-                rates = reported_rates(pgbench.stderr)
-                next(rates)
-                began, before = time.monotonic(), self.cpu_seconds()
-                rate = sum(next(rates) for _ in range(seconds)) / seconds
-                operations = rate * (time.monotonic() - began)
-                return Throughput(rate, 1e6 * (self.cpu_seconds() - before) / operations)
-            finally:
-                pgbench.kill()
+        self.pgbench = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+        self.workload, self.rates = workload, reported_rates(self.pgbench.stderr)
+        for _ in range(self.items // ITEMS_PER_WARMING_SECOND):
+            next(self.rates)
+
+    def perform(self, workload, seconds, seed):
+        """The clients of a workload stay connected, and are stopped between its runs."""
+        if workload != self.workload:
+            self._start_clients(workload, seed)
+        self.pgbench.send_signal(signal.SIGCONT)
+        for _ in range(2):
+            next(self.rates)
+        began, before = time.monotonic(), self.cpu_seconds()
+        rate = sum(next(self.rates) for _ in range(seconds)) / seconds
+        self.pgbench.send_signal(signal.SIGSTOP)
+        return Throughput(rate, 1e6 * (self.cpu_seconds() - before) / rate / (time.monotonic() - began))
 
 
 def reported_rates(lines):
