@@ -17,7 +17,7 @@ final class FeedClient {
 
     init(_ world: World, _ nodes: [SimulatedNode], _ scenario: Scenario, _ checker: InvariantChecker) {
         (self.world, self.nodes, self.checker) = (world, nodes, checker)
-        readers = [FeedReader(checker), FeedReader(checker)]
+        readers = [FeedReader(world, checker), FeedReader(world, checker)]
         random = world.random.split()
         logBytes = random.chance(20) ? LogRetention.allowedBytes.lowerBound : nil
         mayRestart =
@@ -34,7 +34,9 @@ final class FeedClient {
     func stopWriting() { isWriting = false }
 
     func isUpToDate(with members: [SimulatedNode]) -> Bool {
-        guard let table = members.first?.member?.catalog.live(IndexedTable.name) else { return true }
+        guard let member = members.first?.member, member.record?.level == .latest,
+            let table = member.catalog.live(IndexedTable.name)
+        else { return true }
         return readers.allSatisfy { $0.equals(table.id, on: members) }
     }
 

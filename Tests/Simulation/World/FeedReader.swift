@@ -3,6 +3,7 @@ internal import Items
 
 /// Keeps a copy of the indexed table by its changes feed, and begins again when it is told to.
 final class FeedReader {
+    private let world: World
     private let checker: InvariantChecker
     private var token: [UInt8]?
     private var polls = 0
@@ -10,7 +11,7 @@ final class FeedReader {
     private(set) var restarts = 0
     var limit = 100
 
-    init(_ checker: InvariantChecker) { self.checker = checker }
+    init(_ world: World, _ checker: InvariantChecker) { (self.world, self.checker) = (world, checker) }
 
     /// `completion` gets whether more follows, or nil after a failure. A later poll makes the reader ignore this one.
     func poll(_ table: TableState, _ items: ItemService, completion: @escaping (Bool?) -> Void) {
@@ -25,6 +26,7 @@ final class FeedReader {
         polls += 1
         items.changes(query, for: PatientCaller()) { [self, polls] in
             guard polls == self.polls else { return }
+            world.note("feed: \($0.map { page in page.changes.map { ($0.key, $0.item.version) } })")
             if case .failure(.changesGone) = $0 { (token, copy, restarts) = (nil, [:], restarts + 1) }
             guard case .success(let page) = $0 else { return completion(nil) }
             for change in page.changes { take(change) }

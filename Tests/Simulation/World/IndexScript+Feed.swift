@@ -4,7 +4,7 @@ internal import Cluster
 extension IndexScript {
     private func beginFeed(logBytes: UInt64? = nil) -> FeedReader {
         create(.feed(true), .feed(.bytes, logBytes))
-        let reader = FeedReader(run.checker)
+        let reader = FeedReader(run.world, run.checker)
         follow(reader)
         return reader
     }
@@ -131,7 +131,7 @@ extension IndexScript {
     }
 
     func feedAtLoneNode() {
-        let (reader, newcomer) = (beginFeed(), FeedReader(run.checker))
+        let (reader, newcomer) = (beginFeed(), FeedReader(run.world, run.checker))
         withoutC { put(city: 1) }
         poll(newcomer)
         withoutC {

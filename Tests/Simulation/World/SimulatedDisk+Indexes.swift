@@ -14,10 +14,11 @@ extension SimulatedDisk {
         }.sorted { $0.key < $1.key }
     }
 
-    /// A step examines one row, so that faults meet a backfill that is under way.
+    /// Each of the last rows takes a step, so that faults meet a backfill that is under way.
     func nextStep(of place: IndexPlace) -> Backfill? {
         guard var backfill = backfills[place] else { return nil }
-        let next = rows(of: place.table).first { backfill.after.lexicographicallyPrecedes($0.key.bytes) }
+        let rest = rows(of: place.table).filter { backfill.after.lexicographicallyPrecedes($0.key.bytes) }
+        let next = rest.dropLast(7).last ?? rest.first
         (backfill.after, backfill.isComplete) = (next?.key.bytes ?? [], next == nil)
         backfill.rows += 1
         return backfill
