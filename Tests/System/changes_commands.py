@@ -10,6 +10,7 @@ from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import control, delete_all, put_all
 from harness.node import CONTROL, Node
+from harness.node_queries import count_of
 from harness.tables import attempt, call
 
 
@@ -85,6 +86,7 @@ def resume_from_file(test, node):
         return set(control(node, *words, *more).out.splitlines())
 
     put_all(node, "t", {"other": {}, **{f"k{number}": {} for number in range(1100)}})
+    wait_until(lambda: count_of(node, "t") == (1101, True), "the replicas are in sync")
     test.checks.expect(lines() == {f"put\tk{number}\t{{}}" for number in range(1100)}, "--since 0 prints all pages")
     delete_all(node, "t", ["k1"])
     put_all(node, "t", {"k\x1b": {}})

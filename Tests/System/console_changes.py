@@ -3,6 +3,7 @@
 from console_tables import LARGE, LIMITED_TOKEN, submit, text_of
 from harness.checks import wait_until
 from harness.control import delete_all, put_all
+from harness.node_queries import count_of
 from harness.tables import attempt, call
 
 MARKUP = "<img src=x>"
@@ -30,7 +31,11 @@ def follow(test, user, cluster):
     cluster.make_table("news")
     turn_on(user, "news", changes_retention=7200)
     test.checks.expect(call(user.node, "GET", "news").json()["changes_retention"] == 7200, "the form turns a feed on")
-    put_all(other, "news", {f"n{number}": {} for number in range(120)})
+    # Duplicates of one large batch, from a slow replica, could push later changes out of the list.
+    for part in range(4):
+        put_all(other, "news", {f"n{30 * part + number}": {} for number in range(30)})
+        wait_until(lambda count=30 * part + 30: count_of(other, "news") == (count, True), "the replicas are in sync")
+        user.see(f"n{30 * part + 29}")
     user.see("The last 100 are shown")
     put_all(other, "news", {MARKUP: {"n": LARGE + 1}})
     user.see(f'{{"n": {LARGE + 1}}}')
