@@ -48,8 +48,9 @@ final class ItemReads {
     private func offload(_ job: ArraySlice<(place: RowPlace, completion: Completion)>) {
         let (reader, isFull) = (store.reader, store.gauges.isBlockCacheFull)
         let reads = job.map { (place: $0.place, fillsCache: admission.admits(isFull: isFull)) }
+        let work = { @Sendable in reads.map { TimedRead(reader, $0.place, fillsCache: $0.fillsCache) } }
         do {
-            try workers.offload({ reads.map { TimedRead(reader, $0.place, fillsCache: $0.fillsCache) } }) { [self] in
+            try workers.offload(work) { [self] in
                 for (read, request) in zip($0, job) {
                     meanNanoseconds = (meanNanoseconds * 63 + read.nanoseconds) / 64
                     metrics.recordRead(nanoseconds: read.nanoseconds)

@@ -33,8 +33,10 @@ final class FeedClient {
 
     func stopWriting() { isWriting = false }
 
+    /// The feed is rightly refused below its feature level, and at an item whose expiry nobody can tell.
     func isUpToDate(with members: [SimulatedNode]) -> Bool {
         guard let member = members.first?.member, member.record?.level == .latest,
+            members.allSatisfy({ $0.member?.clusterTime.isAgreed == true }),
             let table = member.catalog.live(IndexedTable.name)
         else { return true }
         return readers.allSatisfy { $0.equals(table.id, on: members) }

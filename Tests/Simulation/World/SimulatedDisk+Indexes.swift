@@ -18,7 +18,7 @@ extension SimulatedDisk {
     func nextStep(of place: IndexPlace) -> Backfill? {
         guard var backfill = backfills[place] else { return nil }
         let rest = rows(of: place.table).filter { backfill.after.lexicographicallyPrecedes($0.key.bytes) }
-        let next = rest.dropLast(7).last ?? rest.first
+        let next = rest.dropLast(4).last ?? rest.first
         (backfill.after, backfill.isComplete) = (next?.key.bytes ?? [], next == nil)
         backfill.rows += 1
         return backfill
