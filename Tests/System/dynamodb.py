@@ -5,14 +5,9 @@ had deletes, purges, restarts and a replaced node before it is checked.
 """
 
 from dynamodb_rules import copies, indexes, limits, outages, reads, tables, telemetry, writes
-from faults.network import Host
-from harness.checks import wait_until
-from harness.dynamo_cluster import DynamoCluster, deletes, item, puts
-from harness.member_changes import begin_adding, wait_for_membership
-from harness.node_queries import tombstones_of
+from harness.dynamo_cluster import SHORT_GRACE, DynamoCluster, deletes, item, puts
 
 NODES = {"one": 1, "five": 5, "used": 3}
-SHORT_GRACE = ["--anti-entropy-interval-ms", "1000", "--gc-grace", "8s", "--hint-window", "4s"]
 
 
 def use(db):
@@ -22,18 +17,7 @@ def use(db):
     db.write("early", deletes(deleted))
     db.create("again", old="B")
     db.call("DeleteTable", "again")
-    for node in db.nodes:
-        node.kill()
-    db.start()
-    first, second, third = db.nodes
-    new = db.cluster.start_candidate(Host(4))
-    begin_adding(second, new, replaced=first)
-    db.nodes = [second, third, new]
-    new.wait_until_ready()
-    wait_for_membership(db.nodes, first, is_member=False)
-    first.end()
-    wait_until(lambda: all(tombstones_of(node, "early") == 0 for node in db.nodes), "tombstones are purged")
-    db.settle()
+    db.age("early")
     copies.expect_complete(db, "early", "after restarts, a replacement and purges")
 
 

@@ -10,40 +10,25 @@ wrong clock stays wrong during the faults that follow it. The test fails if:
   - one of these rules has met no case.
 """
 
-import random
-import time
-
-from faults.network import Host
+from faults.member_faults import FLAGS, MemberFaults
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.control import put_all
-from harness.member_changes import begin_adding, begin_removing, wait_for_membership
-from harness.node_queries import ask_json, metric
+from harness.node_queries import metric
 from harness.tables import attempt, build_index, wait_for_index, wait_for_options_level
 from workloads.index_clients import COUNTER, FIELDS, LATE_CHANGES, TABLE, Workload
 from workloads.index_history import CASES, RANKS, Verdict
 
-FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--anti-entropy-interval-ms", "1000",
-         "--partitions", "16", "--gc-grace", "20s", "--hint-window", "10s", "--access-log", "errors"]
 CLOCK_ERRORS_SECONDS = (5, -5, 3600, -3600, 31_536_000, -31_536_000)
 FAULTS_PER_GROUP = 3
 # Items that no client reads. They come first in key order, so that a backfill takes several steps to reach the others.
 FILLERS = 2000
 
 
-class IndexFaults:
+class IndexFaults(MemberFaults):
     def __init__(self, test):
-        self.test, self.expect, self.chance = test, test.checks.expect, random.Random(test.values.seed)
-        self.cluster = Cluster(test.folder, clocks=True, flags=FLAGS)
-        test.at_end(self.cluster.end)
-        self.load = Workload(list(self.cluster.nodes), "first", test.values.seed)
-        test.at_end(self.load.is_stopped.set)
-
-    def number(self, node):
-        return self.cluster.nodes.index(node) + 1
-
-    def others(self, node):
-        return [member for member in self.load.members if member is not node]
+        cluster = Cluster(test.folder, clocks=True, flags=FLAGS)
+        super().__init__(test, cluster, Workload(list(cluster.nodes), "first", test.values.seed))
 
     def start(self):
         self.cluster.start_all()
@@ -55,26 +40,6 @@ class IndexFaults:
         for client in self.load.clients:
             client.start()
         self.load.wait_for_progress()
-
-    def start_again(self, node):
-        seeds = ",".join(other.host_port for other in self.others(node))
-        node.flags = ["--seed-nodes", seeds, "--bootstrap-expect", "0", *node.flags[4:]]
-        node.start_and_wait()
-
-    def kill(self, node):
-        self.cluster.kill(self.number(node))
-        time.sleep(self.chance.uniform(0.2, 2.5))
-        self.start_again(node)
-
-    def freeze(self, node):
-        node.pause()
-        time.sleep(self.chance.uniform(2.5, 4))
-        node.resume()
-
-    def lose_disk(self, node):
-        self.cluster.kill(self.number(node))
-        self.cluster.lose_disk(self.number(node))
-        self.start_again(node)
 
     def set_clock(self, node, seconds):
         self.cluster.clock(self.number(node)).set(seconds)
@@ -100,41 +65,12 @@ class IndexFaults:
         load.deleted_indexes.add(old)
         wait_until(lambda: attempt(asked, "DELETE", f"{TABLE}/indexes/{old}").status in (200, 404), f"{old} is deleted")
 
-    def change_members(self, node):
-        """Adds a member through `node` if there are three, and otherwise removes `node`."""
-        if len(self.load.members) > 3:
-            begin_removing(self.others(node)[0], node)
-            wait_for_membership(self.others(node), node, is_member=False)
-            self.load.members = self.others(node)
-            self.cluster.hosts = [host for host in self.cluster.hosts if host.address != node.address]
-            self.cluster.kill(self.number(node))
-            self.cluster.lose_disk(self.number(node))
-            return
-        self.cluster.hosts.append(Host(len(self.cluster.nodes) + 1))
-        new = self.cluster.start_candidate(self.cluster.hosts[-1])
-        begin_adding(node, new)
-        new.wait_until_ready()
-        self.load.members = [*self.load.members, new]
-        wait_for_membership(self.load.members, new, is_member=True)
-
-    def is_healthy(self):
-        return all(node.is_ready() and all(member["state"] == "alive" for member in
-                                           ask_json(node, "/api/v1/cluster/status")["nodes"])
-                   for node in self.load.members)
-
     def cause_faults(self):
         kinds = [self.kill, self.freeze, self.lose_disk, self.skew, self.backfill, *[self.change_members] * 2]
         for number in range(self.test.values.faults):
-            if number % len(kinds) == 0:
-                self.chance.shuffle(kinds)
             if number % FAULTS_PER_GROUP == 1:
                 self.load.groups.append({})
-            fault, node = kinds[number % len(kinds)], self.chance.choice(self.load.members)
-            self.test.say(f"fault {number + 1:3} at {time.time():.1f}  {fault.__name__} {node.node_id}, "
-                          f"of {len(self.load.members)} members")
-            fault(node)
-            self.load.wait_until(self.is_healthy, "all members are ready and alive")
-            self.load.wait_for_progress()
+            self.cause(number, kinds)
 
     def judge(self):
         load, client = self.load, self.load.clients[0]

@@ -4,7 +4,6 @@ One member first holds the feature level back. The cluster then has deletes, pur
 the features are checked. indexes_expiry.py checks expiry, and indexes_commands.py checks commands, exports and backups.
 """
 
-import contextlib
 import hashlib
 import itertools
 from pathlib import Path
@@ -17,7 +16,7 @@ from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import delete_all, put_all
 from harness.convergence import wait_until_settled
-from harness.http_client import Access
+from harness.http_client import Access, token
 from harness.member_changes import begin_adding, wait_for_membership
 from harness.node_queries import metric, tombstones_of
 from harness.tables import (attempt, build_index, call, options_of, paged, queried_keys, refusal, rows_of,
@@ -30,15 +29,6 @@ HELD = ["--max-feature-level", "2"]
 # The role and the table prefix of each token.
 TOKENS = {"all": ("admin", ""), "reader": ("read", ""), "some": ("write", "peo")}
 CHANGES = 120
-
-
-@contextlib.contextmanager
-def token(name):
-    usual, Access.fields = Access.fields, (f"Authorization: Bearer {name}",)
-    try:
-        yield
-    finally:
-        Access.fields = usual
 
 
 def increment(node, number, by=1):

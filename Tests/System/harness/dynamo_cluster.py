@@ -5,6 +5,7 @@ import hashlib
 import itertools
 from pathlib import Path
 
+from faults.network import Host
 from harness.certificates import write_secret
 from harness.checks import CheckFailed, require, wait_until
 from harness.cluster import Cluster
@@ -12,11 +13,13 @@ from harness.control import control
 from harness.convergence import wait_until_settled
 from harness.dynamo import Caller, Credentials, definition, key_schema, result_of, wait_for_api
 from harness.http_client import Access
+from harness.member_changes import begin_adding, wait_for_membership
 from harness.node import PATIENT
-from harness.node_queries import metric
+from harness.node_queries import metric, tombstones_of
 from harness.traces import Collector
 
 FLAGS = [*PATIENT, "--heartbeat-interval-ms", "200", "--partitions", "16", "--trace-max-per-second", "0"]
+SHORT_GRACE = ["--anti-entropy-interval-ms", "1000", "--gc-grace", "8s", "--hint-window", "4s"]
 BEARER = "example-of-a-token"
 INVALID, NOT_FOUND = "ValidationException", "ResourceNotFoundException"
 FALSE_CONDITION = "ConditionalCheckFailedException"
@@ -107,6 +110,21 @@ class DynamoCluster:
         problem = wait_until_settled(self, 60)
         require(not problem, f"the cluster {self.folder.name} settles {problem}")
         wait_for_api(self.nodes, self.credentials)
+
+    def age(self, table):
+        """Kills and starts three nodes, replaces one, and waits for the purge of the table's tombstones."""
+        for node in self.nodes:
+            node.kill()
+        self.start()
+        first, second, third = self.nodes
+        new = self.cluster.start_candidate(Host(4))
+        begin_adding(second, new, replaced=first)
+        self.nodes = [second, third, new]
+        new.wait_until_ready()
+        wait_for_membership(self.nodes, first, is_member=False)
+        first.end()
+        wait_until(lambda: all(tombstones_of(node, table) == 0 for node in self.nodes), "tombstones are purged")
+        self.settle()
 
     def end(self):
         self.cluster.end()

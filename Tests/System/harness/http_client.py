@@ -3,6 +3,7 @@
 Requests may be pipelined: `send` any number, then `receive` as many responses in the same order.
 """
 
+import contextlib
 import json
 import socket
 
@@ -44,6 +45,15 @@ class Access:
     fields = ()
 
 
+@contextlib.contextmanager
+def token(name):
+    usual, Access.fields = Access.fields, (f"Authorization: Bearer {name}",)
+    try:
+        yield
+    finally:
+        Access.fields = usual
+
+
 def request(method, target, body=None, fields=()):
     """Returns the bytes of one request. `fields` are more lines of its head."""
     lines = "".join(f"{field}\r\n" for field in (*Access.fields, *fields))
@@ -80,13 +90,17 @@ class Connection:
         response = Response(status, head, b"")
         if is_head or status in (204, 304) or 100 <= status < 200:
             return response
+        return self.receive_body(response)
+
+    def receive_body(self, response):
+        """Completes a response of which only the head was received."""
         length = response.header("Content-Length")
         if length is not None:
-            response.body = self._exactly(int(length), len(head))
+            response.body = self._exactly(int(length), len(response.head))
         elif (response.header("Transfer-Encoding") or "").lower() == "chunked":
-            response.body = self._chunks()
+            response.body = b"".join(iter(self.receive_chunk, b""))
         else:
-            raise Malformed(f"a response without a length: {head!r}")
+            raise Malformed(f"a response without a length: {response.head!r}")
         return response
 
     def ask(self, method, target, body=None, fields=()):
@@ -128,16 +142,13 @@ class Connection:
         found, self.buffer = self.buffer[:count], self.buffer[count:]
         return found
 
-    def _chunks(self):
-        parts = []
-        while True:
-            size = int(self._until(b"\r\n").split(b";")[0], 16)
-            part = self._exactly(size + 2, 1)
-            if not part.endswith(b"\r\n"):
-                raise Malformed("a chunk does not end after the size that it declares")
-            if size == 0:
-                return b"".join(parts)
-            parts.append(part[:-2])
+    def receive_chunk(self):
+        """Returns the next chunk of a body; the last one is empty."""
+        size = int(self._until(b"\r\n").split(b";")[0], 16)
+        part = self._exactly(size + 2, 1)
+        if not part.endswith(b"\r\n"):
+            raise Malformed("a chunk does not end after the size that it declares")
+        return part[:-2]
 
 
 def ask_once(address, method, target, body=None, timeout_seconds=30, tls=None):

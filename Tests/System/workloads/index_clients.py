@@ -4,102 +4,35 @@ Items are written in groups, and a new group begins now and then. That bounds th
 unacknowledged writes of a key, each of which weakens what can be required of it.
 """
 
-import collections
-import contextlib
-import itertools
 import math
-import random
-import threading
 import time
 
-from harness.checks import CheckFailed, wait_until
-from harness.http_client import Unanswered
-from harness.tables import attempt, paged
+from harness.checks import CheckFailed
+from harness.tables import paged
 from workloads.index_history import RANKS, Read, Write
+from workloads.roaming_clients import RoamingClient, RoamingLoad, Unserved
 
 TABLE, COUNTER = "indexed", "counters/items/hot"
 FIELDS = ["/group", "/rank"]
 KEYS_OF_A_KIND = 12
-TIMEOUT_SECONDS = 2
 # A repeat is late if this many increments lie between; an item itself lists fewer.
 LATE_CHANGES = 64
 # Half of the ten minutes for which an idempotency key is recognised.
 REPEAT_SECONDS = 300
 
 
-class Unserved(Exception):
-    def __init__(self, may_apply):
-        super().__init__()
-        self.may_apply = may_apply
-
-
-class Workload:
+class Workload(RoamingLoad):
     def __init__(self, members, index, seed):
-        self.members, self.indexes, self.deleted_indexes = members, [index], set()
-        self.groups, self.reads, self.increments, self.repeats = [{}], [], [], []
-        self.errors, self.refusals, self.queried = [], collections.Counter(), set()
-        self.numbers = itertools.count()
-        self.is_stopped = threading.Event()
+        super().__init__(members)
+        self.indexes, self.deleted_indexes, self.queried = [index], set(), set()
+        self.reads, self.increments, self.repeats = [], [], []
         steps = [(Client.rewrite, 0.02), (Client.move, 0.02), (Client.put_expiring, 0.1), (Client.query, 0.05),
                  (Client.query, 0.05), (Client.scan, 0.05), (Client.get, 0.01), (Client.increment, 0.02),
                  (Client.increment, 0.02), (Client.repeat, 0.05)]
         self.clients = [Client(self, f"{seed}-{number}", *step) for number, step in enumerate(steps)]
 
-    def wait_until(self, condition, sentence):
-        wait_until(lambda: self.errors or condition(), sentence)
-        if self.errors:
-            raise self.errors[0]
 
-    def wait_for_progress(self):
-        """Returns when each client has begun and completed a step."""
-        goals = {client: client.served + 2 for client in self.clients}
-        self.wait_until(lambda: all(client.served >= goal for client, goal in goals.items()), "all clients are served")
-
-    def stop(self):
-        self.is_stopped.set()
-        self.wait_until(lambda: not any(client.is_alive() for client in self.clients), "the clients end")
-
-
-class Client(threading.Thread):
-    def __init__(self, load, seed, step, pause_seconds):
-        super().__init__(daemon=True)
-        self.load, self.chance, self.step, self.pause_seconds = load, random.Random(seed), step, pause_seconds
-        self.served = 0
-        self.avoided_until = {}
-
-    def run(self):
-        try:
-            while not self.load.is_stopped.wait(self.pause_seconds):
-                with contextlib.suppress(Unserved):
-                    self.step(self, len(self.load.groups) - 1)
-                    self.served += 1
-        except Exception as error:  # raised again by Workload.wait_until
-            self.load.errors.append(error)
-
-    def ask(self, *request, allowed=()):
-        """`allowed` has the error codes that are answers to this request."""
-        members = self.load.members
-        node = self.chance.choice([n for n in members if self.avoided_until.get(n, 0) < time.monotonic()] or members)
-        try:
-            answer = attempt(node, *request, timeout_seconds=TIMEOUT_SECONDS)
-        except (OSError, Unanswered) as error:
-            self.load.refusals["no answer"] += 1
-            is_sent = not isinstance(error, ConnectionRefusedError)
-            self.avoided_until[node] = time.monotonic() + TIMEOUT_SECONDS * is_sent
-            raise Unserved(is_sent) from None
-        if answer.status == 503:
-            self.load.refusals[answer.json()["code"]] += 1
-            raise Unserved(answer.json().get("outcome") != "not_applied")
-        if answer.status != 200 and answer.json()["code"] not in allowed:
-            raise CheckFailed(f"{node.node_id}: {request} answered {answer.status} {answer.body!r}")
-        return answer
-
-    def insist(self, *request, allowed=()):
-        def answer():
-            with contextlib.suppress(Unserved):
-                return self.ask(*request, allowed=allowed)
-        return wait_until(answer, f"{request} is answered")
-
+class Client(RoamingClient):
     def write(self, group, name, rank, ttl=math.inf):
         """A rank of None deletes the item."""
         key = f"g{group}-{name}"
