@@ -5,7 +5,7 @@ deleted table, hints for node-3, and what each node knows of the others. node-3 
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
 increment that stopped half way. From format 4 on, it holds the table of fixture_options.py, and at feature level 4
-that of fixture_dynamodb.py, which the other clusters get from a backup.
+those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup.
 """
 
 import contextlib
@@ -15,6 +15,7 @@ import os
 import tarfile
 import time
 
+import fixture_changes
 import fixture_dynamodb
 import fixture_options
 from faults.network import Host
@@ -141,7 +142,8 @@ def write_archive(test, old, name):
     has_schemas = ask_json(cluster.node(1), "/api/v1/cluster/status").get("feature_level", 1) >= 4
     if has_schemas:
         fixture_dynamodb.fill(cluster.nodes)
-    expected = {**fill(cluster), "schemas": has_schemas}
+    feed_token = fixture_changes.fill(cluster.nodes) if has_schemas else None
+    expected = {**fill(cluster), "schemas": has_schemas, "feed_token": feed_token}
     if has_options:
         fixture_options.put_last(cluster.node(1))
         expected.update(options=True, hints=expected["hints"] + 1)
@@ -191,6 +193,8 @@ def check_archive(test, path):
         check_counters(first, expected["interrupted"])
     if "options" in expected:
         fixture_options.check(cluster.nodes)
+    if expected.get("feed_token"):
+        fixture_changes.check(cluster.nodes, expected["feed_token"])
     new = cluster.start_candidate(Host(4))
     begin_adding(first, new)
     new.wait_until_ready()

@@ -1,4 +1,4 @@
-"""Tells Schemathesis, which loads this module, to send JSON lines as the generated text, and to remove no member."""
+"""Schemathesis loads this module. It sends JSON lines as the generated text, removes no member and follows no feed."""
 
 import json
 
@@ -14,6 +14,24 @@ def json_lines(_context, value):
 
 @schemathesis.hook
 def before_call(_context, case, _options):
+    keep_members(case)
+    if case.path.startswith("/api/v1/tables/") and case.path.endswith("/changes") and isinstance(case.query, dict):
+        shorten_wait(case.query)
+
+
+def shorten_wait(query):
+    """Turns a stream or a long poll into a poll of one second. Invalid values stay."""
+    def sent(name):
+        value = query.get(name)
+        return ",".join(str(each) for each in (value if isinstance(value, list) else [value]) if each is not None)
+
+    if sent("feed") in ("sse", "longpoll") and not sent("wait"):
+        query.update(feed="longpoll", wait=1)
+    elif sent("wait").isdecimal() and 1 < int(sent("wait")) <= 300:
+        query["wait"] = 1
+
+
+def keep_members(case):
     """Keeps the members in the cluster: Schemathesis reuses the ids that it has seen, also to remove a node."""
     if not case.path.startswith("/api/v1/cluster/") or case.path.endswith("/plan"):
         return
