@@ -18,6 +18,7 @@ def wrk_parameters(rounds, seconds, connections):
 WRITE_DOCUMENT = Parameter("WRITE", flag, False, "1: write the figures and the chart into docs/")
 INDEX_CASES = ("backfill", "queries", "puts", "expiry")
 DYNAMODB_CASES = ("items", "queries")
+CHANGES_CASES = ("events", "puts", "polls")
 
 BENCHMARKS = [
     Test("bench", "bench", "one node and three, beside a bare libuv server, nginx, Redis, etcd, PostgreSQL and MongoDB",
@@ -47,6 +48,11 @@ BENCHMARKS = [
           Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries"),
           Parameter("FEW_ITEMS", whole_number(10), 10000, "items of the small tables"),
           *wrk_parameters(5, 2, 64)), setup=("load",)),
+    Test("bench-changes", "bench_changes", "events beside etcd's watch, PUTs with the changes feed, and idle polls",
+         (Parameter("CASES", list_of(one_of(*CHANGES_CASES)), None, f"only these parts: {','.join(CHANGES_CASES)}"),
+          count("WRITES", 50, "watched writes of each run, for each of the six pairs of members"),
+          count("ITEMS", 500000, "items of the large table, for polls"),
+          count("FEW_ITEMS", 1000, "items of the small table"), *wrk_parameters(5, 2, 64)), setup=("load",)),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of a GET, a PUT and a strong PUT",
