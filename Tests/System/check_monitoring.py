@@ -26,8 +26,10 @@ from faults.monitoring_faults import CONNECTIONS, COPY_RATE, HINT_BUDGET, TABLES
 from harness.alertmanager import Alertmanager
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
+from harness.feed import wait_for_feed_level
 from harness.node import ROOT
 from harness.prometheus_server import PrometheusServer
+from harness.tables import call
 from harness.traces import Collector
 from prometheus_api import QueryFailed, series_over
 from prometheus_config import MONITORING, native_config
@@ -121,6 +123,8 @@ class CheckMonitoring:
         for table in TABLES:
             self.cluster.make_table(table)
             put_all(self.cluster.nodes[0], table)
+        wait_for_feed_level(self.cluster.nodes)
+        call(self.cluster.nodes[0], "PATCH", TABLES[0], {"changes": True})
         self.alertmanager.start()
         self.prometheus.start(self._config())
         self.started = time.time()

@@ -508,6 +508,26 @@ groups:
           description: >-
             Clients do not receive expired items, but their space does not return. Check the clocks and the disk.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogexpirybehind"
+      - alert: HedgehogFeedBehind
+        # A reader may move between the nodes.
+        expr: max by (job) (hedgehog_feed_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A reader of a changes feed is {{ $value | humanizeDuration }} behind"
+          description: >-
+            Its copy is stale. If it falls behind the retention of the log, it must copy the table again.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogfeedbehind"
+      - alert: HedgehogFeedTokensGone
+        # The wait exceeds the range, so that readers which begin again once raise no alert.
+        expr: sum by (job) (increase(hedgehog_feed_gone_total[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Readers of changes feeds got {{ $value | humanize }} answers 410 in 10 minutes"
+          description: >-
+            A reader repeats a token that is gone, or the log is trimmed before the reader has copied the table.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogfeedtokensgone"
 
   - name: hedgehog-process
     rules:

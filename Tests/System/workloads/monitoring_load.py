@@ -14,7 +14,8 @@ TABLES = ("users", "orders")
 KEYS = 500
 # The kinds of requests that the test sends, and the share of each. The remaining requests read keys that exist.
 KINDS = [("put", 0.28), ("delete", 0.04), ("miss", 0.05), ("scan", 0.02), ("count", 0.02), ("list", 0.02),
-         ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02), ("dynamodb", 0.02)]
+         ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02), ("dynamodb", 0.02),
+         ("changes", 0.01)]
 INVALID = [b"GET / HTTP/9.9\r\n\r\n", b"\x16\x03\x01 not http\r\n\r\n", b"GET /" + b"x" * 9000 + b" HTTP/1.1\r\n\r\n",
          b"GET /livez HTTP/1.1\r\nHost: h\r\nX-Request-ID: not an id\r\nConnection: close\r\n\r\n"]
 
@@ -74,6 +75,9 @@ class LoadClient:
 
     def _count(self):
         return "GET", f"/api/v1/tables/{self.chance.choice(TABLES)}/count", None
+
+    def _changes(self):
+        return "GET", f"/api/v1/tables/{TABLES[0]}/changes?since=0&limit=50&wait=1", None
 
     def _list(self):
         return "GET", "/api/v1/tables", None

@@ -297,7 +297,7 @@ def by_node(board):
         ),
         series(
             "Requests in flight",
-            "Requests received completely and not answered yet.",
+            "Requests received completely and not answered yet, including the readers of changes feeds.",
             "short",
             per("node_id", "hedgehog_http_requests_in_flight{@}"),
         ),

@@ -119,6 +119,12 @@ def conditional_writes(board):
             per("node_id", f'{rate("hedgehog_conditional_rounds_sum")} / {rate("hedgehog_conditional_rounds_count")}'),
         ),
         series(
+            "Changes that share a write",
+            "Concurrent changes of one item that their coordinator combines. A high rate shows a hot item.",
+            "ops",
+            per("node_id", rate("hedgehog_conditional_shared_total")),
+        ),
+        series(
             "Requests refused by a fence",
             "A newer conditional write of the item was under way. The coordinator tries again.",
             "ops",
@@ -149,6 +155,13 @@ def conditional_writes(board):
             per("result", rate("hedgehog_restored_rows_total")),
             stack=True,
         ),
+    )
+
+
+def fences(board: Board) -> None:
+    board.add(
+        12,
+        8,
         series(
             "Age of the oldest fence",
             "A fence makes a replica refuse older writes of an item while a conditional write of it is under way. One "
@@ -275,6 +288,6 @@ def receiving(board):
 
 def make():
     board = Board("hedgehog-replication", "HedgehogDB replication", __doc__.strip(), variables())
-    for section in (summary, coordination, conditional_writes, sending, receiving):
+    for section in (summary, coordination, conditional_writes, fences, sending, receiving):
         section(board)
     return board

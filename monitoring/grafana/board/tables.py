@@ -164,6 +164,51 @@ def indexes(board: Board) -> None:
     )
 
 
+def feed(board: Board) -> None:
+    board.row("Changes feed", leads_to="storage")
+    board.add(
+        8,
+        8,
+        series(
+            "Feed readers",
+            "Open polls and streams, over all tables. A node refuses more than 256.",
+            "short",
+            per_node("hedgehog_feed_readers{@}"),
+        ),
+        series(
+            "Changes sent",
+            "Changes per second that each node sends to readers, over all tables.",
+            "ops",
+            per_node(rate("hedgehog_feed_changes_total")),
+        ),
+        series(
+            "Feed lag",
+            "How far the slowest reader of the last 30 to 60 seconds was behind, over all tables.",
+            "s",
+            per_node("hedgehog_feed_lag_seconds{@}"),
+            limit=300,
+        ),
+        series(
+            "Feed requests by status class",
+            "Polls and streams that end, per second. The panels of latency and of error rates leave them out.",
+            "reqps",
+            requests_of("changes"),
+        ),
+        series(
+            "Feed tokens gone (410)",
+            "Requests per second whose readers must copy their table again, over all tables.",
+            "reqps",
+            per_node(rate("hedgehog_feed_gone_total")),
+        ),
+        series(
+            "Size of change logs",
+            "Bytes on each node before compression, over all tables. changes_max_bytes limits each table's log.",
+            "bytes",
+            per_node("hedgehog_feed_log_bytes{@}"),
+        ),
+    )
+
+
 def dynamodb(board: Board) -> None:
     board.row("DynamoDB API", leads_to="overview")
     board.add(
@@ -189,6 +234,6 @@ def dynamodb(board: Board) -> None:
 
 def make():
     board = Board("hedgehog-tables", "HedgehogDB tables", __doc__.strip(), variables(table_variable()))
-    for section in (traffic, operations, contents, indexes, dynamodb):
+    for section in (traffic, operations, contents, indexes, feed, dynamodb):
         section(board)
     return board
