@@ -291,7 +291,7 @@ extension JSONWriter {
                     }
                 }
                 if reference == OpenAPISchema.changes.reference {
-                    $0.member("text/event-stream") { $0.object { _ in } }
+                    $0.member("text/event-stream") { $0.raw { $0.append(#"{"schema":{"type":"string"}}"#) } }
                 }
             }
         }
