@@ -25,6 +25,10 @@ package enum ProcessStart {
     /// Keeps the memory of a process that handles large items one after another near that for one item.
     package static func keepNoLargeBlocks() { hedgehog_keep_no_large_blocks() }
 
+    /// Lets each thread reuse the memory that another has allocated, at the cost of a common lock. [Otherwise: workers
+    /// fill the block cache, the commit thread replaces the blocks, and both heaps stay as large as the cache.]
+    package static func shareOneHeap() { hedgehog_share_one_heap() }
+
     package static var isRoot: Bool { geteuid() == 0 }
 
     /// Makes the system's resolver ask each name server once and wait one second, unless the environment says

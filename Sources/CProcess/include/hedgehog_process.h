@@ -15,3 +15,6 @@ int hedgehog_notify(const char *path, const char *state);
 
 /* Makes the allocator return large blocks to the system as soon as they are freed. */
 void hedgehog_keep_no_large_blocks(void);
+
+/* Makes the threads that start later share the heap of the first one. */
+void hedgehog_share_one_heap(void);

@@ -8,6 +8,8 @@ struct MemoryBudget: Equatable, Sendable {
     private static let largestPartBytes: Int = 64 << 20
 
     let bytes: Int
+    /// False for a share that leaves the allocator ample room.
+    let isStrict: Bool
 
     init(from sources: SettingSources, on machine: Machine = .current) throws(ConfigurationError) {
         func share(_ percent: Int) -> Int { max(machine.memoryBytes * percent / 100, Self.range.lowerBound) }
@@ -16,6 +18,7 @@ struct MemoryBudget: Equatable, Sendable {
             if text.hasSuffix("%"), let percent = Int(text.dropLast()), 1...90 ~= percent { return share(percent) }
             return ByteSize(text).flatMap { Self.range.contains($0.bytes) ? $0.bytes : nil }
         }
+        isStrict = bytes > share(Self.standardPercent) || sources.text(.memory)?.value.hasSuffix("%") == false
     }
 
     var writeBufferBytes: Int { min(bytes / 4, Self.largestPartBytes) }

@@ -200,7 +200,9 @@ extension Scenario {
         // to the same cluster. The next node is always among them, so that these addresses connect all nodes.
         let isJoining = index >= members
         let next = (index + 1) % members
-        let seeds = (0..<members).filter { $0 != index && (random.chance(60) || $0 == next) }
+        // A node that waits to join cannot find the cluster through a member that was removed.
+        let needsAll = isJoining && removedNodes > 0
+        let seeds = (0..<members).filter { $0 != index && (random.chance(60) || $0 == next || needsAll) }
         var settings = MemberSettings(
             nodeID: SimulatedNode.id(index), seeds: seeds.map(SimulatedNode.address),
             bootstrapExpect: isJoining ? 0 : hasExtraNode ? members - 1 : members,
