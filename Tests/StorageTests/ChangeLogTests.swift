@@ -51,7 +51,8 @@ struct ChangeLogTests {
         _ = fixture.promise(6, partition: place)
         _ = fixture.submit(Purge(partition: place, mark: HybridTimestamp(rawValue: 6), rows: rows))
         _ = fixture.submit(Purge(partition: place, mark: HybridTimestamp(rawValue: 7), rows: []))
-        let expected: [LogEntry.Content] = [.gap(place), .gap(place), .key(copy.key, item.version), .gap(place)]
+        let dropped = LogEntry.Content.key(copy.key, .deleted(at: item.version.clock))
+        let expected: [LogEntry.Content] = [.gap(place), .gap(place), dropped, .gap(place)]
         #expect(try entries(after: start)?.map(\.content) == expected)
     }
 

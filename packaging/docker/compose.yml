@@ -24,6 +24,7 @@ x-node: &node
 x-settings: &settings
   HEDGEHOG_SEED_NODES: node-1:8081,node-2:8081,node-3:8081
   HEDGEHOG_BOOTSTRAP_EXPECT: "3"
+  HEDGEHOG_MEMORY: "8%"
   OTEL_EXPORTER_OTLP_ENDPOINT: http://tempo:4318
 
 services:

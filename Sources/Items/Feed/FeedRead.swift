@@ -120,7 +120,7 @@ final class FeedRead {
             return isNeedless(key, row.version) ? nil : Page.Entry(key: key, item: row)
         }
         let standstill = standstill(of: logs)
-        if let standstill, changes.isEmpty, !logs.hasMoved { return completion(.failure(standstill)) }
+        if let standstill, !logs.hasMoved { return completion(.failure(standstill)) }
         token.cursors = logs.cursors
         token.delivered += changes.map { Self.hash($0.key, $0.item.version) }
         token.delivered.removeFirst(max(token.delivered.count - Self.rememberedChanges, 0))

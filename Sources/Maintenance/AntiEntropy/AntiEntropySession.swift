@@ -340,7 +340,7 @@ final class AntiEntropySession {
             if answer != .stored { outcome.isPartial = true }
             advance()
         }
-        store.submit(promise: theirs.purged, partition: partition) { [self] result in
+        store.submit(Purge(partition: partition, mark: theirs.purged, rows: [])) { [self] result in
             guard result == .committed else { return adopted(PeerAnswer(result)) }
             LocalPurge(store, partition: partition, mark: theirs.purged, completion: adopted).start()
         }

@@ -67,3 +67,8 @@ extension Purge {
         mark > current.promised && !PlantedFault.adoptionLeavesNoGap.isPlanted
     }
 }
+
+extension Purge.Row {
+    /// The entry for a live row that is dropped. [With the row's own version, a reader takes it for a duplicate.]
+    package var logged: LogEntry.Content { .key(key, .deleted(at: version.clock)) }
+}

@@ -54,7 +54,9 @@ extension CommitBatch {
                 }
                 let last = try scan.last(within: bounds) { exceeds($0, sixteenths: 16) } ?? first
                 let end = LogRow.key(table, last.position + 1)
-                rows.deleteRange(database.handle(.secondary), start: LogRow.key(table, 0), end: end)
+                // Ranges that overlap cost RocksDB time in the square of their number.
+                let start = LogRow.key(table, bounds.start.bytes == 0 ? 0 : bounds.start.position + 1)
+                rows.deleteRange(database.handle(.secondary), start: start, end: end)
                 deletedBytes += Int(last.bytes.subtractingToZero(bounds.start.bytes))
                 bounds.start = last
                 staged.setLog(bounds, of: table)

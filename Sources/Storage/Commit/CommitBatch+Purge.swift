@@ -61,9 +61,7 @@ extension CommitBatch {
             let leaf = LeafAddress(table: row.table, place: place)
             setRow(to: nil, at: address, leaf, hash: hash, replacing: held, state, in: database)
             staged.remove(held, at: address, leaf: leaf, stored: state.leaves.sums)
-            if !held.isTombstone, !purge.isRelease {
-                log(.key(row.key, row.version), of: row.table, state, in: database)
-            }
+            if !held.isTombstone, !purge.isRelease { log(row.logged, of: row.table, state, in: database) }
             removed.insert(address)
         }
     }

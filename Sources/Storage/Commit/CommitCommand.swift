@@ -99,8 +99,9 @@ extension CommitCommand.Exclusive {
     /// See `CommitCommand.reserveQuarters`.
     var reserveQuarters: UInt64 {
         switch self {
-        // The removal of an index frees space.
+        // The removal of an index frees space, and so does a shorter log of changes.
         case .table(let state) where state.options.all.contains { $0.value == nil }: 1
+        case .table(let state) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1
         case .table(let state): state.isDeleted ? 0 : CommitCommand.allQuarters
         case .backfill: CommitCommand.allQuarters
         case .purge, .forget: 0

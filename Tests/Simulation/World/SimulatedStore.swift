@@ -452,7 +452,7 @@ extension SimulatedStore {
             let address = SimulatedDisk.Address(table: row.table, key: row.key)
             let held = batch.items[address] ?? disk.items[address]
             guard let held, held.version == row.version else { continue }
-            if !held.isTombstone, !purge.isRelease { batch.logged.append((row.table, .key(row.key, row.version))) }
+            if !held.isTombstone, !purge.isRelease { batch.logged.append((row.table, row.logged)) }
             batch.items[address] = .some(nil)
         }
     }
