@@ -126,6 +126,9 @@ struct FullDiskTests {
             { $0.submit(put(self.users.id, "new", 9), completion: $1) },
             { $0.submit(delete(self.users.id, "old", 9), completion: $1) },
         ]) == [.refused(.diskFull), .committed, .refused(.diskFull), .committed])
+        var shortened = users
+        shortened.options = TableOptions([.feed(.bytes, 4_096)], version: version(9))
+        #expect(fixture.submit(shortened) == .committed)
         #expect(fixture.store.summary(of: users.id).tombstones == 1)
         #expect(fixture.store.hintTotals[1]?.delivered == 1 && fixture.store.hintTotals[1]?.pending == 0)
         disk.freeSpace()
