@@ -130,6 +130,19 @@ extension IndexScript {
         expectCopy(reader)
     }
 
+    func feedBehindDamagedItem() {
+        let reader = beginFeed()
+        for key in 0..<3 {
+            put(key, city: 1)
+            run.run(milliseconds: 200)
+        }
+        let address = SimulatedDisk.Address(table: table(at: a).id, key: IndexedTable.key(0))
+        for node in run.nodes { node.disk.damage(address, foundAt: .max) }
+        expect(poll(reader) == nil, otherwise: "a poll that cannot move on has reported success")
+        for node in run.nodes { node.disk.mend(address) }
+        expectCopy(reader, mayRestart: false)
+    }
+
     func feedAtLoneNode() {
         let (reader, newcomer) = (beginFeed(), FeedReader(run.world, run.checker))
         withoutC { put(city: 1) }

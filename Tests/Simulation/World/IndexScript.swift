@@ -52,6 +52,7 @@ struct IndexScript {
         case .feedOfMovedPurge: feedOfMovedPurge
         case .feedOfRepairedItem: feedOfRepairedItem
         case .feedOfUnreadItem: feedOfUnreadItem
+        case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
         default: nil
         }

@@ -87,6 +87,8 @@ final class SimulatedDisk {
     /// given simulated time, unless a read finds it earlier.
     func damage(_ address: Address, foundAt microseconds: UInt64) { damaged[address] = microseconds }
 
+    func mend(_ address: Address) { damaged[address] = nil }
+
     /// Records that a read has detected a damaged item on the simulated disk at the given time. If the damage was
     /// detected before, the earlier time is kept.
     func foundDamage(_ address: Address, at microseconds: UInt64) {

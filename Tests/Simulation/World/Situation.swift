@@ -304,6 +304,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case feedOfRepairedItem = "feed-of-repaired-item"
     /// One replica logs a write that the strong read misses. Then the other logs are lost.
     case feedOfUnreadItem = "feed-of-unread-item"
+    /// No replica can read the first key of the logs, but the later ones.
+    case feedBehindDamagedItem = "feed-behind-damaged-item"
     /// A poll and a first scan ask a node that has missed a write and is cut off.
     case feedAtLoneNode = "feed-at-lone-node"
     /// Three nodes create one name at once, each with another key schema; and again after its deletion.
