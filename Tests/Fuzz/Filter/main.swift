@@ -1,6 +1,6 @@
 import FuzzHarness
 
 fuzz { start, count in
-    withBytes(start, count, checkFilter)
-    withBytes(start, count, checkToken)
+    _ = withBytes(start, count, checkFilter)
+    return withBytes(start, count, checkToken)
 }
