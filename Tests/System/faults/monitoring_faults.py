@@ -13,14 +13,14 @@ from harness.node_queries import metric
 
 DISK_MEBIBYTES = 320  # RocksDB reserves about 75 of them for its log
 BALLAST_BYTES = 64 << 20
-CONNECTIONS = 220
-TOO_MANY_CONNECTIONS = 280
+CONNECTIONS = 620
+TOO_MANY_CONNECTIONS = 680
 TABLES_SHOWN = 8
 HINT_BUDGET = "100KiB"
 COPY_RATE = "1KiB"  # one item per second
 FREEZES, FREEZE_SECONDS, THAW_SECONDS = 30, 0.2, 0.1
 RECOVERY_SECONDS = 40
-EDITORS = 150
+EDITORS = 550
 
 
 class Disk:
@@ -153,9 +153,16 @@ class MonitoringFaults:
         return connection
 
     def _contend(self):
-        """Changes one item from more connections than may wait for it."""
+        """Changes one item from more connections than may wait for it, while the other replicas stand still."""
+        others = self.cluster.nodes[1:]
         for _ in range(3):
-            for connection in [self._edit(["hot"] * 3) for _ in range(EDITORS)]:
+            for node in others:
+                node.pause()
+            connections = [self._edit(["hot"] * 3) for _ in range(EDITORS)]
+            time.sleep(FREEZE_SECONDS)
+            for node in others:
+                node.resume()
+            for connection in connections:
                 connection.receive()
                 connection.close()
 
