@@ -9,8 +9,8 @@ def count(name, default, help_text):
     return Parameter(name, whole_number(1), default, help_text)
 
 
-def wrk_parameters(rounds, seconds, connections):
-    return (count("ROUNDS", rounds, "rounds of alternating runs"),
+def wrk_parameters(rounds, seconds, connections, fewest_rounds=1):
+    return (Parameter("ROUNDS", whole_number(fewest_rounds), rounds, "rounds of alternating runs"),
             count("SECONDS_EACH", seconds, "seconds of each run"),
             count("CONNECTIONS", connections, "connections of wrk"))
 
@@ -60,10 +60,11 @@ BENCHMARKS = [
           count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),
           Parameter("WRITE", flag, False, "1: store the numbers in request_cost.json")), setup=("profile",)),
     Test("bench-observability", "bench_observability", "GET throughput with access log and traces on and off",
-         (*wrk_parameters(20, 2, 64), Parameter("ONE_CORE", flag, False, "1: the whole node runs on one core")),
+         (*wrk_parameters(20, 2, 64, fewest_rounds=2),
+          Parameter("ONE_CORE", flag, False, "1: the whole node runs on one core")),
          setup=("load",)),
     Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
-         wrk_parameters(10, 3, 64), setup=("load", "faults")),
+         wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
     Test("bench-metrics", "bench_metrics", "time to count a request, compared with prometheus-cpp and client_golang",
          (count("ROUNDS", 5, "alternating runs"),), setup=("metrics-peers",), products=("bench-metrics",),
          needs_node=False),

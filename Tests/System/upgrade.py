@@ -135,7 +135,8 @@ def steps(cluster, old, count):
 
 def run(test):
     old = os.path.abspath(test.values.old)
-    require(os.access(old, os.X_OK), f"OLD={old} is an executable")
+    require(os.path.isfile(old) and os.access(old, os.X_OK),
+            f"OLD={test.values.old} names the hedgehogdb of an earlier commit")
     cluster = Cluster(test.folder, flags=["--log-format", "text", "--access-log", "errors"])
     for node in cluster.nodes:
         node.binary = old
