@@ -18,6 +18,7 @@ import gzip
 import json
 import os
 import pty
+import random
 import re
 import signal
 import socket
@@ -89,8 +90,11 @@ class BulkImport:
         self._copy_to_other_cluster("users")
 
     def _write_file(self):
+        numbers = list(range(self.items))
+        if self.test.values.shuffled:
+            random.Random(1).shuffle(numbers)
         with open(self.path, "w", encoding="utf-8") as file:
-            for number in range(self.items):
+            for number in numbers:
                 file.write(json.dumps({"key": key_of(number), "item": {"n": number, "fill": FILL}}) + "\n")
 
     def _compare_speeds(self):
@@ -283,7 +287,8 @@ class BulkImport:
             process = subprocess.run([CONTROL, "export", "users", "--url", self.cluster.node(2).url], stdout=file,
                                      stderr=subprocess.PIPE, text=True, check=False, timeout=600)
         with open(path, encoding="utf-8") as exported, open(self.path, encoding="utf-8") as original:
-            same = all(json.loads(one) == json.loads(other) for one, other in zip(exported, original, strict=True))
+            same = all(json.loads(one) == json.loads(other)
+                       for one, other in zip(exported, sorted(original), strict=True))
         self.checks.expect(process.returncode == 0 and same, f"the export has the same items {process.stderr}")
         status, output, errors = self.finish(self.control("import", "users", path, node=2))
         self.checks.expect(status == 0 and self.count("users") == self.items,
