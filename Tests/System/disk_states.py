@@ -155,6 +155,7 @@ class DiskStates:
             disk.put(0, "other")
             stored, refusal = disk.fill_by_writes()
             self.expect(refusal.status == 503 and b"drop" in refusal.body, f"a write is refused: {refusal.body}")
+            self.expect(b'"code":"storage_unavailable"' in refusal.body, f"with the documented code: {refusal.body}")
             self.expect(stored * VALUE_BYTES > disk_bytes(disk) / 3, f"a third of the disk takes items, not {stored}")
             if filled_by == "others":
                 disk.fill_by_others()

@@ -243,10 +243,10 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.consistency }} {{ $labels.op }} operations fail: too few replicas respond"
+          summary: "{{ $labels.consistency }} {{ $labels.op }} operations fail"
           description: >-
-            {{ $value | humanize }} operations per second miss their quorum or find no replica. Check which nodes are
-            down or unreachable.
+            {{ $value | humanize }} operations per second fail. Check which nodes are down or unreachable, then look for
+            full disks, overload, contention and wrong clocks.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogquorumfailures"
       - alert: HedgehogUnderReplicated
         expr: max by (job) (hedgehog_partitions{state="under_replicated"}) > 0
