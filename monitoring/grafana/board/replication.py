@@ -18,7 +18,7 @@ def summary(board):
         4,
         stat(
             "Failed operations",
-            "Share of the reads and writes for which too few replicas responded.",
+            "Share of the reads and writes that failed, for example because too few replicas responded.",
             "percentunit",
             share(f"sum({FAILED})", f"sum({rate(COORDINATED)})"),
             steps(GREEN, (0.001, YELLOW), (0.01, RED)),
