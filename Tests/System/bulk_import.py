@@ -49,7 +49,9 @@ class BulkImport:
     def __init__(self, test):
         self.test, self.checks, self.folder, self.items = test, test.checks, test.folder, test.values.items
         self.factor = test.values.factor
-        self.cluster = Cluster(self.folder, flags=["--access-log", "errors"])
+        # Shuffled keys fill the block cache, whose default size would hide other growth.
+        cache = ["--block-cache", "32MiB"] if test.values.shuffled else []
+        self.cluster = Cluster(self.folder, flags=["--access-log", "errors", *cache])
         test.at_end(self.cluster.end)
         self.path = os.path.join(self.folder, "items.ndjson")
 

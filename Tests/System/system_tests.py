@@ -146,7 +146,7 @@ TESTS = [
          (count("TABLES", 1000, "tables whose requests are counted one by one", minimum=10),)),
     Test("bulk-import", "bulk_import", "import and export of a table, also while a node is killed",
          (count("ITEMS", 1000000, "items to import", minimum=20000),
-          Parameter("SHUFFLED", flag, False, "1: the keys of the file are in a random order"),
+          Parameter("SHUFFLED", flag, False, "1: keys in a random order, and a small block cache; lower FACTOR for it"),
           Parameter("FACTOR", number, 8.0, "how many times faster than single requests an import must be")),
          setup=("cluster",)),
     Test("cli", "cli", "the commands of docs/reference/cli.md work, also while one node is dead and one is frozen",
