@@ -29,7 +29,7 @@ STANDARD_LIMIT = 5
 EXPECTED = {
     "make a table": "table created", "list the tables": "users", "store an item": "saved ann",
     "store it if it is new": "saved bob",
-    "read an item": '{"age":41}', "change a member": '{"age":41,"city":"Rome"}', "count something": "1",
+    "read an item": '{"age":41}', "change a field": '{"age":41,"city":"Rome"}', "count something": "1",
     "see its copies": "node-3", "read all with a prefix": "ann\t{", "list the keys": "ann\nbob\n",
     "count the items": "2\n",
     "count those with a prefix": "1\n", "export a table": "", "delete all with a prefix": "deleted 1 items",
