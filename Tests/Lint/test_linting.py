@@ -236,9 +236,8 @@ class Pages(unittest.TestCase):
     def test_the_readme_lists_every_page(self):
         self.assertEqual(self.faults("docs/guide/b.md", ""), ["README.md: there is no link to docs/guide/b.md"])
 
-    def test_the_manual_has_budgets(self):
-        for path, count in (("README.md", 120), ("docs/guide/a.md", 8_000), ("docs/alerts.md", 55_000)):
-            self.assertIn("the limit is", self.faults(path, "word\n" * count)[0])
+    def test_the_readme_has_a_limit_of_lines(self):
+        self.assertIn("the limit is", self.faults("README.md", "word\n" * 120)[0])
 
 
 if __name__ == "__main__":

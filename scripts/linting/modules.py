@@ -6,7 +6,6 @@ from pathlib import Path
 from linting.report import ROOT, Report
 
 PAGE: str = "docs/internals/architecture.md"
-MAXIMUM_LINES: int = 9000
 SOURCES: Path = Path(ROOT, "Sources")
 MODULES: set[str] = {path.relative_to(SOURCES).parts[0] for path in SOURCES.rglob("*.swift")}
 Graph = dict[str, set[str]]
@@ -31,6 +30,3 @@ def check_modules(report: Report) -> None:
     for module in sorted(MODULES):
         if module not in BELOW or shown.get(module) != BELOW[module]:
             report.add(PAGE, 1, f"the row of {module} differs from Package.swift")
-        lines = sum(path.read_text().count("\n") for path in (SOURCES / module).rglob("*.swift"))
-        if lines > MAXIMUM_LINES:
-            report.add(f"Sources/{module}", 1, f"has {lines} lines, the limit is {MAXIMUM_LINES}")

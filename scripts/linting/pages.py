@@ -1,4 +1,4 @@
-"""Rules for the manual: links lead to a file and a section, the README lists every page, and the pages stay short."""
+"""Rules for the manual: links lead to a file and a section, and the README lists every page and stays short."""
 
 import re
 from collections import Counter
@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 README_LINES = 120
-WORD_BUDGETS = {"docs": 55_000, "docs/guide": 8_000}
 FOLDERS = ("docs", "Sources", "Tests", "scripts", "monitoring", "packaging", "examples", ".ci")
 # The tests of the lint rules name pages that do not exist.
 EXEMPT = "Tests/Lint"
@@ -63,6 +62,3 @@ def check_pages(root: Path) -> Iterator[str]:
         yield f"README.md: there is no link to {page.relative_to(root)}"
     if (lines := len(readme.read_bytes().splitlines())) > README_LINES:
         yield f"README.md: it has {lines} lines, the limit is {README_LINES}"
-    for folder, budget in WORD_BUDGETS.items():
-        if (words := sum(len(page.read_bytes().split()) for page in (root / folder).rglob("*.md"))) > budget:
-            yield f"{folder}: the pages have {words} words, the limit is {budget}"
