@@ -1,4 +1,7 @@
-"""Runs the commands of the README, the guide, the operations pages and the runbooks, each page on a new cluster.
+"""Runs the commands of the README, the guide, the operations pages and the runbooks.
+
+The pages of the guide share one shell and one cluster, in the order of the README's table. Every other page gets a new
+cluster.
 
 Indented blocks, and those fenced as `sh` or `console`, are commands; fence other text as `text`, `json` and so on. Each
 command must exit with 0, unless it ends with `# exits with 1`. In a block with `$ ` prompts, each other line must be a
@@ -29,8 +32,8 @@ from harness.http_client import Connection, ask_once
 from harness.node import BINARY, ROOT, free_port
 from harness.runner import VENV
 
-PAGES = ("README.md", "docs/guide/*.md", "docs/operations/*.md", "docs/alerts.md")
-PAGES_WITHOUT_CLUSTER = {"README.md", "getting-started.md", "install.md", "local-cluster.md", "secure-cluster.md"}
+SEPARATE_PAGES = ("README.md", "docs/operations/*.md", "docs/alerts.md")
+PAGES_WITHOUT_CLUSTER = {"README.md", "install.md", "local-cluster.md", "secure-cluster.md"}
 CLUSTER_TARGETS = "run-cluster|stop-cluster|reset-cluster|kill|start|pause|resume|status|seed|(add|remove|replace)-node"
 ONLY_PARSED = re.compile(
     rf"^(apt|install|systemctl|docker|kubectl) |\bmake (?!({CLUSTER_TARGETS})\b)|example\.com|0\.0\.0\.0| \.\.\.$"
@@ -183,9 +186,6 @@ class Page:
         self.checks, self.path, self.terminal = checks, path, terminal
 
     def follow(self):
-        if self.path.name not in PAGES_WITHOUT_CLUSTER:
-            self.terminal.require("make run-cluster")
-            self.terminal.wait_for_conditional_writes()
         for section in re.split(r"^## ", self.path.read_text(encoding="utf-8"), flags=re.MULTILINE):
             names = lose_two_machines(self.terminal) if section.startswith("Two machines are gone") else {}
             for name, value in names.items():
@@ -228,12 +228,29 @@ class Page:
         return self.checks.expect(condition, f"{self.path.name}: {verb} {line}{'' if condition else f': {problem}'}")
 
 
+def follow_guide(test):
+    """The first page starts the cluster, and names the commands that end it."""
+    contents = Path(ROOT, "README.md").read_text(encoding="utf-8").partition("\n## Manual\n")[2]
+    paths = [Path(ROOT, link) for link in re.findall(r"\((docs/guide/[\w-]+\.md)\)", contents)]
+    test.checks.expect(paths and sorted(paths) == sorted(Path(ROOT).glob("docs/guide/*.md")),
+                       "the README's table lists each page of the guide once")
+    with contextlib.closing(Terminal(Path(test.folder, "guide"))) as terminal:
+        for path in paths:
+            Page(test.checks, path, terminal).follow()
+        terminal.require("make stop-cluster")
+        terminal.require("make reset-cluster")
+
+
 def run(test):
     dynamo.isolate_environment()
     subprocess.run([Path(ROOT, "scripts/python"), "-c", ""], check=True)  # installs the AWS CLI and boto3
-    for pattern in PAGES:
+    follow_guide(test)
+    for pattern in SEPARATE_PAGES:
         paths = sorted(Path(ROOT).glob(pattern))
         test.checks.expect(paths, f"there is {pattern}")
         for path in paths:
             with contextlib.closing(Terminal(Path(test.folder, path.stem))) as terminal:
+                if path.name not in PAGES_WITHOUT_CLUSTER:
+                    terminal.require("make run-cluster")
+                    terminal.wait_for_conditional_writes()
                 Page(test.checks, path, terminal).follow()
