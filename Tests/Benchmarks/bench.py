@@ -60,7 +60,8 @@ def cases_table(comparison):
         item = "" if case.server == BARE.server else size_text(case.traffic.item_bytes)
         rows.append((case.server, case.operation, item, "" if case.half_of else str(case.connections),
                      *run_cells(comparison, case),
-                     ", ".join(f"{Spread.of(values).median:.2f} {name}" for name, values in ratios.items() if values)))
+                     ", ".join(f"{Spread.of(values).text('.2f')} {name}"
+                               for name, values in ratios.items() if values)))
     return table(("server", "requests", "item", "connections", *RUN_HEADINGS, "ratios"), rows)
 
 

@@ -53,7 +53,7 @@ def ratio_cell(values, bases):
 def busy_warnings(foreign_percent):
     if foreign_percent <= FOREIGN_LOAD_LIMIT_PERCENT:
         return []
-    return [f"THE MACHINE WAS TOO BUSY TO JUDGE: other processes used up to {foreign_percent:.0f} % of it."]
+    return [f"The machine was busy: other processes used up to {foreign_percent:.0f} % of it."]
 
 
 class Comparison:
@@ -113,9 +113,8 @@ class Comparison:
         return [run.rate / other.rate for run, other in zip(self.runs.get(case, ()), self.runs.get(yardstick, ()))]
 
     def warnings(self, bare):
-        """Returns a sentence for each reason why the figures cannot be judged. `bare` is a case of the bare server."""
+        """Returns a sentence for each reason why the figures are uncertain. `bare` is a case of the bare server."""
         found, rates = busy_warnings(max(self.foreign_percents)), self.spread(bare, "rate")
         if rates and rates.most - rates.least > BARE_SPREAD_LIMIT * rates.median:
-            found.append(f"THE MACHINE WAS TOO UNSTEADY TO JUDGE: the bare server answered {rates.text(',.0f')} "
-                         "requests per second.")
+            found.append(f"The machine was noisy: the bare server answered {rates.text(',.0f')} requests per second.")
         return found

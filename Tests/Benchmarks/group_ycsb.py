@@ -25,7 +25,7 @@ def generator_warnings(test, mongo):
         return []
     share = max(mongo.generator_shares)
     test.say(f"the load generator of MongoDB used at most {100 * share:.0f} % of its core")
-    return ["THE LOAD GENERATOR MAY HAVE LIMITED MONGODB."] if share > GENERATOR_SHARE_LIMIT else []
+    return ["The load generator may have limited MongoDB."] if share > GENERATOR_SHARE_LIMIT else []
 
 
 def measure(test):

@@ -63,7 +63,7 @@ def print_machine(load_before):
     """`load_before` is the load average before the first run."""
     print(f"machine: {processor()}, {os.cpu_count()} cores, {platform.system()} {platform.release()}", flush=True)
     if load_before > BUSY_LOAD:
-        print(f"THE MACHINE WAS BUSY: load average {load_before:.1f} before the first run; these figures mean little",
+        print(f"The machine was busy: load average {load_before:.1f} before the first run; these figures mean little",
               flush=True)
 
 
