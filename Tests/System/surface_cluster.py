@@ -17,12 +17,13 @@ from harness.node import PATIENT, Node
 from harness.node_queries import Backlog, ask_json, table_counts
 from surface_commands import control_variable_lines
 from surface_formats import metric_lines, openapi_lines, value_lines
+from surface_tables import table_lines
 
 FLAGS = ["--heartbeat-interval-ms", "100", "--failure-timeout-ms", "60000", "--anti-entropy-interval-ms", "200",
          "--copy-rate", "1KiB", *PATIENT]
 TRACING_VARIABLES = ("HEDGEHOG_SPAN_NAMES", "HEDGEHOG_TRACE_KEYS", "HEDGEHOG_TRACE_PROBES",
                      "HEDGEHOG_TRACE_MAX_PER_SECOND")
-HEADERS = ("Allow", "ETag", "Location", "Retry-After", "X-Request-ID", "X-Trace-ID")
+HEADERS = ("Allow", "ETag", "Location", "Retry-After", "X-Expires-At", "X-Request-ID", "X-Trace-ID")
 PATHS_OUTSIDE_OPENAPI = ("/api/v1/metrics", "/internal/v1/replicate", "/internal/v1/gossip", *(
     f"/internal/v1/admin/{name}" for name in ("abandon-formation", "accept-data-loss", "backup", "restore")))
 STRONG = ("X-Consistency: strong",)
@@ -106,6 +107,8 @@ def healthy_lines(cluster):
     yield from answer_lines(node, "GET", "tables/t/items/a", None, ("X-Request-ID: r",))
     wait_until(lambda: b"span_id" in node.ask("GET", "/api/v1/debug/traces?request_id=r").body, "a trace has a span_id")
     yield from answer_lines(node, "GET", "debug/traces?request_id=r")
+    if status.get("feature_level", 1) >= 4:
+        yield from table_lines(cluster.nodes, answer_lines)
 
 
 def candidate_lines(cluster, binary):
