@@ -17,16 +17,32 @@ from surface_cluster import cluster_lines
 from surface_commands import make_lines, program_lines
 
 FIXTURES = Path(__file__).parent / "fixtures"
-LINES_PER_FILE = 600  # the limit of scripts/lint
+# The limits of scripts/lint. A longer fact continues on the next line, which may be in the next file.
+LINES_PER_FILE = 600
+LINE_LENGTH = 120
+CONTINUATION = "\\\n"
 # These defaults follow --memory. Every command line keeps working.
 SUPERSEDED = {"command hedgehogdb --block-cache default: 64MiB", "command hedgehogdb --item-cache default: 16MiB"}
+
+
+def wrap(line):
+    while len(line) > LINE_LENGTH:
+        yield line[:LINE_LENGTH - 1] + CONTINUATION
+        line = line[LINE_LENGTH - 1:]
+    yield f"{line}\n"
+
+
+def read(folder):
+    files = sorted(folder.iterdir(), key=lambda file: (file.stem.partition("-")[0], int(file.stem.partition("-")[2])))
+    text = "".join(file.read_text(encoding="utf-8") for file in files)
+    return set(text.replace(CONTINUATION, "").splitlines())
 
 
 def write(lines, folder):
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
     for kind, group in itertools.groupby(sorted(lines), lambda line: line.split()[0]):
-        rows = [f"{line}\n" for line in group]
+        rows = [row for line in group for row in wrap(line)]
         for number, start in enumerate(range(0, len(rows), LINES_PER_FILE), 1):
             (folder / f"{kind}-{number}.txt").write_text("".join(rows[start:start + LINES_PER_FILE]), encoding="utf-8")
 
@@ -60,8 +76,7 @@ def run(test):
     # A field that was null has no type in a fixture, and may have any.
     current |= {line.partition(": ")[0] for line in current if line.startswith("answer ")}
     for fixture in fixtures:
-        recorded = {line for file in fixture.iterdir() for line in file.read_text(encoding="utf-8").splitlines()}
-        recorded -= SUPERSEDED
+        recorded = read(fixture) - SUPERSEDED
         for line in sorted(recorded - current):
             test.checks.expect(False, f"missing or changed: {line}")
         test.checks.expect(recorded and recorded <= current,
