@@ -139,7 +139,7 @@ let package = Package(
         .target(name: "Items", dependencies: ["Document", "Replication"], swiftSettings: pureSettings),
         .target(
             name: "Telemetry",
-            dependencies: ["Compression", "Document", "HTTP", "HTTPClient", "Observability", "Replication", "CBuild"],
+            dependencies: ["Attributes", "Compression", "HTTP", "HTTPClient", "Observability", "Replication", "CBuild"],
             swiftSettings: compositionSettings),
         .target(
             name: "Gateway", dependencies: ["Authentication", "HTTPServer", "Items", "Telemetry"],

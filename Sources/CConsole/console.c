@@ -81,6 +81,9 @@ static const unsigned char attributes_js[] = {
 static const unsigned char dynamodb_js[] = {
 #embed "page/dynamodb.js"
 };
+static const unsigned char requests_js[] = {
+#embed "page/requests.js"
+};
 static const unsigned char feed_js[] = {
 #embed "page/feed.js"
 };
@@ -114,6 +117,7 @@ static const hedgehog_console_file files[] = {
     FILE("expiry.js", expiry_js),
     FILE("attributes.js", attributes_js),
     FILE("dynamodb.js", dynamodb_js),
+    FILE("requests.js", requests_js),
     FILE("feed.js", feed_js),
 };
 

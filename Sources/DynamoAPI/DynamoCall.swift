@@ -11,6 +11,7 @@ package final class DynamoCall {
     }
 
     var items: ItemService { routes.items }
+    var details: RequestDetails { exchange.context.details }
 
     /// A number that all attempts of this request share; nil if its client sends no id. [Without it: an answer is
     /// lost, and the retry fails on its own lock.]
@@ -55,6 +56,7 @@ package final class DynamoCall {
     func fail(_ error: DynamoError) {
         // Messages about requests may quote their values, which do not belong in logs.
         if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
+        details.exception = error.kind.rawValue
         send(error, error.writeMembers)
     }
 

@@ -78,7 +78,9 @@ package final class DynamoRoutes {
         let (exchange, context) = (call.exchange, call.exchange.context)
         try access.authorize(exchange, context)
         guard let request else { return }
-        if let client = context.client, !request.tables.allSatisfy(call.mayUse) {
+        let tables = request.tables
+        call.details.table = tables.last
+        if let client = context.client, !tables.allSatisfy(call.mayUse) {
             try access.enforce(.tableForbidden(client), exchange)
         }
         if let failure = obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }

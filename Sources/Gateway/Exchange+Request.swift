@@ -3,6 +3,10 @@ extension Exchange: Caller {
 
     package func beginStep() -> RequestTrace { context.beginStep() }
 
+    package func stepFailed(_ error: ItemError) {
+        if context.failure == nil { context.noteInAnswer(Failure(error)) }
+    }
+
     /// Returns the body without copying it. The request is left with an empty body.
     package func takeBody() -> [UInt8] { exchange(&body, with: []) }
 

@@ -17,11 +17,11 @@ struct ServingNode: Sendable {
 /// The attributes of the span of a client request. They are computed from the request's access log data
 /// (`AccessRecord`).
 struct RequestAttributes: SpanAttributeSource {
-    private let request: AccessRecord
+    let request: AccessRecord
     private let method: RequestMethod
     private let minorVersion: UInt8
     private let isEncrypted: Bool
-    private let node: ServingNode
+    let node: ServingNode
     private let headBytes: Int
 
     /// The largest request head, in bytes, that a span keeps in memory for its attributes. From a larger head, only the
@@ -53,6 +53,7 @@ struct RequestAttributes: SpanAttributeSource {
     func forEachAttribute(_ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
         visitTarget(body)
         body("hedgehog.operation", .text(request.operation.rawValue))
+        visitSubject(body)
         body("network.protocol.version", .text(minorVersion == 0 ? "1.0" : "1.1"))
         if !request.userAgent.isEmpty {
             body("user_agent.original", .bytes(request.userAgent.prefix(ObservabilityLimits.logUserAgentBytes)))
@@ -64,6 +65,14 @@ struct RequestAttributes: SpanAttributeSource {
         body("server.address", .text(node.host))
         body("server.port", .integer(node.port))
         visitPeer(body)
+    }
+
+    private func visitSubject(_ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
+        if !request.table.isEmpty { body("db.collection.name", .text(request.table)) }
+        guard let subject = request.subject else { return }
+        if let index = subject.index { body("hedgehog.index", .text(index)) }
+        if let key = subject.key { body("hedgehog.key", .bytes(key)) }
+        if let exception = subject.exception { body("hedgehog.exception", .text(exception)) }
     }
 
     /// Adds the client's address and port as span attributes. Splitting the text of the address is faster than parsing

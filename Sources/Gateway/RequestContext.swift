@@ -31,17 +31,58 @@ package final class RequestContext {
     /// How many steps this request has begun, if it consists of many: the operations of a batch, or pages of items.
     private(set) var steps = 0
 
+    /// When the request reached this machine, on the monotonic clock.
+    package let arrivalNanoseconds: UInt64
+    private(set) var givenDetails: RequestDetails?
+    private let notebook: Notebook
+    /// Nil until the request first waits for something, which a read from memory never does.
+    private var givenTicket: NotesTicket?
+
     /// How many steps of one request have spans. [Otherwise: a batch of 1,000 conditional writes has 25,000 spans,
     /// which overflow the export queues of all nodes and push all other traces out of their memory.]
     static let recordedSteps = 8
 
     package init(
-        identity: RequestIdentity, method: RequestMethod, route: RouteDescription, operation: RequestOperation
+        identity: RequestIdentity, method: RequestMethod, route: RouteDescription, operation: RequestOperation,
+        arrivalNanoseconds: UInt64, notebook: Notebook
     ) {
+        self.arrivalNanoseconds = arrivalNanoseconds
+        self.notebook = notebook
         self.identity = identity
         self.method = method
         self.route = route
         self.operation = operation
+    }
+
+    package var details: RequestDetails {
+        let details = givenDetails ?? RequestDetails()
+        givenDetails = details
+        return details
+    }
+
+    /// Empty if the request names no table.
+    package var tableName: String { table?.state.name.description ?? givenDetails?.table?.description ?? "" }
+
+    var hasNotes: Bool { givenTicket != nil }
+
+    var ticket: NotesTicket {
+        let ticket = givenTicket ?? notebook.open(at: arrivalNanoseconds)
+        givenTicket = ticket
+        return ticket
+    }
+
+    /// Notes how long the request lay unread, and how long its bytes took to arrive from the first to the last.
+    package func noteReception(_ reception: Period) {
+        if arrivalNanoseconds < reception.start {
+            notebook.add(.eventLoop, Period(from: arrivalNanoseconds, to: reception.start), to: ticket)
+        }
+        if reception.nanoseconds > 0 { notebook.add(.client, reception, to: ticket) }
+    }
+
+    /// Work that begins after the end of the request takes no notes.
+    func closeNotes() {
+        if let givenTicket { notebook.close(givenTicket) }
+        givenTicket = NotesTicket.none
     }
 
     /// The request id and the trace context of this request, which go with each of its operations to other nodes.
@@ -52,7 +93,7 @@ package final class RequestContext {
         let flags = span?.flags ?? trace.flags.subtracting(.sampled)
         return RequestTrace(
             requestID: id, traceHigh: trace.traceID.high, traceLow: trace.traceID.low,
-            spanID: (span?.spanID ?? trace.parent)?.rawValue ?? 0, traceFlags: flags.rawValue)
+            spanID: (span?.spanID ?? trace.parent)?.rawValue ?? 0, traceFlags: flags.rawValue, ticket: ticket)
     }
 
     /// Counts a step of this request, and returns the trace context for its operations. Only the first steps of a
@@ -63,7 +104,17 @@ package final class RequestContext {
     }
 
     /// Keeps an error for the log and the metrics.
-    package func note(_ error: Failure) { (failure, shed) = (error.message, error.shed) }
+    package func note(_ error: Failure) {
+        shed = error.shed
+        noteInAnswer(error)
+    }
+
+    /// Keeps an error that the body of the answer reports, whatever its status is.
+    package func noteInAnswer(_ error: Failure) {
+        failure = error.message
+        guard error.status == .serviceUnavailable else { return }
+        details.fault = ExplainedRequest.Fault(code: error.code.rawValue, message: error.message)
+    }
 
     /// Appends the header fields that every answer of the API has. `contentType` is nil for an answer without a body.
     func appendFields(to fields: inout [UInt8], contentType: StaticString? = "application/json") {
@@ -140,6 +191,15 @@ extension Exchange {
     /// Answers with a JSON object, unless the client is gone.
     package func answer(_ status: Status = .ok, members: (inout JSONWriter) -> Void) {
         if isOpen { answer(status, JSONWriter.line(members)) }
+    }
+
+    /// Answers with a body that takes too long to make for the event loop, unless the client is gone by then.
+    package func answer(on workers: WorkQueue, _ makeBody: @escaping @Sendable () -> [UInt8]) {
+        do {
+            try workers.offload(makeBody) { [self] in if isOpen { answer(.ok, $0) } }
+        } catch {
+            if isOpen { fail(.tooBusy) }
+        }
     }
 
     package func fail(_ failure: Failure) {

@@ -1,7 +1,6 @@
 /// Records each finished request: in the metrics, in its span and as a line of the access log. Loop thread only.
 package final class RequestObserver {
-    private static let cutMessage = "the connection ended before the answer was complete"
-
+    private let explainer: RequestExplainer
     private let metrics: HTTPMetrics
     private let log: NodeLog
     private let policy: AccessLog
@@ -13,10 +12,11 @@ package final class RequestObserver {
 
     package init(
         metrics: HTTPMetrics, log: NodeLog, spans: RequestSpans, policy: AccessLog, logsProbes: Bool,
-        slowMilliseconds: UInt64
+        explainer: RequestExplainer
     ) {
         (self.metrics, self.log, self.spans, self.policy, self.logsProbes) = (metrics, log, spans, policy, logsProbes)
-        slowNanoseconds = slowMilliseconds == 0 ? .max : slowMilliseconds * 1_000_000
+        self.explainer = explainer
+        slowNanoseconds = explainer.slowNanoseconds
         var system = SystemRandomNumberGenerator()
         random = IdentifierGenerator(seededBy: &system)
     }
@@ -27,62 +27,60 @@ package final class RequestObserver {
 
     package func finished(_ exchange: Exchange) {
         let context = exchange.context
+        defer { context.closeNotes() }
         if let shed = context.shed { metrics.countShed(shed) }
         guard !context.operation.isBetweenNodes else { return }
         let now = EventLoop.monotonicNanoseconds()
-        let duration = now - exchange.receivedAtNanoseconds
-        // Status 499 stands for a client that disconnected before it was answered.
-        let status = exchange.outcome.status.map { Int($0.code) } ?? 499
+        let duration = now - context.arrivalNanoseconds
+        let status = exchange.statusCode
+        let isTimed = !context.operation.lastsAsLongAsItsData
+        let isSlow = isTimed && duration > slowNanoseconds
+        if isTimed, !context.route.isProbe { explainer.account(context, until: now, isSlow: isSlow) }
+        var explained: ExplainedRequest?
+        if isSlow || status >= 500 || exchange.outcome.wasCut || context.givenDetails != nil {
+            explained = explain(exchange, at: now, isSlow: isSlow)
+        }
+        let spanID = context.span?.spanID ?? explained?.record.spanID
         metrics.record(
             RequestMeasure(
                 method: context.method, operation: context.operation, status: status, durationNanoseconds: duration,
                 requestBytes: UInt64(exchange.outcome.requestBytes),
                 responseBytes: UInt64(exchange.outcome.responseBodyBytes)),
-            table: context.table?.series ?? metrics.global, exemplar: context.span.flatMap(spans.exemplar))
+            table: context.table?.series ?? metrics.global,
+            exemplar: spanID.flatMap { spans.exemplar(context.identity.trace.traceID, $0) })
         if context.identity.refusedRequestID { metrics.countInvalidRequestID() }
         let outcome = AccessLog.Outcome(
             status: status, durationNanoseconds: duration, wasCut: exchange.outcome.wasCut)
         let isSilent = !logsProbes && context.route.isProbe && status < 400 && !outcome.wasCut
         let isLogged = !isSilent && policy.admits(outcome, slowNanoseconds: slowNanoseconds, using: &random)
         if isLogged || context.span != nil {
-            let record = record(
-                exchange, context, status: status, durationNanoseconds: duration,
-                wallNanoseconds: wallClock.nanoseconds(atMonotonic: now))
-            if let span = context.span { spans.end(span, exchange, record, atNanoseconds: now) }
+            let record = AccessRecord(
+                exchange, context, durationNanoseconds: duration,
+                wallNanoseconds: wallClock.nanoseconds(atMonotonic: now), spanID: spanID, showsKeys: spans.showsKeys)
+            if let span = context.span { spans.end(span, exchange, record, explained, atNanoseconds: now) }
             if isLogged { log.access(record) }
         }
-        guard duration > slowNanoseconds, !context.operation.lastsAsLongAsItsData else { return }
+        guard isSlow, let explained else { return }
         metrics.countSlow(context.operation)
-        logSlow(context, durationNanoseconds: duration)
+        log.slowRequest(explained.logFields)
     }
 
-    private func record(
-        _ exchange: Exchange, _ context: RequestContext, status: Int, durationNanoseconds: UInt64,
-        wallNanoseconds: UInt64
-    ) -> AccessRecord {
-        // Reads only the field `bytes` of the parsed HTTP request head. Copying the whole head into a local variable
-        // would be slower.
-        let bytes = exchange.head.bytes
-        var userAgent: ArraySlice<UInt8> = []
-        if case .single(let range) = exchange.head.values(of: .userAgent) { userAgent = bytes[range] }
-        return AccessRecord(
-            wallNanoseconds: wallNanoseconds, method: bytes[exchange.head.methodRange],
-            target: bytes[exchange.head.target], userAgent: userAgent, route: context.route.template,
-            operation: context.operation, client: context.client?.name,
-            table: context.table?.state.name.description ?? "", status: status,
-            durationNanoseconds: durationNanoseconds, bytesIn: exchange.outcome.requestBytes,
-            bytesOut: exchange.outcome.responseBodyBytes, peer: exchange.peer, requestID: context.identity.requestID,
-            traceID: context.identity.trace.traceID, spanID: context.span?.spanID,
-            error: context.failure ?? (exchange.outcome.wasCut ? Self.cutMessage : nil))
+    private func explain(_ exchange: Exchange, at now: UInt64, isSlow: Bool) -> ExplainedRequest? {
+        let fault = fault(of: exchange)
+        return fault != nil || isSlow ? explainer.explain(exchange, at: now, fault: fault, isSlow: isSlow) : nil
     }
 
-    private func logSlow(_ context: RequestContext, durationNanoseconds: UInt64) {
-        log.slowRequest([
-            LogField("operation", .text(context.operation.rawValue)),
-            LogField("duration_ms", .duration(nanoseconds: durationNanoseconds)),
-            LogField("request_id", .requestID(context.identity.requestID)),
-            LogField("trace_id", .traceID(context.identity.trace.traceID)),
-        ])
+    /// A probe that finds the node not ready has done its job, and a feed ends when its reader disconnects. Statuses
+    /// 501 and 505 are the answers to clients that ask for what HTTP/1.1 servers need not have.
+    private func fault(of exchange: Exchange) -> ExplainedRequest.Fault? {
+        let context = exchange.context
+        if context.route.isProbe, context.span == nil { return nil }
+        if let fault = context.givenDetails?.fault { return fault }
+        if exchange.outcome.wasCut, context.operation != .changes {
+            return ExplainedRequest.Fault(code: "cut", message: context.failure ?? AccessRecord.cutMessage)
+        }
+        guard exchange.statusCode == 500 || exchange.statusCode == 503 else { return nil }
+        return ExplainedRequest.Fault(code: String(exchange.statusCode), message: context.failure ?? "")
     }
 }
 

@@ -3,7 +3,8 @@ package final class RequestSpans {
     private let tracer: Tracer
     private let settings: TracingSettings
     private let hasExemplars: Bool
-    private let nodeID: NodeID
+    let nodeID: NodeID
+    let showsKeys: Bool
     private let address: () -> SocketAddress
     private lazy var place = ServingNode(nodeID: nodeID, address: address(), showsKeys: settings.showsKeys)
 
@@ -13,6 +14,7 @@ package final class RequestSpans {
         tracer = tracing.tracer
         settings = tracing.settings
         hasExemplars = tracing.hasExemplars
+        showsKeys = settings.showsKeys
         self.nodeID = nodeID
         self.address = address
     }
@@ -20,35 +22,70 @@ package final class RequestSpans {
     /// Starts the span of an HTTP request, or returns nil if its trace is not recorded. Also returns nil for a request
     /// from another node: that carries a batch of reads and writes, which get their own spans.
     package func begin(
-        _ exchange: Exchange, _ trace: TraceContext, route: RouteDescription, operation: RequestOperation
+        _ exchange: Exchange, _ trace: TraceContext, route: RouteDescription, operation: RequestOperation,
+        arrivalNanoseconds: UInt64
     ) -> ActiveSpan? {
+        guard records(operation) else { return nil }
+        return tracer.enter(
+            trace, name(exchange, route), .server, startNanoseconds: arrivalNanoseconds, client: exchange.clientHash)
+    }
+
+    func records(_ operation: RequestOperation) -> Bool {
         switch operation {
-        case .replicate, .gossip, .invalid: return nil
-        case .health, .metrics: guard settings.recordsProbes else { return nil }
-        default: break
+        case .replicate, .gossip, .invalid: false
+        case .health, .metrics: settings.recordsProbes
+        default: true
         }
-        let name = settings.spanNames == .semconv ? conventionName(exchange.head, route) : "http.request"
-        return tracer.enter(trace, name, .server, startNanoseconds: exchange.receivedAtNanoseconds)
+    }
+
+    @inline(__always)
+    private func name(_ exchange: Exchange, _ route: RouteDescription) -> String {
+        settings.spanNames == .semconv ? conventionName(exchange.head, route) : "http.request"
+    }
+
+    /// Returns the facts from which the span of a request can be made later. It has the id of the recorded one, if any.
+    func root(of exchange: Exchange, until now: UInt64) -> ExplainedRequest.Root {
+        let context = exchange.context
+        return ExplainedRequest.Root(
+            name: name(exchange, context.route), trace: context.identity.trace,
+            spanID: context.span?.spanID ?? tracer.makeSpanID(),
+            period: Period(from: context.arrivalNanoseconds, to: now),
+            wallOffset: context.span?.wallOffset ?? tracer.wallOffset, limits: settings.limits)
+    }
+
+    /// Returns attributes that keep nothing of the head of the request in memory but what they show.
+    func attributes(of exchange: Exchange, _ root: ExplainedRequest.Root, isRecorded: Bool) -> RequestAttributes {
+        let record = AccessRecord(
+            exchange, exchange.context, durationNanoseconds: root.period.nanoseconds,
+            wallNanoseconds: root.period.end &+ root.wallOffset, spanID: isRecorded ? root.spanID : nil,
+            showsKeys: showsKeys)
+        return attributes(of: exchange, record, headBytes: .max)
+    }
+
+    private func attributes(of exchange: Exchange, _ record: AccessRecord, headBytes: Int) -> RequestAttributes {
+        RequestAttributes(
+            record, method: exchange.context.method, minorVersion: exchange.head.minorVersion,
+            isEncrypted: exchange.isEncrypted, headBytes: headBytes, at: place)
     }
 
     /// Returns the exemplar that refers to the trace of this request; nil if traces are not exported, because nobody
     /// could look up the trace, or if the settings turn exemplars off.
-    func exemplar(_ span: ActiveSpan) -> Exemplar? {
+    func exemplar(_ traceID: TraceID, _ spanID: SpanID) -> Exemplar? {
         guard hasExemplars else { return nil }
-        return Exemplar(
-            traceID: span.traceID, spanID: span.spanID, wallMilliseconds: EventLoop.wallMilliseconds())
+        return Exemplar(traceID: traceID, spanID: spanID, wallMilliseconds: EventLoop.wallMilliseconds())
     }
 
-    package func end(_ span: ActiveSpan, _ exchange: Exchange, _ request: AccessRecord, atNanoseconds now: UInt64) {
-        span.attach(
-            RequestAttributes(
-                request, method: exchange.context.method, minorVersion: exchange.head.minorVersion,
-                isEncrypted: exchange.isEncrypted, headBytes: exchange.head.bytes.count, at: place))
+    func end(
+        _ span: ActiveSpan, _ exchange: Exchange, _ request: AccessRecord, _ explained: ExplainedRequest?,
+        atNanoseconds now: UInt64
+    ) {
+        span.attach(attributes(of: exchange, request, headBytes: exchange.head.bytes.count))
+        explained?.describe(in: span)
         let unrecorded = exchange.context.steps - RequestContext.recordedSteps
         if unrecorded > 0 { span.set("hedgehog.steps.unrecorded", .integer(unrecorded)) }
-        if exchange.outcome.wasCut {
+        if explained?.fault == nil, exchange.outcome.wasCut {
             span.fail("cut", "the connection broke before the answer was complete")
-        } else if request.status >= 500 {
+        } else if explained?.fault == nil, request.status >= 500 {
             span.fail(String(request.status), request.error ?? "")
         }
         tracer.end(span, atNanoseconds: now)

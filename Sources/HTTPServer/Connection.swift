@@ -20,7 +20,7 @@ final class Connection {
     var slot = 0
     private var state = ConnectionState.accepted
     /// The request that is being answered on this connection; nil while there is none.
-    private var exchange: Exchange?
+    private(set) var exchange: Exchange?
     private var reader: RequestReader
     private var backlog: [UInt8] = []
     private var output: [UInt8] = []
@@ -45,6 +45,7 @@ final class Connection {
 
     /// The client's address and port. Kept as text, because printing an address costs more than parsing most requests.
     private(set) lazy var peer = stream.peer?.description ?? "unknown"
+    private(set) lazy var peerHostHash: UInt64 = xxh3(Array((stream.peer?.hostText ?? "").utf8))
 
     /// Whether this connection closes after the current response because the server is shutting down gracefully
     /// (draining). That is the case only if no byte of a further request has been received.

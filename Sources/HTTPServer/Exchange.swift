@@ -61,6 +61,7 @@ package final class Exchange {
     private var stage = Stage.waiting
     private var awaitsWritable = false
     private var connection: Connection?
+    private let peerHostHash: UInt64
     private let isLast: Bool
     /// Whether all of the request has been received, so that another request may follow on the connection.
     private var hasWholeBody: Bool
@@ -78,6 +79,7 @@ package final class Exchange {
         self.isLast = isLast
         hasWholeBody = !streamsBody
         peer = connection.peer
+        peerHostHash = connection.peerHostHash
         isEncrypted = connection.stream.isEncrypted
         outcome = Outcome(requestBytes: reader.requestBytes)
     }
@@ -91,6 +93,13 @@ package final class Exchange {
 
     /// Whether the client has closed its sending side, even if the server has not read that far. Costs a system call.
     package var hasClientClosed: Bool { hasInputEnded || connection?.stream.hasPeerClosed == true }
+
+    /// A number that the requests of one program on one machine share: a hash of their host and their User-Agent.
+    package var clientHash: UInt64 {
+        guard case .single(let range) = head.values(of: .userAgent) else { return peerHostHash }
+        let bytes = head.bytes
+        return peerHostHash ^ xxh3(bytes.span.extracting(range))
+    }
 
     /// Whether a response, or the rest of one, can still reach the client.
     package var isOpen: Bool { stage != .finished }

@@ -74,6 +74,9 @@ package final class Server {
         return counters
     }
 
+    /// The requests whose answers are not complete.
+    package var exchanges: [Exchange] { connections.compactMap(\.exchange) }
+
     var isDraining: Bool { life != .serving }
     /// Whether the bodies being received on all connections exceed their memory limit.
     var exceedsBodyBudget: Bool { tally.heldBodyBytes > limits.heldBodyBytes }

@@ -184,11 +184,15 @@ extension Node {
             metrics: metrics)
         let address = services.address
         let spans = RequestSpans(services.tracing, nodeID: configuration.nodeID) { address }
+        let explainer = RequestExplainer(
+            services.notebook, services.tracing, spans, registry: metrics.registry,
+            slowMilliseconds: configuration.slowMilliseconds
+        ) { [names = services.clusterSpans] in names.members }
         let observer = RequestObserver(
             metrics: metrics.http, log: log, spans: spans, policy: configuration.accessLog,
-            logsProbes: configuration.logsProbes, slowMilliseconds: configuration.slowMilliseconds)
+            logsProbes: configuration.logsProbes, explainer: explainer)
         let service = try Service(
-            services, handler: API(node: services, observer: observer, spans: spans),
+            services, handler: API(node: services, observer: observer, spans: spans, explainer: explainer),
             limits: limits.with(configuration))
         state = .serving(services, service)
         observe(services, service.server)
@@ -386,7 +390,11 @@ extension Node {
             loopMetrics.recordIteration(
                 busyNanoseconds: iteration.busyNanoseconds, idleNanoseconds: iteration.idleNanoseconds)
         }
-        store.commitObserver = { [storageMetrics = metrics.storage] report in
+        store.commitObserver = { [unowned self, storageMetrics = metrics.storage] report in
+            if report.syncNanoseconds > 0 {
+                let start = report.syncStartNanoseconds
+                self.services?.notebook.noteSync(Period(from: start, to: start + report.syncNanoseconds))
+            }
             storageMetrics.recordCommit(
                 operations: report.operations, bytes: report.bytes, lookups: report.lookups,
                 syncNanoseconds: report.syncNanoseconds, totalNanoseconds: report.totalNanoseconds)

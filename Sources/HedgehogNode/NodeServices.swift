@@ -30,6 +30,7 @@ final class NodeServices {
     let tls: TLSServer?
     let tracing: Tracing
     let clusterSpans: ClusterSpans
+    let notebook: Notebook
     let tables: LiveTables
     let transport: HTTPPeerTransport
     let member: ClusterNode
@@ -83,13 +84,15 @@ final class NodeServices {
         let cluster = configuration.cluster
         let replica = LocalReplica(store: store, workers: workers, metrics: metrics.storage)
         reads = replica.reads
+        notebook = Notebook(clock: SystemTimeSource(loop: loop))
         do {
             member = try ClusterNode(
                 MemberDependencies(
                     MemberSettings(configuration, partitions: partitions, advertise: advertise),
                     store: replica,
                     tables: store.tables, transport: transport, clock: SystemTimeSource(loop: loop),
-                    random: SystemRandomNumberGenerator(), observer: recorder, tracer: clusterSpans),
+                    random: SystemRandomNumberGenerator(), observer: recorder, tracer: clusterSpans,
+                    notebook: notebook),
                 description: NodeDescription(store, configuration, advertise: advertise),
                 rows: store.clusterRows,
                 contradiction: { $0.contradiction(of: cluster, partitions: partitions) })
@@ -105,15 +108,18 @@ final class NodeServices {
             timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
         feeds = FeedRoutes(items, access, loop: loop)
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
-        transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
-        if let secret = configuration.compatibility.plainSecret {
-            transport.plainSecret = { [weak member] in
-                member?.hasLeft == false && member?.record?.level ?? .first == .first ? secret : nil
-            }
-        }
+        connectTransport()
         if let refusal = startRefusal {
             close()
             throw StartError(refusal)
+        }
+    }
+
+    private func connectTransport() {
+        transport.nodeID = { [weak member] address in member?.members.first { $0.address == address }?.nodeID }
+        guard let secret = configuration.compatibility.plainSecret else { return }
+        transport.plainSecret = { [weak member] in
+            member?.hasLeft == false && member?.record?.level ?? .first == .first ? secret : nil
         }
     }
 

@@ -12,6 +12,7 @@ final class Service {
     /// throws.
     init(_ services: NodeServices, handler: API, limits: HTTPServerLimits) throws(StartError) {
         server = Server(loop: services.loop, limits: limits, handler: handler)
+        handler.server = server
         server.makeCipher = services.tls.map { tls in { tls.makeSession() } }
         transport = services.transport
         do {
@@ -23,6 +24,9 @@ final class Service {
         tickDriver = TickDriver(
             services.member, heartbeatMilliseconds: services.configuration.cluster.heartbeatIntervalMilliseconds,
             loop: services.loop)
+        services.loop.addIterationHook { [weak notebook = services.notebook] in
+            notebook?.stalls.observe(at: $0.endNanoseconds, busyNanoseconds: $0.busyNanoseconds)
+        }
         // This hook must follow that of the tick driver, which submits the writes to this node's own replica.
         services.store.gathersWrites = true
         services.loop.addIterationHook { [store = services.store, weak reads = services.reads] _ in

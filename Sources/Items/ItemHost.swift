@@ -33,4 +33,6 @@ package protocol Caller: AnyObject {
     var trace: RequestTrace { get }
     /// Returns the trace context for the operations of the next step.
     func beginStep() -> RequestTrace
+    /// Notes that the cluster could not carry out a step, although the request as a whole may succeed.
+    func stepFailed(_ error: ItemError)
 }

@@ -17,6 +17,10 @@ package final class Pager {
     private let timed: Timed
     private let transform: Transform?
     private let alarm: any Alarm
+    private let notebook: Notebook
+    private let ticket: NotesTicket
+    /// The note of the wait for the turn of the scan, for the transform, or for the reader of the last page.
+    private var wait: Notebook.Mark = .none
     private var scan: ClientScan
     private var completion: ItemService.Completion<Part>?
     private var deadline: UInt64
@@ -37,6 +41,8 @@ package final class Pager {
         _ transform: Transform?
     ) {
         self.level = level
+        notebook = service.host.coordinator.services.notebook
+        ticket = caller.trace.ticket
         (self.service, self.caller, self.timed, self.transform) = (service, caller, timed, transform)
         (scan, alarm) = (ClientScan(range), service.host.makeAlarm())
         deadline = service.host.monotonicNanoseconds / 1_000_000 + service.timeoutMilliseconds
@@ -55,6 +61,15 @@ package final class Pager {
         alarm.close()
     }
 
+    /// Notes that the owner asks for the next page only when its client has read the last one.
+    package func awaitClient() { note(.client) }
+
+    /// Ends the present wait, and begins one in `phase`.
+    private func note(_ phase: RequestPhase?) {
+        notebook.end(wait)
+        wait = phase.map { notebook.begin(.phase($0), in: ticket) } ?? .none
+    }
+
     private func closeIfAbandoned() -> Bool {
         if !caller.isOpen || !alarm.isOpen { close() }
         return completion == nil
@@ -62,6 +77,7 @@ package final class Pager {
 
     private func awaitTurn() {
         if closeIfAbandoned() { return }
+        note(takesTurns && service.scans.isBusy ? .admission : nil)
         let left = deadline.subtractingToZero(now)
         alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in fail(.tooManyScans) }
         guard left > 0 || !hasBegun else { return }
@@ -70,6 +86,7 @@ package final class Pager {
 
     private func read() -> Bool {
         if closeIfAbandoned() { return false }
+        note(nil)
         // The first page has only the timeout of its read, whose error tells the client the reason.
         if !hasBegun { alarm.stop() }
         if timed == .eachPage, service.isDraining {
@@ -82,6 +99,7 @@ package final class Pager {
 
     private func prepare(_ answer: Coordinator.PageAnswer) {
         guard case .page(let page) = answer, let transform, alarm.isOpen else { return take(answer) }
+        note(.processing)
         let work = { @Sendable in page.entries.compactMap(transform) }
         let isAccepted = service.host.offload(work) { [self] in
             examined += page.entries.count
@@ -91,6 +109,7 @@ package final class Pager {
     }
 
     private func take(_ answer: Coordinator.PageAnswer) {
+        note(nil)
         if takesTurns { service.scans.endPage() }
         if closeIfAbandoned() { return }
         alarm.stop()
@@ -99,6 +118,7 @@ package final class Pager {
             deliveredAt = now
             completion.take()?(.success(scan.take(page)))
         case .unavailable(let unavailable) where hasBegun && unavailable.reason == .overloaded:
+            note(.admission)
             alarm.start(afterMilliseconds: Self.retryMilliseconds, repeatMilliseconds: 0, awaitTurn)
         case .unavailable(let unavailable): fail(service.error(unavailable, .read))
         case .noTable: fail(.noTable(scan.round.table.name))

@@ -13,6 +13,9 @@ package final class ScanQueue {
     /// Whether a new scan is refused. One that has begun may always wait for its next page.
     var isFull: Bool { waiting.count >= Self.waitingScans }
 
+    /// Whether a further page would have to wait.
+    var isBusy: Bool { reading >= Self.concurrentPages }
+
     /// Queues a scan until fewer than `concurrentPages` pages are being read, and then calls `begin`, possibly at once.
     /// `begin` must return true if it starts to read a page, and false if the scan has ended meanwhile. After reading
     /// the page, the scan must call `endPage`.

@@ -231,7 +231,7 @@ extension ImportRun {
     private func end() {
         progress.close()
         retry.close()
-        if let obstacle { exchange.context.failure = obstacle.message }
+        if let obstacle { exchange.context.noteInAnswer(obstacle) }
         send {
             $0.member("complete", obstacle == nil)
             writeTotals(to: &$0)

@@ -27,6 +27,7 @@ package struct IndexRoutes {
 
     package func handle(_ exchange: Exchange, table: Range<Int>, name: Range<Int>) throws(Failure) {
         let (table, name) = (try tables.table(table, exchange), try indexName(name, exchange))
+        exchange.context.details.index = name
         let method = exchange.head.method
         if method == .put || method == .delete { try exchange.rejectConditions() }
         if method == .put { return try define(name, of: table, exchange) }

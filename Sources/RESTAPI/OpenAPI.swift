@@ -46,7 +46,7 @@ extension Route {
             .touch(table: any, key: any), .indexes(table: any), .index(table: any, name: any),
             .query(table: any, index: any), .changes(table: any),
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
-            .memberChanges, .changePlan, .clusterItems(any),
+            .memberChanges, .changePlan, .clusterItems(any), .requests, .clusterRequests,
             .replicaNodes, .replicationBacklog, .replayHints(node: any), .traces, .console, .consoleFile(any),
         ] + MemberView.allCases.map { .memberView(node: any, $0) }
     }()
@@ -77,7 +77,7 @@ extension Route {
             failures += [.preconditionFailed, .unprocessableContent, .notImplemented]
         }
         switch self {
-        case .metrics, .memberView: failures.append(.serviceUnavailable)
+        case .metrics, .memberView, .requests, .clusterRequests: failures.append(.serviceUnavailable)
         default: break
         }
         return needsCluster ? failures + [.serviceUnavailable] : failures
@@ -157,6 +157,8 @@ extension Route {
         case .replicationBacklog: ("The hints that this node stores for other members", .object, nil)
         case .replayHints: ("Send the hints for a member at once", .object, nil)
         case .traces: ("Recent spans of this node", .object, nil)
+        case .requests: ("The failed, slow or running requests of this node, with their causes", .requests, nil)
+        case .clusterRequests: ("The failed, slow or running requests of all members", .requests, nil)
         case .console: ("The console, a page for people", .page, nil)
         case .consoleFile: ("A file that the console loads", .script, nil)
         case .memberView(_, let view): ("The same page of another member", view.route.summary(of: .get).answer, nil)

@@ -48,6 +48,10 @@ struct OpenAPIParameter {
         case "upsert": Self(description: "Creates the item if it is missing.", schema: flag)
         case "created": Self(description: "Adds the samples _created to OpenMetrics.", schema: flag)
         case "failed": Self(description: "Returns the requests that failed last.", schema: flag)
+        case "kind":
+            Self(
+                description: "The requests to list; by default the failed and the slow ones.",
+                schema: #"{"type":"string","enum":["failed","slow","running"]}"#)
         case "confirm": Self(description: "The name of the table once more; required if it has items.")
         case "trace_id": Self(description: "The X-Trace-ID of an answer.")
         case "request_id": Self(description: "The X-Request-ID of an answer.")

@@ -35,6 +35,7 @@ enum OpenAPISchema: String, CaseIterable {
     case cluster = "Cluster"
     case replicas = "Replicas"
     case tableCounts = "TableCounts"
+    case requests = "Requests"
     case readiness = "Readiness"
     case importBody = "ImportBody"
     case importLines = "ImportLines"
@@ -91,6 +92,7 @@ enum OpenAPISchema: String, CaseIterable {
         case .cluster: #"{"nodes":[{"id":"node-1","addr":"127.0.0.1:8081","state":"alive"}]}"#
         case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#
         case .tableCounts: #"{"users":{"node-1":2,"node-2":2,"node-3":-1}}"#
+        case .requests: #"{"requests":[],"cut":false,"silent":[{"node_id":"node-3","reason":"timed out"}]}"#
         case .readiness: #"{"status":"ready","checks":{"storage":{"ok":true}}}"#
         case .importBody: #""{\"key\":\"ann\",\"item\":{\"age\":41}}\n""#
         case .importLines: #""{\"complete\":true,\"lines\":1,\"saved\":1,\"failed\":0}\n""#
@@ -305,6 +307,21 @@ enum OpenAPISchema: String, CaseIterable {
             """
         case .tableCounts:
             #"{"type":"object","additionalProperties":{"type":"object","additionalProperties":{"type":"integer"}}}"#
+        case .requests:
+            """
+            {"type":"object","required":["requests","cut","silent"],"properties":{"cut":{"type":"boolean"},\
+            "silent":{"type":"array","items":{"type":"object","required":["node_id","reason"],\
+            "properties":{"node_id":{"type":"string"},"reason":{"type":"string"}}}},\
+            "requests":{"type":"array","items":{"type":"object",\
+            "required":["started_at","node_id","request_id","trace_id","operation","duration_ms","cause"],\
+            "properties":{"started_at":{"type":"string"},"node_id":{"type":"string"},"request_id":{"type":"string"},\
+            "trace_id":{"type":"string"},"operation":{"type":"string"},"method":{"type":"string"},\
+            "route":{"type":"string"},"path":{"type":"string"},"table":{"type":"string"},"index":{"type":"string"},\
+            "key":{"type":"string"},"client":{"type":"string"},"peer":{"type":"string"},"status":{"type":"integer"},\
+            "code":{"type":"string"},"exception":{"type":"string"},"duration_ms":{"type":"number"},\
+            "cause":{"type":"string"},"cause_phase":{"type":"string"},"cause_node":{"type":"string"},\
+            "phases_ms":{"type":"object","additionalProperties":{"type":"number"}}}}}}}
+            """
         case .readiness:
             """
             {"type":"object","required":["status","checks"],"properties":{"status":{"enum":["ready","not ready"]},\

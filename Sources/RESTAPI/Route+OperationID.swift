@@ -5,7 +5,7 @@ extension Route {
         case .tables, .table, .changes: "tables"
         case .items, .clusterItems, .item, .increment, .touch, .batch, .importItems, .exportItems, .tableCount: "items"
         case .indexes, .index, .query: "indexes"
-        case .replicaNodes, .replicationBacklog, .replayHints, .traces: "debug"
+        case .replicaNodes, .replicationBacklog, .replayHints, .traces, .requests, .clusterRequests: "debug"
         default: operation(.get) == .cluster ? "cluster" : "node"
         }
     }
@@ -40,6 +40,8 @@ extension Route {
         case .replicationBacklog: "getHints"
         case .replayHints: "replayHints"
         case .traces: "getTraces"
+        case .requests: "listRequests"
+        case .clusterRequests: "listClusterRequests"
         case .root: "getNode"
         case .health: "getHealth"
         case .live: "getLiveness"

@@ -27,6 +27,8 @@ package enum Route {
     case replicaNodes, replicationBacklog
     /// The HTTP route that returns the trace spans that this node has recorded most recently.
     case traces
+    /// The failed, slow or running requests of this node, and those of all members.
+    case requests, clusterRequests
     case replayHints(node: Range<Int>)
     /// The routes to which other nodes send operations and heartbeats.
     case replicate, gossip
@@ -62,7 +64,7 @@ package enum Route {
         switch self {
         case .root, .console, .consoleFile, .health, .live, .ready, .metrics, .serviceDiscovery, .openAPI, .tableCount,
             .clusterItems, .exportItems, .clusterStatus, .clusterTableCounts, .memberView, .replicaNodes,
-            .replicationBacklog, .traces, .indexes, .changes, .unknown:
+            .replicationBacklog, .traces, .requests, .clusterRequests, .indexes, .changes, .unknown:
             [.get, .head]
         case .tables, .clusterNodes, .batch: [.get, .head, .post]
         case .items: [.get, .head, .post, .delete]
@@ -106,6 +108,7 @@ package enum Route {
         case .replicaNodes: ["table", "key"]
         case .replicationBacklog: ["limit"]
         case .traces: ["trace_id", "request_id", "limit", "failed"]
+        case .requests, .clusterRequests: ["kind", "table", "limit"]
         case .metrics: ["created"]
         case .memberView(_, let view): view.route.parameters(of: method)
         default: []
@@ -138,6 +141,7 @@ package enum Route {
         case .replicate: .replicate
         case .gossip: .gossip
         case .console, .consoleFile, .replicaNodes, .replicationBacklog, .replayHints, .traces: .debug
+        case .requests, .clusterRequests: .debug
         case .unknown: .unknown
         }
     }
@@ -181,6 +185,8 @@ package enum Route {
         case .replicaNodes: "/api/v1/debug/replica-nodes"
         case .replicationBacklog: "/api/v1/debug/replication-backlog"
         case .traces: "/api/v1/debug/traces"
+        case .requests: "/api/v1/debug/requests"
+        case .clusterRequests: "/api/v1/cluster/requests"
         case .replayHints: "/api/v1/debug/replay-hints/{node}"
         case .replicate: "/internal/v1/replicate"
         case .gossip: "/internal/v1/gossip"
@@ -306,6 +312,7 @@ private struct Path {
         case 4 where matches(3, "replica-nodes"): return .replicaNodes
         case 4 where matches(3, "replication-backlog"): return .replicationBacklog
         case 4 where matches(3, "traces"): return .traces
+        case 4 where matches(3, "requests"): return .requests
         case 5 where matches(3, "replay-hints"): return .replayHints(node: segments[4])
         default: return nil
         }
@@ -342,6 +349,7 @@ private struct Path {
     private var underCluster: Route? {
         switch count {
         case 4 where matches(3, "status"): return .clusterStatus
+        case 4 where matches(3, "requests"): return .clusterRequests
         case 4 where matches(3, "nodes"): return .clusterNodes
         case 5 where matches(3, "nodes"): return .clusterNode(node: segments[4])
         case 4 where matches(3, "changes"): return .memberChanges

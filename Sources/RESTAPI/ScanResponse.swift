@@ -80,6 +80,7 @@ final class ScanResponse {
         transmit(bytes, isLast: false) { [self] isWritable in
             guard !isWritable else { return readPage() }
             guard exchange.isOpen else { return }
+            pager.awaitClient()
             exchange.onWritable = { [self] in
                 exchange.onWritable = nil
                 readPage()
@@ -172,7 +173,7 @@ final class ScanResponse {
             end.append("\"")
         }
         if form == .lines, let failure {
-            exchange.context.failure = failure.message
+            exchange.context.noteInAnswer(failure)
             var json = JSONWriter()
             json.object { failure.writeMembers(to: &$0) }
             end.append(",")

@@ -8,6 +8,8 @@ package struct LoopIteration: Sendable {
     package let busyNanoseconds: UInt64
     /// The time that the event loop slept during the loop iteration, because no event was ready. A metric shows it.
     package let idleNanoseconds: UInt64
+    /// The end of the iteration on the monotonic clock.
+    package let endNanoseconds: UInt64
 }
 
 /// Measures how much of each loop iteration was spent in callbacks, and how much asleep.
@@ -25,6 +27,7 @@ struct IterationTimer {
         number += 1
         lastNow = now
         lastIdle = idle
-        return LoopIteration(number: number, busyNanoseconds: elapsed - slept, idleNanoseconds: slept)
+        return LoopIteration(
+            number: number, busyNanoseconds: elapsed - slept, idleNanoseconds: slept, endNanoseconds: now)
     }
 }

@@ -262,6 +262,14 @@ extension Call {
         return call
     }
 
+    static func requests(kind: String?, table: String?, limit: Int) -> Call {
+        var call = Call(.get, ["api", "v1", "cluster", "requests"])
+        if let kind { call.addParameter("kind", kind) }
+        if let table { call.addParameter("table", table) }
+        call.addParameter("limit", "\(limit)")
+        return call
+    }
+
     static func abortBootstrap(secret: ClusterSecret?) -> Call {
         admin("abandon-formation", Array("{}".utf8), secret, isForOneNode: true)
     }

@@ -38,12 +38,13 @@ struct ControlCommand: ParsableCommand {
                 name: "Cluster",
                 subcommands: [
                     StatusCommand.self, ReadyCommand.self, ClusterStatusCommand.self, ClusterNodesCommand.self,
-                    ReplicaNodesCommand.self, HintsCommand.self, ReplayHintsCommand.self, TraceCommand.self,
+                    ReplicaNodesCommand.self, HintsCommand.self, ReplayHintsCommand.self,
                     BenchCommand.self, AddNodeCommand.self, RemoveNodeCommand.self, SetReplicationCommand.self,
                     CancelChangeCommand.self, WatchChangeCommand.self, PauseChangeCommand.self,
                     ResumeChangeCommand.self, SetCopyRateCommand.self, AcceptDataLossCommand.self,
                     AbortBootstrapCommand.self, AbandonFormationCommand.self,
                 ]),
+            CommandGroup(name: "Diagnosis", subcommands: [RequestsCommand.self, TraceCommand.self]),
             CommandGroup(
                 name: "Backup", subcommands: [BackupCommand.self, VerifyCommand.self, RestoreCommand.self]),
             CommandGroup(name: "Access", subcommands: [InitClusterCommand.self, TokenCommand.self]),

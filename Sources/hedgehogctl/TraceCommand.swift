@@ -25,8 +25,8 @@ struct TraceCommand: ParsableCommand {
         commandName: "trace", abstract: "Show the spans of one request on every node as a tree.",
         discussion: """
             ID is the X-Trace-ID or X-Request-ID of an answer. Every member is asked for the spans that it holds in \
-            memory: the most recent few thousand, and only those of recorded traces. The replay of a hint is shown \
-            below the write that stored the hint.
+            memory: those of its latest 1000 failed and 1000 slow requests, whose cause is printed first, and the most \
+            recent few thousand of other recorded traces. The replay of a hint is shown below the write that stored it.
             """)
 
     @Argument(help: "A trace id (32 lowercase hexadecimal digits) or a request id.") var id: String

@@ -69,7 +69,7 @@ private struct TraceTree {
             + "node\(nodes.count == 1 ? "" : "s"), \(Self.milliseconds(took)) ms"
         var lines = ["trace \(spans.first?.traceId ?? "")"]
         if !requests.isEmpty { lines.append("request \(requests.joined(separator: ", "))") }
-        return (lines + [counts, ""]).map { printable($0) + "\n" }.joined()
+        return (spans.compactMap { $0["hedgehog.cause"] } + lines + [counts, ""]).map { printable($0) + "\n" }.joined()
     }
 
     private mutating func add(_ span: SpanPage.Entry, depth: Int, isLater: Bool = false) {
@@ -118,6 +118,7 @@ private struct TraceTree {
     private static let omitted: Set = [
         "hedgehog.node_id", "hedgehog.request_id", "url.scheme", "url.full", "http.route", "server.address",
         "server.port", "client.address", "user_agent.original", "db.system.name", "db.operation.name",
+        "hedgehog.cause", "hedgehog.cause.phase", "hedgehog.cause.node",
     ]
 
     private static func listed(_ attributes: [SpanPage.Attribute]) -> String {

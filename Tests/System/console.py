@@ -9,6 +9,7 @@ import hashlib
 import json
 import os
 import statistics
+import time
 import timeit
 from urllib.parse import quote
 
@@ -18,6 +19,7 @@ import console_tables
 from harness.browser import Browser
 from harness.checks import wait_until
 from harness.cluster import Cluster
+from harness.http_client import request
 from harness.node import Node
 from harness.node_queries import count_of
 
@@ -74,6 +76,7 @@ def run(test):
     console_tables.use_table(test, user)
     console_dynamodb.use_table(test, user)
     console_changes.follow(test, user, cluster)
+    find_cause(test, user, cluster)
     lose_nodes(test, user, cluster)
     foreign = [url for url in user.browser.requests if not url.startswith(cluster.node(1).url + "/")]
     test.checks.expect(not foreign, f"all {len(user.browser.requests)} requests went to the page's own node: {foreign}")
@@ -152,6 +155,23 @@ def browse(test, user, cluster):
     user.see("room-19")
     shown = user.browser.evaluate("document.querySelectorAll('td a').length")
     test.checks.expect(shown == 10, f"items are shown page by page, and the keyboard finds {shown} by their prefix")
+
+
+def find_cause(test, user, cluster):
+    connection = cluster.node(2).connect()
+    text = request("PUT", "/api/v1/tables/rooms/items/late?consistency=strong", b"{}")
+    connection.send(text[:-1])
+    time.sleep(1)
+    connection.send(text[-1:])
+    trace = connection.receive().header("X-Trace-ID")
+    connection.close()
+    user.open("requests")
+    user.browser.click("Slow")
+    user.see("PUT /api/v1/tables/rooms/items/late", "requests")
+    user.browser.evaluate(f"document.querySelector('a[href$=\"{trace}\"]').click()")
+    user.see("wait client")
+    user.see("waiting for the client", "cause")
+    test.checks.expect(True, "a slow request of another node is listed, and its trace begins with its cause")
 
 
 def lose_nodes(test, user, cluster):

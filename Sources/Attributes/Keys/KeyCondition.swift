@@ -41,6 +41,14 @@ package struct KeyCondition: Sendable {
         terms.append(Term(name: path.attribute, test: test, values: values))
     }
 
+    /// The partition key that the condition asks for, as people read it.
+    package func partitionText(in schema: KeySchema) -> [UInt8] {
+        let values = schema.attributes.prefix(schema.partitionCount).map { key in
+            key.scalar(terms.first { $0.name == key.name }?.values.first) ?? .null
+        }
+        return schema.text(of: values)
+    }
+
     /// Limits `range` to the keys of a table, or the positions of its index, that fulfil the condition.
     package func narrow(_ range: inout PageRequest, table: KeySchema, index: AttributeIndex?) throws(DynamoError) {
         let schema = index?.key ?? table

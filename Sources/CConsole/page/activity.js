@@ -2,8 +2,9 @@
 
 import {chart} from "./chart.js";
 import {element, show, table} from "./element.js";
-import {attribute, count, duration, moment, requestOf} from "./format.js";
+import {count, duration} from "./format.js";
 import {OPERATIONS, change, p99, reading, sum} from "./metrics.js";
+import {requestList} from "./requests.js";
 import {ofMember, read, repeat, send} from "./server.js";
 
 const SECONDS = 2;
@@ -24,9 +25,9 @@ export async function showActivity(place, {until}) {
     const nodes = all.filter((node) => node.state !== "dead").map((node) => node.id);
     const dead = all.filter((node) => node.state === "dead").map((node) => node.id);
     showCharts(charts, [...dead, ...await sample(nodes)]);
-    const {spans, silent} = await failures(nodes);
-    showErrors(errors, spans, [...dead, ...silent]);
   }));
+  until(repeat(SECONDS, async () =>
+    show(errors, element("h2", {}, "Requests that failed last"), await requestList("failed", ERRORS))));
 }
 
 async function members() {
@@ -75,26 +76,5 @@ function showCharts(place, silent) {
   show(place, element("p", {class: "lead"}, lead, silent.length > 0 && ` Without ${silent.join(", ")}.`),
     busy.length > 0 && table(columns, busy.map((name) => [
       OPERATIONS[name], cell(name, "rate", rate), cell(name, "errors", rate), cell(name, "p99", duration),
-    ])));
-}
-
-async function failures(nodes) {
-  const pages = await Promise.all(nodes.map((node) =>
-    read(ofMember(node, `traces?failed=true&limit=${ERRORS}`), {isPolling: true}).catch(() => ({spans: []}))));
-  const spans = pages.flatMap((page) => page.spans.map((span) => ({...span, node: page.node_id})))
-    .sort((one, other) => Number(BigInt(other.end_nanoseconds) - BigInt(one.end_nanoseconds))).slice(0, ERRORS);
-  return {spans, silent: nodes.filter((_, index) => !pages[index].node_id)};
-}
-
-function showErrors(place, spans, silent) {
-  const without = silent.length === 0 ? "" : `, without ${silent.join(", ")}`;
-  const columns = [{name: "Time", kind: "name"}, {name: "Node", kind: "name"}, {name: "Request"}, {name: "Reason"}];
-  show(place, element("h2", {}, `Requests that failed last${without}`), spans.length === 0
-    ? element("p", {}, "None.")
-    : table(columns, spans.map((span) => [
-      element("a", {href: `#/traces/${span.trace_id}`}, moment(Number(BigInt(span.end_nanoseconds) / 1_000_000n))),
-      span.node,
-      element("bdi", {class: "text"}, requestOf(span)),
-      span.failure || `status ${attribute(span, "http.response.status_code")}`,
     ])));
 }

@@ -13,6 +13,7 @@ import {showFeed} from "./feed.js";
 import {showOptions} from "./options.js";
 import {showDynamoItem, showDynamoTable} from "./dynamodb.js";
 import {showActivity} from "./activity.js";
+import {showRequests} from "./requests.js";
 import {showTraces} from "./traces.js";
 
 /** Makes a view that reads its table first, and passes it as `entry` to the view for that kind of table. */
@@ -32,6 +33,7 @@ const views = [
   [/^tables\/([^/]+)\/changes$/, ofTable(showFeed)],
   [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
   [/^activity$/, showActivity],
+  [/^requests(?:\/(failed|slow|running))?$/, showRequests],
   [/^traces(?:\/([^/]+))?$/, showTraces],
 ];
 

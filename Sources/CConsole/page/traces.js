@@ -1,7 +1,7 @@
 // One trace: everything that the nodes did for a request, as a tree.
 
 import {element, show, table} from "./element.js";
-import {duration, moment, plural, requestOf} from "./format.js";
+import {attribute, duration, moment, plural, requestOf} from "./format.js";
 import {ofMember, path, read} from "./server.js";
 
 const DEEPEST = 64;
@@ -20,7 +20,7 @@ export async function showTraces(place, {names: [id]}) {
   if (!id) {
     field.focus();
     return show(result, element("p", {class: "lead"}, "Each answer names its trace. After a change in this console, "
-      + "and beside failed requests, there is a link to it."));
+      + "and beside failed and slow requests, there is a link to it."));
   }
   const {spans, silent} = await collect(id);
   show(result, spans.length > 0 ? tree(spans)
@@ -68,7 +68,9 @@ function tree(spans) {
   const nodes = new Set(times.map((span) => span.node));
   const columns = [{name: "Step"}, {name: "Node", kind: "name"}, {name: "When"}, {name: "Took", kind: "number"}];
   const request = times.map(requestOf).find(Boolean);
+  const causes = times.map((span) => attribute(span, "hedgehog.cause")).filter(Boolean);
   return [
+    causes.map((cause) => element("p", {class: "notice"}, cause)),
     request && element("p", {}, element("bdi", {class: "text"}, request), ` at ${moment(Number(first / 1000000n))}`),
     element("p", {class: "lead"},
       `${plural(times.length, "step")} on ${plural(nodes.size, "node")} in ${milliseconds(last - first)}`),
@@ -81,7 +83,9 @@ function row(span, depth, first, last) {
   const bar = element("span", {class: span.failed ? "span failed" : "span"});
   bar.style.marginLeft = `${share(span.start - first).toFixed(2)}%`;
   bar.style.width = `${Math.max(0.5, share(span.end - span.start)).toFixed(2)}%`;
+  const target = attribute(span, "hedgehog.target_node");
   const name = element("span", {class: "step", title: facts(span)}, span.name,
+    target && ` → ${target}`,
     span.failed && element("small", {class: "bad"}, span.failure || "failed"));
   name.style.paddingLeft = `${Math.min(depth, 12) * 1.1}em`;
   return [name, span.node, element("span", {class: "time"}, bar), milliseconds(span.end - span.start)];

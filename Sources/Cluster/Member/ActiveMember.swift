@@ -349,15 +349,20 @@ extension ActiveMember {
     /// Executes the requests that another member has sent in one message, and passes the encoded answers to
     /// `completion`. Requires: the caller has checked that the message is addressed to this node and comes from a
     /// member.
-    func answer(_ batch: CallBatch, completion: @escaping ([UInt8]) -> Void) {
+    func answer(_ batch: CallBatch, arrivedAt arrival: UInt64? = nil, completion: @escaping ([UInt8]) -> Void) {
         guard let sender = roster.index(of: batch.envelope.sender) else {
             preconditionFailure("a batch was accepted from a node that is no member")
         }
         roster.learn(batch.envelope.replacements)
         if batch.calls.contains(where: { $0.trace != .none }) { activity.serve() }
         let tooEarly = PlantedFault.epochJudgedAtReceipt.isPlanted ? roster.envelope(to: sender) : nil
+        let notebook = dependencies.notebook
+        let arrival = arrival ?? notebook.now
+        let reportsTimes = record.level >= .replicaTimes
+        let hasWrites = batch.calls.contains { CallKind($0.operation).isWrite }
         let gathering = Gathering<PeerAnswer>(count: batch.calls.count) { [roster] answers in
-            completion(AnswerBatch(tooEarly ?? roster.envelope(to: sender), answers: answers).encoded)
+            let times = reportsTimes ? notebook.replicaTimes(since: arrival, hasWrites: hasWrites) : nil
+            completion(AnswerBatch(tooEarly ?? roster.envelope(to: sender), answers: answers, times: times).encoded)
         }
         let (clock, tracer) = (dependencies.clock, dependencies.tracer)
         var next = 0

@@ -199,13 +199,13 @@ extension ClusterNode {
     /// that it names as its sender. `completion` may be called before this method returns.
     package func receive(
         _ message: [UInt8], over lane: PeerLane, isSender: (NodeID) -> Bool = { _ in true },
-        completion: @escaping (Result<[UInt8], PeerRejection>) -> Void
+        arrivedAt arrival: UInt64? = nil, completion: @escaping (Result<[UInt8], PeerRejection>) -> Void
     ) {
         do throws(WireError) {
             guard lane == .gossip else {
                 let batch = try CallBatch(decoding: message)
                 guard isSender(batch.envelope.sender) else { return rejectSender(batch.envelope.sender, completion) }
-                return receive(batch, completion: completion)
+                return receive(batch, arrivedAt: arrival, completion: completion)
             }
             if WireFormatRange.own.precedes(message) { return completion(.success(WireFormatRange.own.encoded)) }
             let heartbeat = try GossipMessage(decoding: message)
@@ -218,7 +218,9 @@ extension ClusterNode {
         }
     }
 
-    private func receive(_ batch: CallBatch, completion: @escaping (Result<[UInt8], PeerRejection>) -> Void) {
+    private func receive(
+        _ batch: CallBatch, arrivedAt arrival: UInt64?, completion: @escaping (Result<[UInt8], PeerRejection>) -> Void
+    ) {
         guard let active else {
             let contradiction = bootstrap.contradiction
             if !hasLeft, let answer = CandidateCheck.answer(batch, as: membership.own, contradiction: contradiction) {
@@ -237,7 +239,7 @@ extension ClusterNode {
                 .success(AnswerBatch(active.roster.envelope(to: batch.envelope.sender), answers: []).encoded))
         }
         if let why = active.roster.rejectionReason(batch.envelope) { return reject(why, completion) }
-        active.answer(batch) { completion(.success($0)) }
+        active.answer(batch, arrivedAt: arrival) { completion(.success($0)) }
     }
 
     private func rejectSender(_ sender: NodeID, _ completion: (Result<[UInt8], PeerRejection>) -> Void) {

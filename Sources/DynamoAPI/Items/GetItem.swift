@@ -15,6 +15,7 @@ struct GetItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { table throws(DynamoError) in
+            call.details.key = table.schema.text(ofKeyIn: key)
             call.items.get(try table.schema.key(key), in: table.state, .strong, trace: call.exchange.trace) { result in
                 switch result {
                 case .success(let item): answer(item, of: table, call)

@@ -47,6 +47,7 @@ final class WriteItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { [self] table throws(DynamoError) in
+            call.details.key = table.schema.text(ofKeyIn: attributes)
             try collectionMetrics.check(table)
             WriteRun(self, try key(in: table), table, call).start(identity: call.identity)
         }

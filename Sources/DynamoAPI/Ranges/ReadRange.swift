@@ -45,6 +45,7 @@ final class ReadRange: DynamoRequest {
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
+        call.details.index = indexName
         try call.table(name) { [self] table throws(DynamoError) in
             guard indexName != nil, index(of: table) == nil else { return try read(table, call) }
             call.latestTable(name) { [self] table throws(DynamoError) in try read(table, call) }
@@ -65,6 +66,9 @@ final class ReadRange: DynamoRequest {
                 throw .invalid("Consistent reads are not supported on global secondary indexes")
             }
             try selection.check(global: index, of: table)
+        }
+        if case .query(let condition) = extent {
+            call.details.key = condition.partitionText(in: definition?.attributes?.key ?? table.schema)
         }
         let range = try range(of: table, definition)
         RangeRun(RangeResult(self, table, definition?.attributes), call).start(

@@ -24,7 +24,12 @@ final class API: RequestHandler {
     private let observer: RequestObserver
     private let spans: RequestSpans
 
-    init(node: NodeServices, observer: RequestObserver, spans: RequestSpans) {
+    private let explainer: RequestExplainer
+    /// The server that calls this handler, and knows the running requests.
+    weak var server: Server?
+
+    init(node: NodeServices, observer: RequestObserver, spans: RequestSpans, explainer: RequestExplainer) {
+        self.explainer = explainer
         self.node = node
         self.observer = observer
         self.spans = spans
@@ -145,10 +150,14 @@ final class API: RequestHandler {
         let identity = RequestIdentity(
             of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
             readsBaggage: node.configuration.tracing.readsBaggage, using: &random)
-        let span = spans.begin(exchange, identity.trace, route: route, operation: operation)
+        let reception = Period(from: exchange.receivedAtNanoseconds, to: node.loop.nowMilliseconds * 1_000_000)
+        let arrival = explainer.arrival(of: exchange, loopNanoseconds: reception.end)
+        let span = spans.begin(
+            exchange, identity.trace, route: route, operation: operation, arrivalNanoseconds: arrival)
         let context = RequestContext(
             identity: consume identity, method: RequestMethod(of: exchange.head), route: consume route,
-            operation: operation)
+            operation: operation, arrivalNanoseconds: arrival, notebook: node.notebook)
+        context.noteReception(reception)
         context.originFields = node.configuration.browsers.answerFields(for: exchange.head)
         context.workers = node.workers
         context.span = span
@@ -161,6 +170,10 @@ final class API: RequestHandler {
         guard route.methods.contains(method) else {
             throw .methodNotAllowed(route.allowedMethods)
         }
+    }
+
+    private var requests: RequestRoutes {
+        RequestRoutes(explainer: explainer, relay: relay, workers: node.workers) { [server] in server?.exchanges ?? [] }
     }
 
     private func requireMembership() throws(Failure) {
@@ -209,8 +222,12 @@ final class API: RequestHandler {
         case .replicationBacklog, .replayHints:
             try HintRoutes(ownID: node.configuration.nodeID, member: node.member).handle(exchange, route)
         case .traces:
-            try TraceRoutes(nodeID: node.configuration.nodeID, tracing: node.tracing, workers: node.workers)
-                .handle(exchange)
+            try TraceRoutes(
+                nodeID: node.configuration.nodeID, tracing: node.tracing, history: explainer.history,
+                workers: node.workers
+            ).handle(exchange)
+        case .requests: try requests.handle(exchange, asksMembers: false)
+        case .clusterRequests: try requests.handle(exchange, asksMembers: true)
         case .replicate: try internals.receive(exchange, over: .writes, isDraining: node.isDraining)
         case .gossip: try internals.receive(exchange, over: .gossip, isDraining: node.isDraining)
         case .abortBootstrap: try internals.abortBootstrap(exchange)

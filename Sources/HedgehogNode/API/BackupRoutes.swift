@@ -51,7 +51,7 @@ struct BackupRoutes {
         var body = exchange.takeBody()
         guard let policy = body.popLast().flatMap(RestorePolicy.init) else { throw .notABackupPage(.notOurs) }
         try restore(body, policy, exchange) { outcomes, failure in
-            exchange.context.failure = failure?.message
+            if let failure { exchange.context.noteInAnswer(failure) }
             exchange.answer {
                 $0.array("outcomes", outcomes) { $0.text($1.rawValue) }
                 failure?.writeMembers(to: &$0)

@@ -31,7 +31,11 @@ struct InternalRoutes {
         }
         let body = exchange.takeBody()
         clusterSpans.withCallerContexts(in: exchange.head) {
-            member.receive(body, over: lane, isSender: isSender, completion: answer)
+            let arrival = exchange.context.arrivalNanoseconds
+            // The time in which a large message arrives belongs to the network.
+            let wasUnread = arrival < exchange.receivedAtNanoseconds
+            member.receive(
+                body, over: lane, isSender: isSender, arrivedAt: wasUnread ? arrival : nil, completion: answer)
         }
     }
 

@@ -17,10 +17,31 @@ final class MemberRelay {
         guard runningViews < TransportLimits.views else { throw .tooBusy }
         runningViews += 1
         transport.get(
-            view.target(for: exchange.head), from: address, authorization: exchange.head.authorizationLine
+            view.route.target(for: exchange.head), from: address, authorization: exchange.head.authorizationLine
         ) { [self] result in
             runningViews -= 1
             if exchange.isOpen { answer(exchange, view, of: member.nodeID, result) }
+        }
+    }
+
+    /// Requests `route` from all other members, with the query and the token of the client.
+    func askOthers(
+        _ route: Route, for exchange: Exchange, completion: @escaping (MemberReports) -> Void
+    ) throws(Failure) {
+        guard runningViews < TransportLimits.views else { throw .tooBusy }
+        runningViews += 1
+        let others = cluster.members.filter { !$0.isSelf }
+        let gathering = Gathering<Result<ClientResponse, PeerFailure>>(count: others.count) { [self] results in
+            runningViews -= 1
+            var reports = MemberReports()
+            for (member, result) in zip(others, results) { reports.add(result, of: member.nodeID) }
+            completion(reports)
+        }
+        for (index, member) in others.enumerated() {
+            transport.get(
+                route.target(for: exchange.head), from: member.address ?? "unknown",
+                authorization: exchange.head.authorizationLine
+            ) { gathering.set($0, at: index) }
         }
     }
 
@@ -47,11 +68,25 @@ final class MemberRelay {
     }
 }
 
-extension MemberView {
+extension MemberReports {
+    fileprivate mutating func add(_ result: Result<ClientResponse, PeerFailure>, of nodeID: NodeID) {
+        switch result {
+        case .success(let response) where response.status == 200: bodies.append(response.body)
+        case .success(let response) where response.status == 404:
+            silent.append((nodeID, "its version does not have this report"))
+        case .success(let response):
+            let sentence = PeerFailure.sentence(in: response.body)
+            silent.append((nodeID, sentence ?? "it answered with status \(response.status)"))
+        case .failure(let error): silent.append((nodeID, error.description))
+        }
+    }
+}
+
+extension Route {
     /// The path and the query with which this node requests a report, such as the metrics, from another member.
     fileprivate func target(for head: RequestHead) -> String {
         let query = head.query.map { "?" + String(decoding: head.bytes[$0], as: UTF8.self) }
-        return (route.template ?? "") + (query ?? "")
+        return (template ?? "") + (query ?? "")
     }
 }
 

@@ -2,6 +2,7 @@
 struct TraceRoutes {
     let nodeID: NodeID
     let tracing: Tracing
+    let history: RequestHistory
     let workers: WorkQueue
 
     private static let standardSpanLimit = 1_000
@@ -15,24 +16,33 @@ struct TraceRoutes {
             nodeID: nodeID, spans: found.spans, isCut: found.isCut, held: tracing.recent.count,
             capacity: tracing.recent.capacity, oldestEndNanoseconds: tracing.recent.oldestEndNanoseconds,
             maximumTracesPerSecond: tracing.settings.maximumTracesPerSecond)
-        do {
-            // The spans are encoded on a worker thread: encoding ten thousand spans would block the loop for too long.
-            try workers.offload {
-                listing.body
-            } then: { body in
-                if exchange.isOpen { exchange.answer(.ok, body) }
-            }
-        } catch {
-            throw .tooBusy
+        // The spans are encoded on a worker thread: encoding ten thousand spans would block the loop for too long.
+        exchange.answer(on: workers) { listing.body }
+    }
+
+    /// Adds the spans of the failed and slow requests that match. Where the recorded spans of such a request are still
+    /// in memory, only its other waits are added.
+    private func completed(
+        _ recorded: RecentSpans.Found, limit: Int, where matches: (AccessRecord) -> Bool
+    ) -> (spans: [SpanRecord], isCut: Bool) {
+        var spans = recorded.spans
+        let known = Set(spans.map(\.spanID))
+        for request in history.requests(where: { matches($0.record) }) where spans.count <= limit {
+            let isKnown = known.contains(request.spanID)
+            spans += request.waitSpans(withCalls: !isKnown)
+            if !isKnown { spans.append(request.rootSpan) }
         }
+        return (Array(spans.prefix(limit)), recorded.isCut || spans.count > limit)
     }
 
     private func spans(
         _ query: Query, _ recent: RecentSpans, limit: Int
-    ) throws(Failure) -> RecentSpans.Found {
+    ) throws(Failure) -> (spans: [SpanRecord], isCut: Bool) {
         let failedOnly = try query.flag("failed")
         switch (try query.single("trace_id"), try query.single("request_id")) {
-        case (nil, nil) where failedOnly: return recent.failedRequests(limit: limit)
+        case (nil, nil) where failedOnly:
+            let failed = history.failed.newestFirst
+            return (failed.prefix(limit).reversed().map(\.rootSpan), failed.count > limit)
         case _ where failedOnly: throw .traceOrRequestRequired
         case (let text?, nil):
             guard let trace = TraceID(loose: text.span) else {
@@ -40,13 +50,13 @@ struct TraceRoutes {
                     "trace_id", given: text,
                     allowed: "32 lowercase hexadecimal digits that are not all zero, or a UUID,")
             }
-            return recent.spans(of: trace, limit: limit)
+            return completed(recent.spans(of: trace, limit: limit), limit: limit) { $0.traceID == trace }
         case (nil, let text?):
             guard RequestID(validating: text.span) != nil else {
                 throw .badParameter(
                     "request_id", given: text, allowed: "1 to 128 letters, digits and . _ ~ : / + = @ -")
             }
-            return recent.spans(ofRequest: text, limit: limit)
+            return completed(recent.spans(ofRequest: text, limit: limit), limit: limit) { $0.requestID.equals(text) }
         default:
             throw .traceOrRequestRequired
         }

@@ -55,7 +55,11 @@ package struct AnswerBatch: Equatable, Sendable {
     package let envelope: Envelope
     package let answers: [PeerAnswer]
 
-    package init(_ envelope: Envelope, answers: [PeerAnswer]) {
+    /// Nil below the feature level `replicaTimes`.
+    package let times: ReplicaTimes?
+
+    package init(_ envelope: Envelope, answers: [PeerAnswer], times: ReplicaTimes? = nil) {
+        self.times = times
         self.envelope = envelope
         self.answers = answers
     }

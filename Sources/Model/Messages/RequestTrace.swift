@@ -7,16 +7,27 @@ package struct RequestTrace: Equatable, Sendable {
     package let traceHigh: UInt64
     package let traceLow: UInt64
     package let spanID: UInt64
+    /// The notes that the request has on this node. Two traces that differ only in them are equal.
+    package var ticket: NotesTicket
     package let traceFlags: UInt8
 
     package static let maximumRequestIDBytes = 128
 
-    package init(requestID: [UInt8], traceHigh: UInt64, traceLow: UInt64, spanID: UInt64, traceFlags: UInt8) {
+    package init(
+        requestID: [UInt8], traceHigh: UInt64, traceLow: UInt64, spanID: UInt64, traceFlags: UInt8,
+        ticket: NotesTicket = .none
+    ) {
+        self.ticket = ticket
         self.requestID = requestID
         self.traceHigh = traceHigh
         self.traceLow = traceLow
         self.spanID = spanID
         self.traceFlags = traceFlags
+    }
+
+    package static func == (left: RequestTrace, right: RequestTrace) -> Bool {
+        left.traceLow == right.traceLow && left.traceHigh == right.traceHigh && left.spanID == right.spanID
+            && left.traceFlags == right.traceFlags && left.requestID == right.requestID
     }
 
     /// The empty trace, for calls between nodes that no client requested, such as those of anti-entropy.
@@ -28,7 +39,8 @@ package struct RequestTrace: Equatable, Sendable {
     /// A copy of this request trace in which `spanID` is the parent of later spans.
     package func under(spanID: UInt64) -> RequestTrace {
         RequestTrace(
-            requestID: requestID, traceHigh: traceHigh, traceLow: traceLow, spanID: spanID, traceFlags: traceFlags)
+            requestID: requestID, traceHigh: traceHigh, traceLow: traceLow, spanID: spanID, traceFlags: traceFlags,
+            ticket: ticket)
     }
 
     /// Returns the trace context with which a hint is delivered. It has the request id of `request`, the client write
@@ -46,6 +58,6 @@ package struct RequestTrace: Equatable, Sendable {
     package var unrecorded: RequestTrace {
         RequestTrace(
             requestID: requestID, traceHigh: traceHigh, traceLow: traceLow, spanID: spanID,
-            traceFlags: traceFlags & ~1)
+            traceFlags: traceFlags & ~1, ticket: ticket)
     }
 }

@@ -13,8 +13,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let sharedWrites: FeatureLevel = keySchemas
     /// All members keep logs for the changes feed.
     package static let changesFeed: FeatureLevel = keySchemas
+    /// All members read the times that a replica adds to its answers.
+    package static let replicaTimes: FeatureLevel = FeatureLevel(5)
     /// The highest level that this program knows.
-    package static let latest: FeatureLevel = keySchemas
+    package static let latest: FeatureLevel = replicaTimes
 
     package let number: UInt8
 

@@ -1,6 +1,6 @@
 // Wire layout of a message with responses to another node's requests (`AnswerBatch`), field sizes in bytes: header that
 // names sender, target and cluster, number of tables that the responses refer to (2), a `TableState` for each table,
-// number of responses (2), responses.
+// number of responses (2), responses, and from feature level 5 on the `ReplicaTimes` (16).
 extension AnswerBatch {
     /// Encodes these responses as one message to the node that sent the requests. A response that would make the
     /// message too large is replaced by the error `overloaded`, so that the other node can ask for less data. Responses
@@ -12,11 +12,12 @@ extension AnswerBatch {
         for answer in answers {
             if let table = answer.table { tables.index(of: table) }
         }
-        return WireFormat.message(.answers, reserving: weight) { bytes in
+        return WireFormat.message(.answers, reserving: weight + ReplicaTimes.wireBytes) { bytes in
             envelope.append(to: &bytes)
             tables.append(to: &bytes)
             bytes.appendBigEndian(UInt16(answers.count))
             for answer in answers { answer.append(to: &bytes, tables: &tables) }
+            times?.append(to: &bytes)
         }
     }
 
@@ -27,7 +28,7 @@ extension AnswerBatch {
         let smallBytes = 3 + WireLimits.reasonBytes
         var weight = Envelope.maximumWireBytes(replacements: envelope.replacements.count) + 4
         var room = WireLimits.messageBytes - WireFormat.headerBytes - WireFormat.checksumBytes
-            - Envelope.maximumWireBytes - 4 - smallBytes * answers.count
+            - Envelope.maximumWireBytes - 4 - ReplicaTimes.wireBytes - smallBytes * answers.count
         var fitting = answers
         for (index, answer) in answers.enumerated() {
             let bytes = answer.weightBytes
@@ -52,8 +53,9 @@ extension AnswerBatch {
         answers.reserveCapacity(count)
         for _ in 0..<count { answers.append(try PeerAnswer(reading: &reader, tables: &tables)) }
         try tables.finish(reader)
+        let times = reader.remaining == ReplicaTimes.wireBytes ? try ReplicaTimes(reading: &reader) : nil
         try reader.finish()
-        self.init(envelope, answers: answers)
+        self.init(envelope, answers: answers, times: times)
     }
 }
 

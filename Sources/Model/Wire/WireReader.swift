@@ -11,7 +11,7 @@ struct WireReader {
         self.end = end
     }
 
-    private var remaining: Int { end - offset }
+    var remaining: Int { end - offset }
     var nextByte: UInt8? { remaining > 0 ? bytes[offset] : nil }
 
     mutating func integer<Integer: FixedWidthInteger & UnsignedInteger>(

@@ -27,12 +27,14 @@ package struct AccessRecord: Sendable {
     package let spanID: SpanID?
     /// The message of the error that the response reports, or nil if the request succeeded.
     package let error: String?
+    package let subject: RequestSubject?
 
     package init(
         wallNanoseconds: UInt64, method: ArraySlice<UInt8>, target: ArraySlice<UInt8>,
         userAgent: ArraySlice<UInt8> = [], route: String? = nil, operation: RequestOperation,
         client: String? = nil, table: String, status: Int, durationNanoseconds: UInt64, bytesIn: Int,
-        bytesOut: Int, peer: String, requestID: RequestID, traceID: TraceID, spanID: SpanID? = nil, error: String? = nil
+        bytesOut: Int, peer: String, requestID: RequestID, traceID: TraceID, spanID: SpanID? = nil,
+        error: String? = nil, subject: RequestSubject? = nil
     ) {
         self.wallNanoseconds = wallNanoseconds
         self.method = method
@@ -51,6 +53,7 @@ package struct AccessRecord: Sendable {
         self.traceID = traceID
         self.spanID = spanID
         self.error = error
+        self.subject = subject
     }
 
     /// The level of the log line about the request. Server errors are warnings; errors caused by the client are not.

@@ -92,6 +92,7 @@ extension LogEncoder {
             bytes.append(" table=")
             bytes.appendWord(record.table.utf8.span)
         }
+        if let subject = record.subject { append(subject, to: &bytes) }
         bytes.append(" status=")
         bytes.appendDecimal(record.status)
         bytes.append(" duration_ms=")
@@ -122,6 +123,21 @@ extension LogEncoder {
         bytes.append("\n")
     }
 
+    private func append(_ subject: RequestSubject, to bytes: inout OutputSpan<UInt8>) {
+        if let index = subject.index {
+            bytes.append(format == .text ? " index=" : #","index":"#)
+            bytes.appendText(index.utf8.span, format)
+        }
+        if let key = subject.key {
+            bytes.append(format == .text ? " key=" : #","key":"#)
+            bytes.appendText(key.span, format)
+        }
+        if let exception = subject.exception {
+            bytes.append(format == .text ? " exception=" : #","exception":"#)
+            bytes.appendText(exception.utf8.span, format)
+        }
+    }
+
     /// Appends the access log line of one request as JSON. All access log lines have the same fields, except for
     /// optional ones.
     private func appendJSON(_ record: AccessRecord, to bytes: inout OutputSpan<UInt8>) {
@@ -148,6 +164,7 @@ extension LogEncoder {
         bytes.append(operation.span)
         bytes.append(#","table":"#)
         bytes.appendQuoted(record.table.utf8.span)
+        if let subject = record.subject { append(subject, to: &bytes) }
         bytes.append(#","status":"#)
         bytes.appendDecimal(record.status)
         bytes.append(#","duration_ms":"#)
@@ -181,7 +198,7 @@ extension AccessRecord {
         LogBound.text(method.count) + LogBound.text(target.count, maximumBytes: ObservabilityLimits.logTargetBytes)
             + LogBound.text(userAgent.count, maximumBytes: ObservabilityLimits.logUserAgentBytes)
             + LogBound.text(client?.utf8.count ?? 0) + LogBound.text(table.utf8.count) + LogBound.text(peer.utf8.count)
-            + LogBound.text(error?.utf8.count ?? 0) + (route?.utf8.count ?? 0)
+            + LogBound.text(error?.utf8.count ?? 0) + (route?.utf8.count ?? 0) + (subject?.bound ?? 0)
             + ObservabilityLimits.requestIDBytes + 5 * LogBound.number
     }
 }

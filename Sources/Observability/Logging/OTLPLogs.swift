@@ -17,6 +17,7 @@ package enum OTLPLogs {
             if let route = request.route { writer.attribute(6, "route", .text(route)) }
             writer.attribute(6, "operation", .text(request.operation.rawValue))
             writer.attribute(6, "table", .text(request.table))
+            for field in request.subject?.logFields ?? [] { writer.append(field) }
             writer.attribute(6, "status", .integer(request.status))
             writer.duration("duration_ms", nanoseconds: request.durationNanoseconds)
             writer.attribute(6, "bytes_in", .integer(request.bytesIn))

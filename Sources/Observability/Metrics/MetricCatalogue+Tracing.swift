@@ -3,7 +3,8 @@
 
 extension MetricFamily {
     static let tracing = [
-        tracingTraces, tracingSpansStarted, tracingSpansEnded, tracingSpansExported, tracingSpansDropped,
+        tracingTraces, tracingExplained, tracingSpansStarted, tracingSpansEnded, tracingSpansExported,
+        tracingSpansDropped,
         tracingQueueSize, tracingQueueCapacity, tracingOpenSpans, tracingExportDuration, tracingExports,
         tracingExportBytes, otlpRecordsExported, otlpRecordsDropped, otlpExportDuration, otlpExports, otlpExportBytes,
     ]
@@ -13,6 +14,20 @@ extension MetricFamily {
         "Traces that started or arrived at this node, by decision: sampled; unsampled by the sampler or the caller; "
             + "capped by HEDGEHOG_TRACE_MAX_PER_SECOND; crowded when the export queue was 75 % full.",
         labels: ["decision"])
+    package static let tracingExplained = counter(
+        "hedgehog_tracing_explained_requests_total",
+        "Failed and slow requests, by their trace: sampled from the start; retroactive when it was made afterwards; "
+            + "unsampled by the sampler or the caller; capped by the budget of such traces. The last two are not "
+            + "exported.",
+        labels: ["decision"])
+    package static let requestPhases = counter(
+        "hedgehog_request_phase_seconds_total",
+        "Time that requests spent in each phase, for those within --slow-ms (normal) and beyond (slow). Probes, "
+            + "imports, exports and feeds are left out.",
+        labels: ["phase", "speed"], unit: .seconds)
+    package static let requestCauses = counter(
+        "hedgehog_slow_request_causes_total", "Slow requests, by the phase that took most of their time.",
+        labels: ["phase"])
     package static let tracingSpansStarted = counter("hedgehog_tracing_spans_started_total", "Spans started.")
     package static let tracingSpansEnded = counter("hedgehog_tracing_spans_ended_total", "Spans ended.")
     package static let tracingSpansExported = counter(

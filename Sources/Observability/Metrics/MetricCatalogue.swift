@@ -10,7 +10,8 @@ extension MetricFamily {
 
     private static let requests = [
         httpRequests, httpRequestDuration, itemOperations, itemNotFound, httpResponses, httpRequestLatency,
-        slowRequests, httpRejections, accessRefused, accessTolerated, requestsShed, httpRequestBytes,
+        slowRequests, requestPhases, requestCauses,
+        httpRejections, accessRefused, accessTolerated, requestsShed, httpRequestBytes,
         httpResponseBytes, httpInvalidRequestIDs, metricsSeriesLimited,
     ]
     private static let connections = [

@@ -15,6 +15,11 @@ extension Array where Element == UInt8 {
             unit /= 10
         }
     }
+
+    /// Appends a duration as milliseconds with three decimals, as log lines have them.
+    package mutating func appendMilliseconds(nanoseconds: UInt64) {
+        append(addingCapacity: 32) { $0.appendMilliseconds(nanoseconds: nanoseconds) }
+    }
 }
 
 extension OutputSpan where Element == UInt8 {

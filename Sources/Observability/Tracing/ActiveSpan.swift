@@ -6,11 +6,11 @@ package final class ActiveSpan {
     private(set) var record: SpanRecord
     /// The difference between the wall clock and the monotonic clock in nanoseconds. Added to a monotonic time, it
     /// gives the wall-clock time that the span reports.
-    let wallOffset: UInt64
+    package let wallOffset: UInt64
     private let baggage: Baggage
     private(set) var hasEnded = false
 
-    init(_ record: SpanRecord, wallOffset: UInt64, baggage: Baggage = .empty) {
+    package init(_ record: SpanRecord, wallOffset: UInt64, baggage: Baggage = .empty) {
         self.record = record
         self.wallOffset = wallOffset
         self.baggage = baggage
@@ -45,7 +45,7 @@ package final class ActiveSpan {
 
     /// Adds an attribute to the span for each entry of the request header `baggage`. The names of these attributes
     /// begin with `baggage.`, so that they differ from those of the node's own attributes.
-    func setBaggageAttributes() {
+    package func setBaggageAttributes() {
         baggage.forEachValue { key, value in
             guard !record.ownAttributes.contains(where: { $0.key == "baggage.\(key)" }) else { return }
             set("baggage.\(key)", .text(value))
@@ -69,7 +69,7 @@ package final class ActiveSpan {
         record.status = .error(sentence)
     }
 
-    func end(atNanoseconds monotonic: UInt64) -> SpanRecord {
+    package func end(atNanoseconds monotonic: UInt64) -> SpanRecord {
         precondition(!hasEnded, "a span ended twice")
         hasEnded = true
         record.endNanoseconds = max(monotonic &+ wallOffset, record.startNanoseconds)

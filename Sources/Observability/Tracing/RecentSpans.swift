@@ -61,16 +61,6 @@ extension RecentSpans {
         return spans(of: traces, limit: limit)
     }
 
-    /// Returns the spans of the client requests that failed last, in the order in which they ended. A request fails if
-    /// its answer is a server error or its connection breaks.
-    package func failedRequests(limit: Int) -> Found {
-        var found = Found()
-        ring.forEach { if $0.isFailedRequest { found.spans.append($0) } }
-        found.isCut = found.spans.count > limit
-        found.spans.removeFirst(max(0, found.spans.count - limit))
-        return found
-    }
-
     private func spans(of traces: Set<TraceID>, limit: Int) -> Found {
         var found = Found()
         guard !traces.isEmpty else { return found }

@@ -32,9 +32,7 @@ package struct Sampler: Equatable, Sendable {
     }
 }
 
-/// Limits how many new traces a node records in a second, whatever the sampler or the caller decides. With little load
-/// every request is recorded; a load test, or a caller that marks every request as sampled, cannot overload the
-/// collector. The first traces of each second are recorded.
+/// Admits the first traces of each second.
 package struct TraceRateLimit: Sendable {
     /// The maximum number of new traces that are recorded in a second; 0 means no limit.
     package let perSecond: Int

@@ -89,13 +89,6 @@ extension SpanRecord {
         return attributes
     }
 
-    /// Whether the span is that of a client request which failed. Only spans of client requests have a status code of
-    /// HTTP. An unsupported feature, 501, is no failure of the node.
-    var isFailedRequest: Bool {
-        guard kind == .server, status != .unset else { return false }
-        return attributes.contains { $0.key == "http.response.status_code" && $0.value != .integer(501) }
-    }
-
     /// Returns whether the span was recorded for the request with the id `requestID`, to find the spans of one request.
     func belongs(toRequest requestID: [UInt8]) -> Bool {
         if let source, source.belongs(toRequest: requestID) { return true }

@@ -30,7 +30,7 @@ package final class Tracer {
     package var exportQueueHasRoom: () -> Bool = { true }
 
     private let sampler: Sampler
-    package var rateLimit: TraceRateLimit
+    package var budget: TraceBudget
     private var exportQueueFullLimit = TraceRateLimit(perSecond: ObservabilityLimits.exportQueueFullTracesPerSecond)
     private let limits: SpanLimits
     private var random: IdentifierGenerator
@@ -42,11 +42,11 @@ package final class Tracer {
     /// in nanoseconds. All times of spans come from the monotonic clock. The wall clock is read only for a span whose
     /// parent is not open on this node, such as the first span of a trace.
     package init(
-        sampler: Sampler, rateLimit: TraceRateLimit, limits: SpanLimits, random: IdentifierGenerator,
+        sampler: Sampler, budget: TraceBudget, limits: SpanLimits, random: IdentifierGenerator,
         monotonicNanoseconds: @escaping () -> UInt64, wallNanoseconds: @escaping () -> UInt64
     ) {
         self.sampler = sampler
-        self.rateLimit = rateLimit
+        self.budget = budget
         self.limits = limits
         self.random = random
         self.monotonicNanoseconds = monotonicNanoseconds
@@ -66,15 +66,18 @@ package final class Tracer {
 
 extension Tracer {
     /// Starts the first span of a trace on this node, for a request that starts the trace or continues it. The request
-    /// arrived at `startNanoseconds` on the monotonic clock. Returns nil if the trace is not recorded.
+    /// arrived at `startNanoseconds` on the monotonic clock. Returns nil if the trace is not recorded. `client` is a
+    /// hash that names the sender of the request.
     package func enter(
-        _ trace: TraceContext, _ name: String, _ kind: SpanRecord.Kind, startNanoseconds: UInt64
+        _ trace: TraceContext, _ name: String, _ kind: SpanRecord.Kind, startNanoseconds: UInt64,
+        client: @autoclosure () -> UInt64? = nil
     ) -> ActiveSpan? {
         guard sampler.samples(trace) else {
             counts.unsampled += 1
             return nil
         }
-        guard rateLimit.admits(atNanoseconds: startNanoseconds) else {
+        let isAsked = trace.parent != nil && trace.flags.contains(.sampled)
+        guard budget.admits(atNanoseconds: startNanoseconds, isAsked: isAsked, client: client()) else {
             counts.capped += 1
             return nil
         }
@@ -89,6 +92,14 @@ extension Tracer {
             trace.traceID, parent: trace.parent, parentIsRemote: trace.parent != nil,
             flags: trace.flags.union(.sampled), context: trace.callerContext, name, kind,
             startNanoseconds: startNanoseconds, wallOffset: wallOffset)
+    }
+
+    package func makeSpanID() -> SpanID { SpanID(using: &random) }
+
+    /// Counts a span that was made after its work had ended.
+    package func countRetroactiveSpan() {
+        counts.spansStarted += 1
+        counts.spansEnded += 1
     }
 
     /// Makes a random trace id for work that no client requested, such as an anti-entropy session. Whether the trace is
@@ -128,7 +139,8 @@ extension Tracer {
             name, kind, startNanoseconds: startNanoseconds ?? now, wallOffset: known?.wallOffset ?? wallOffset)
     }
 
-    private var wallOffset: UInt64 { wallNanoseconds() &- now }
+    /// The difference between the wall clock and the monotonic clock.
+    package var wallOffset: UInt64 { wallNanoseconds() &- now }
 
     private func begin(
         _ traceID: TraceID, parent: SpanID?, parentIsRemote: Bool, flags: TraceFlags, context: CallerContext,

@@ -12,6 +12,7 @@ package final class WriteAdmission {
     private let scheduler: OperationScheduler
     private let store: any ReplicaStore
     private let clock: any TimeSource
+    fileprivate let notebook: Notebook
     private let limits: WriteLimits
     /// The longest time that a write may wait for busy replicas before it is sent. This is the client operation's
     /// timeout minus the timeout of a request to a replica, so the replicas still have time to answer. A write sent
@@ -27,6 +28,7 @@ package final class WriteAdmission {
         self.scheduler = scheduler
         store = dependencies.store
         clock = dependencies.clock
+        notebook = dependencies.notebook
         limits = dependencies.settings.writeLimits
         let settings = dependencies.settings
         let timeout = settings.operationTimeoutMilliseconds
@@ -40,7 +42,7 @@ package final class WriteAdmission {
         while windows.count < roster.record.members.count { windows.append(ReplicaWindow(limits)) }
     }
 
-    fileprivate func request(_ room: WriteRoom, completion: @escaping (Bool) -> Void) {
+    fileprivate func request(_ room: WriteRoom, for ticket: NotesTicket, completion: @escaping (Bool) -> Void) {
         let now = clock.monotonicNanoseconds
         let mayBegin = waiting.isEmpty && !store.isOverloaded && obstacles(to: room, nowNanoseconds: now).isEmpty
         if mayBegin || PlantedFault.roomNotAsked.isPlanted {
@@ -50,10 +52,20 @@ package final class WriteAdmission {
         // A write whose replicas are busy is queued even if it will probably time out. [Otherwise: clients resend
         // refused writes at once, and receiving them takes the time that the node needs for accepted writes.] A write
         // is refused only if the queue would hold too many bytes; an empty queue takes a write of any size.
-        guard waiting.isEmpty || waitingBytes + room.bytes <= limits.waitingBytes else { return completion(false) }
+        room.mark = notebook.begin(.phase(.admission), for: fullPeer(of: room, now), in: ticket, since: now)
+        guard waiting.isEmpty || waitingBytes + room.bytes <= limits.waitingBytes else {
+            notebook.end(room.mark, .overloaded)
+            return completion(false)
+        }
         room.wait(since: now, completion)
         waiting.append(room)
         waitingBytes += room.bytes
+    }
+
+    /// The other member whose full window holds up a write, or the writes before it; nil if this node is the cause.
+    private func fullPeer(of room: WriteRoom, _ now: UInt64) -> MemberIndex? {
+        let full = obstacles(to: waiting.first ?? room, nowNanoseconds: now)
+        return store.isOverloaded || full.contains { $0 == roster.selfIndex } ? nil : full.first
     }
 
     /// Starts the queued client writes that now fit within their replicas' limits on bytes in flight, and refuses those
@@ -149,6 +161,7 @@ extension WriteAdmission {
     }
 
     fileprivate func withdraw(_ room: WriteRoom) {
+        notebook.end(room.mark)
         guard let index = waiting.firstIndex(where: { $0 === room }) else { return }
         waiting.remove(at: index)
         waitingBytes -= room.bytes
@@ -165,6 +178,7 @@ final class WriteRoom {
     /// currently include this write.
     fileprivate var occupied = MemberMask()
     fileprivate private(set) var waitingSince: UInt64 = 0
+    fileprivate var mark: Notebook.Mark = .none
     /// Called when a write that was held back because its replicas are busy stops waiting: with true if it may begin,
     /// with false if it has waited for too long. Nil while the write does not wait.
     private var completion: ((Bool) -> Void)?
@@ -183,8 +197,8 @@ final class WriteRoom {
     /// Asks for permission to send this write. The coordinator limits the bytes of unanswered writes per replica, so
     /// the write may have to wait. Calls `completion` with true when the write may begin, perhaps at once, or with
     /// false if it has waited too long or too many writes are waiting.
-    func request(completion: @escaping (Bool) -> Void) {
-        admission.request(self, completion: completion)
+    func request(for ticket: NotesTicket, completion: @escaping (Bool) -> Void) {
+        admission.request(self, for: ticket, completion: completion)
     }
 
     fileprivate func wait(since now: UInt64, _ completion: @escaping (Bool) -> Void) {
@@ -196,6 +210,7 @@ final class WriteRoom {
     /// begins if `isGranted` is true, and is refused otherwise. No effect if the write was cancelled meanwhile.
     fileprivate func decide(isGranted: Bool) {
         let completion = completion.take()
+        admission.notebook.end(mark, isGranted ? .ok : .overloaded)
         completion?(isGranted)
     }
 

@@ -54,7 +54,7 @@ final class BulkWrite: Operation {
         let bytes = items.reduce(0) { $0 + WriteLimits.bulkItemBytes + $1.key.bytes.count + $1.value.count }
         let room = WriteRoom(bytes, replicas, quorum: .eventual, context.services.admission)
         self.room = room
-        room.request { [self] isGranted in
+        room.request(for: context.trace.ticket) { [self] isGranted in
             if isGranted { write() } else { finish(.overloaded) }
         }
     }

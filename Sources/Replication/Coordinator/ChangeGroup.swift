@@ -5,6 +5,8 @@ class ChangeGroup {
     private(set) var replicas: ReplicaSet
     /// The calls to the replicas are spans of one change; a traced one, if there is any.
     private(set) var context: OperationContext
+    /// The notes of the calls to the replicas, which each change copies when it leaves.
+    let ticket: NotesTicket
     /// Stores the receipts of the steps that leave the lineage.
     let receipts: Receipts
     /// Whether the group only stores the newest item again. It then stands outside the queue of the item.
@@ -13,9 +15,13 @@ class ChangeGroup {
     private(set) var turn: Int = 0
 
     init(_ first: PendingChange) {
-        (changes, replicas, context, receipts) = ([first], first.replicas, first.context, first.receipts)
+        changes = [first]
+        replicas = first.replicas
+        receipts = first.receipts
+        ticket = first.context.notebook.open(at: first.context.notebook.now)
+        context = first.context.noting(in: ticket)
         settles = first.goal.kind == .settle
-        first.group = self
+        first.join(self)
     }
 
     var acks: Int { 0 }
@@ -40,19 +46,20 @@ class ChangeGroup {
         while changes.count < limit, context.roster.record.level >= .sharedWrites,
             let next = queue.take(at: replicas.place, where: { $0.isLocal == isLocal })
         {
-            next.group = self
+            next.join(self)
             changes.append(next)
-            if !context.trace.isRecorded { context = next.context }
+            if !context.trace.isRecorded { context = next.context.noting(in: ticket) }
         }
     }
 
     final func remove(_ change: PendingChange) {
         changes.removeAll { $0 === change }
         if let leader = changes.first(where: \.context.trace.isRecorded) ?? changes.first {
-            context = leader.context
+            context = leader.context.noting(in: ticket)
             return
         }
         cancelRounds()
+        context.notebook.close(ticket)
         if !settles { context.services.keyQueue.leave(replicas.place) }
     }
 

@@ -42,6 +42,7 @@ final class FencedWrite: ChangeGroup {
 // The first round of a conditional write: reads the item.
 extension FencedWrite {
     private func look() {
+        for change in changes { change.endKeyWait() }
         admit()
         let deadline = changes.lazy.map(\.limits.deadline).max()
         let read = StrongRead(replicas, context, settles: false, deadline: deadline) { [self] in looked($0) }
@@ -91,7 +92,7 @@ extension FencedWrite {
         let bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
         self.room = room
-        room.request { [self] isGranted in
+        room.request(for: context.trace.ticket) { [self] isGranted in
             if isGranted { sendFence(knowing: item) } else { fail(.overloaded) }
         }
     }
@@ -141,6 +142,7 @@ extension FencedWrite {
         let needed = pause + context.scheduler.timeoutMilliseconds * FenceLimits.lastAttemptPercent / 100
         for change in changes {
             change.context.note(.fenced(by: highest))
+            change.beginKeyWait()
             change.isDisplacedLate = context.scheduler.isPast(change.limits.deadline.subtractingToZero(needed))
         }
         context.scheduler.resume(afterMilliseconds: pause) { [self, turn] in

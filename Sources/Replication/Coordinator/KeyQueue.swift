@@ -13,6 +13,7 @@ final class KeyQueue {
     func enter(_ change: PendingChange) -> Bool {
         let place = change.replicas.place
         let others = waiting[place]?.count
+        if others != nil { change.beginKeyWait() }
         guard others ?? 0 < CoordinatorLimits.changesWaitingPerKey else { return false }
         waiting[place, default: []].append(change)
         if others == nil { leave(place) }

@@ -9,7 +9,9 @@ final class LocalChange: ChangeGroup {
         case .absent: compute(from: nil)
         case .failed(let error): fail(after: PeerAnswer(error))
         case .needsDisk:
+            let mark = context.notebook.begin(.call(.get), in: ticket)
             store.fetch(replicas.tableID, replicas.key) { [self] result in
+                context.notebook.end(mark)
                 guard !changes.isEmpty else { return }
                 switch result {
                 case .success(let item): consider(item)
@@ -22,7 +24,7 @@ final class LocalChange: ChangeGroup {
     private func consider(_ base: StoredItem?) {
         guard let due = base?.live, context.services.time.hasPassed(due.expiry) else { return compute(from: base) }
         // The tombstone is stored first, so that the item does not return if the clock is set back.
-        context.services.store.submit(ReplicaWrite(expiring: due, at: replicas.place)) { [self] result in
+        submit(ReplicaWrite(expiring: due, at: replicas.place)) { [self] result in
             guard !changes.isEmpty else { return }
             switch result {
             case .committed, .superseded: begin()
@@ -57,7 +59,7 @@ final class LocalChange: ChangeGroup {
                 forgetAttempt()
                 return fail(after: .sealed)
             }
-            context.services.store.submit(write) { [self] result in
+            submit(write) { [self] result in
                 guard !changes.isEmpty else { return }
                 if case .failed = result { return fail(after: PeerAnswer(result)) }
                 forgetAttempt()
@@ -67,6 +69,16 @@ final class LocalChange: ChangeGroup {
                 default: fail(after: PeerAnswer(result))
                 }
             }
+        }
+    }
+
+    private func submit(_ write: ReplicaWrite, completion: @escaping (WriteResult) -> Void) {
+        let notebook = context.notebook
+        let start = notebook.now
+        let mark = notebook.begin(.call(.put), in: ticket, since: start)
+        context.services.store.submit(write) { result in
+            notebook.end(mark, WaitResult(PeerAnswer(result)), ofOwn: .put, since: start)
+            completion(result)
         }
     }
 

@@ -22,6 +22,15 @@ package struct OperationContext {
         return OperationContext(services: services, trace: tracer.begin(.coordinate(work), parent: trace))
     }
 
+    var notebook: Notebook { services.notebook }
+
+    /// Returns a copy whose waits go into other notes.
+    func noting(in ticket: NotesTicket) -> OperationContext {
+        var trace = trace
+        trace.ticket = ticket
+        return OperationContext(services: services, trace: trace)
+    }
+
     package func note(_ moment: @autoclosure () -> ClusterMoment) {
         tracer.note(moment(), in: trace)
     }

@@ -10,6 +10,7 @@ package final class OperationServices {
     package let handoff: HintedHandoff
     package let observer: any ClusterObserver
     package let tracer: any ClusterTracer
+    package let notebook: Notebook
     package let clock: any TimeSource
     package let time: ClusterTime
     package let store: any ReplicaStore
@@ -51,6 +52,7 @@ package final class OperationServices {
         acknowledgedWrites = RecentWrites(
             clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         tracer = dependencies.tracer
+        notebook = dependencies.notebook
         clock = dependencies.clock
         time = dependencies.time
         store = dependencies.store

@@ -61,7 +61,10 @@ final class PendingChange: Operation {
     let isLocal: Bool
     private(set) var replicas: ReplicaSet
     /// Nil while the change waits in the queue of its item.
-    var group: ChangeGroup?
+    private(set) var group: ChangeGroup?
+    private let arrivalNanoseconds: UInt64
+    private var joinedAtNanoseconds: UInt64 = 0
+    private var keyWait: Notebook.Mark = .none
     var sent: [Attempt]
     var rounds: Int = 0
     /// Whether other writes of the key have made this one begin anew so shortly before its deadline that they, and not
@@ -79,6 +82,7 @@ final class PendingChange: Operation {
         self.sent = sent.map { [Attempt(version: $0.version, answer: .written($0))] } ?? []
         self.limits = limits ?? Limits(floor: .zero, deadline: context.scheduler.nextDeadline)
         isLocal = goal.kind == .change && context.roster.record.memberIndexes.count <= 1
+        arrivalNanoseconds = context.notebook.now
         earlier = EarlierRequest(goal.change, context.services.time)
         receipts = Receipts(for: goal.change.identity, at: replicas.place, context)
     }
@@ -94,6 +98,32 @@ final class PendingChange: Operation {
         if !context.services.keyQueue.enter(self) { fail(.contended) }
     }
 
+    func join(_ group: ChangeGroup) {
+        self.group = group
+        endKeyWait()
+        joinedAtNanoseconds = context.notebook.now
+        context.notebook.join(group.ticket, context.trace.ticket, at: joinedAtNanoseconds)
+    }
+
+    private func leaveGroup() {
+        endKeyWait()
+        guard let group = group.take() else { return }
+        context.notebook.leave(group.ticket, context.trace.ticket, joinedAt: joinedAtNanoseconds)
+        group.remove(self)
+    }
+
+    /// Notes that other writes of the key have come first. They are the cause of all the time since the change arrived,
+    /// because its attempts so far were in vain.
+    func beginKeyWait() {
+        endKeyWait()
+        keyWait = context.notebook.begin(.phase(.key), in: context.trace.ticket, since: arrivalNanoseconds)
+    }
+
+    func endKeyWait() {
+        context.notebook.end(keyWait)
+        keyWait = .none
+    }
+
     func membersChanged() {
         if isLocal { return fail(.tooFewReplicas(last: "the members of the cluster have just changed")) }
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
@@ -107,14 +137,14 @@ final class PendingChange: Operation {
     /// Gives up without an answer.
     func cancel() {
         completion = nil
-        group.take()?.remove(self)
+        leaveGroup()
     }
 
     func finish(_ answer: Coordinator.ChangeAnswer) {
         guard let completion = completion.take() else { return }
         if goal.kind == .change, rounds > 0 { context.observer.noted(.fencing(.ended(rounds: rounds))) }
         if isLocal, case .unavailable = answer { context.observer.noted(.quorumFailed(.strong, isWrite: true)) }
-        group.take()?.remove(self)
+        leaveGroup()
         completion(answer)
     }
 

@@ -74,7 +74,7 @@ final class WriteOperation: Operation {
     private func requestRoom() {
         let room = WriteRoom(weightBytes, replicas, quorum: quorum, context.services.admission)
         self.room = room
-        room.request { [self] isGranted in
+        room.request(for: context.trace.ticket) { [self] isGranted in
             if isGranted { begin() } else { fail(.overloaded) }
         }
     }

@@ -96,6 +96,7 @@ final class WriteRound {
                 failures.add(silence: context.explain("dead", of: member))
                 context.count(item, of: replicas.table, to: member, .nodeDown, sentAt: nil)
                 context.note(.targetDown(member))
+                context.notebook.addDown(member, CallKind(operation), to: context.trace.ticket)
                 missed.append((member, .nodeDown))
             }
         }

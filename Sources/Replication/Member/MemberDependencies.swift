@@ -8,6 +8,7 @@ package struct MemberDependencies {
     package let random: AnyRandom
     package let observer: any ClusterObserver
     package let tracer: any ClusterTracer
+    package let notebook: Notebook
     /// This node's table catalog. It stores each change of a table on the node's disk.
     package let tables: DurableCatalog
     /// The median of the members' wall clocks. This node uses it to timestamp writes and to measure their ages.
@@ -19,7 +20,7 @@ package struct MemberDependencies {
     package init(
         _ settings: MemberSettings, store: any ReplicaStore, tables: [TableState], transport: any PeerTransport,
         clock: any TimeSource, random: some RandomNumberGenerator, observer: any ClusterObserver,
-        tracer: any ClusterTracer = NoTracer()
+        tracer: any ClusterTracer = NoTracer(), notebook: Notebook? = nil
     ) {
         self.settings = settings
         self.store = store
@@ -28,6 +29,7 @@ package struct MemberDependencies {
         self.random = AnyRandom(random)
         self.observer = observer
         self.tracer = tracer
+        self.notebook = notebook ?? Notebook(clock: clock)
         self.tables = DurableCatalog(
             Catalog(tables, limits: settings.catalogLimits), store: store, observer: observer)
         properties = KnownProperties(settings, store: store)

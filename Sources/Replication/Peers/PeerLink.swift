@@ -7,6 +7,7 @@ internal import DequeModule
 package final class PeerLink {
     private struct Waiting {
         let calls: any QueuedCalls
+        let mark: Notebook.Mark
         let bytes: Int
         let deadlineMilliseconds: UInt64
         /// The hash of the cluster configuration, including the member list, for which this queued request was made.
@@ -27,6 +28,8 @@ package final class PeerLink {
         var held: [Waiting] = []
         var waitingBytes = 0
         var batchesInFlight = 0
+        /// The round trip that has ended last, and the phase that took most of it.
+        var lastFlight: (period: Period, phase: RequestPhase) = (.empty, .sendQueue)
         /// Until this monotonic time, in milliseconds, only full batches are sent; nil if all are.
         var gathersUntil: UInt64?
 
@@ -58,10 +61,11 @@ package final class PeerLink {
         _ operation: PeerCall.Operation, over lane: PeerLane, trace: RequestTrace, timeoutMilliseconds: UInt64,
         completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
     ) {
+        let mark = links.notebook.begin(.call(CallKind(operation)), for: member, in: trace.ticket)
         let call = PeerCall(
             operation, remainingMilliseconds: UInt32(clamping: timeoutMilliseconds), trace: trace)
         let bytes = call.weightBytes
-        enqueue(QueuedCall(call, completion: completion), bytes: bytes, over: lane, timeoutMilliseconds)
+        enqueue(QueuedCall(call, completion: completion), mark, bytes: bytes, over: lane, timeoutMilliseconds)
     }
 
     /// Sends several puts to the peer in one message and passes their answers to `completion` together. Requires: at
@@ -73,16 +77,20 @@ package final class PeerLink {
     ) {
         let bytes = PeerCall.weightBytes(ofPuts: writes, in: table, trace: trace)
         let puts = QueuedPuts(writes, in: table, trace: trace, completion: completion)
-        enqueue(puts, bytes: bytes, over: .writes, timeoutMilliseconds)
+        let mark = links.notebook.begin(.call(.put), for: member, in: trace.ticket)
+        enqueue(puts, mark, bytes: bytes, over: .writes, timeoutMilliseconds)
     }
 
-    private func enqueue(_ calls: any QueuedCalls, bytes: Int, over lane: PeerLane, _ timeoutMilliseconds: UInt64) {
+    private func enqueue(
+        _ calls: any QueuedCalls, _ mark: Notebook.Mark, bytes: Int, over lane: PeerLane, _ timeoutMilliseconds: UInt64
+    ) {
         let new = Waiting(
-            calls: calls, bytes: bytes, deadlineMilliseconds: links.nowMilliseconds + timeoutMilliseconds,
+            calls: calls, mark: mark, bytes: bytes, deadlineMilliseconds: links.nowMilliseconds + timeoutMilliseconds,
             recordHash: links.roster.recordHash)
         let waiting = lanes[lane.rawValue].waitingBytes
         // An empty send queue accepts a request of any size, because a single item may exceed the queue's byte limit.
         guard waiting == 0 || waiting + bytes <= links.laneBytes else {
+            links.notebook.end(mark, .overloaded)
             return links.enqueue { calls.fail(.unreachable("it is behind: \(waiting) bytes wait to be sent to it")) }
         }
         lanes[lane.rawValue].waitingBytes += bytes
@@ -117,9 +125,14 @@ package final class PeerLink {
                 links.list(self)
             }
             while let first = lanes[lane.rawValue].waiting.first, first.deadlineMilliseconds <= now {
-                take(from: lane).calls.fail(first.wasSent ? .timedOut : .unreachable("timed out in the send queue"))
+                fail(take(from: lane), first.wasSent ? .timedOut : .unreachable("timed out in the send queue"))
             }
         }
+    }
+
+    private func fail(_ waiting: Waiting, _ failure: PeerFailure) {
+        links.notebook.end(waiting.mark, WaitResult(failure))
+        waiting.calls.fail(failure)
     }
 
     private func take(from lane: PeerLane) -> Waiting {
@@ -139,7 +152,7 @@ package final class PeerLink {
         // request with an earlier deadline may therefore time out late.
         var timeout: UInt32 = 1
         let now = links.nowMilliseconds
-        defer { for waiting in outdated { waiting.calls.fail(Self.membersChanged) } }
+        defer { for waiting in outdated { fail(waiting, Self.membersChanged) } }
         while calls.count < LinkLimits.callsPerBatch, bytes < LinkLimits.bytesPerBatch,
             !lanes[lane.rawValue].waiting.isEmpty {
             let waiting = take(from: lane)
@@ -158,18 +171,34 @@ package final class PeerLink {
         guard !batch.isEmpty else { return }
         lanes[lane.rawValue].batchesInFlight += 1
         if lane == .writes, isLearner { lanes[lane.rawValue].gathersUntil = now + LinkLimits.learnerPauseMilliseconds }
+        let sentAt = links.notebook.now
+        let ahead = lanes[lane.rawValue].lastFlight
         send(calls, withSpans: spans, over: lane, timeoutMilliseconds: UInt64(timeout)) { [self] result in
             lanes[lane.rawValue].batchesInFlight -= 1
             if !lanes[lane.rawValue].waiting.isEmpty { links.list(self) }
-            complete(batch, over: lane, result)
+            var flight = Flight(Period(from: sentAt, to: links.notebook.now), times: nil, rest: .noAnswer)
+            if case .success(let answers) = result {
+                flight.times = answers?.times
+                flight.rest = flight.times == nil ? .replica : .network
+            }
+            flight.ahead = ahead
+            lanes[lane.rawValue].lastFlight = (flight.period, flight.longestPhase)
+            complete(batch, over: lane, result, after: flight)
         }
     }
 
-    private func complete(_ batch: [Waiting], over lane: PeerLane, _ result: Result<[PeerAnswer]?, PeerFailure>) {
+    private func complete(
+        _ batch: [Waiting], over lane: PeerLane, _ result: Result<AnswerBatch?, PeerFailure>, after flight: Flight
+    ) {
         switch result {
-        case .success(let answers?):
-            var rest = answers[...]
-            for waiting in batch { waiting.calls.complete(with: &rest) }
+        case .success(let message?):
+            var rest = message.answers[...]
+            for waiting in batch {
+                let count = waiting.calls.count
+                let result = count == 1 ? WaitResult(rest[rest.startIndex]) : WaitResult(rest.prefix(count))
+                links.notebook.end(waiting.mark, result, after: flight)
+                waiting.calls.complete(with: &rest)
+            }
             precondition(rest.isEmpty, "a batch has more answers than calls")
         case .success(nil):
             for var waiting in batch {
@@ -178,7 +207,7 @@ package final class PeerLink {
                 lanes[lane.rawValue].waitingBytes += waiting.bytes
             }
         case .failure(let failure):
-            for waiting in batch { waiting.calls.fail(failure) }
+            for waiting in batch { fail(waiting, failure) }
         }
     }
 }
@@ -189,7 +218,7 @@ extension PeerLink {
     /// the requests because its cluster configuration differs from this node's.
     private func send(
         _ calls: CallBatchWriter, withSpans spans: [UInt64], over lane: PeerLane, timeoutMilliseconds: UInt64,
-        completion: @escaping (Result<[PeerAnswer]?, PeerFailure>) -> Void
+        completion: @escaping (Result<AnswerBatch?, PeerFailure>) -> Void
     ) {
         let roster = links.roster
         guard let address = roster.address(of: member) else {
@@ -211,7 +240,7 @@ extension PeerLink {
 
     private func decode(
         _ bytes: [UInt8], count: Int, sentUnder hash: UInt64
-    ) -> Result<[PeerAnswer]?, PeerFailure> {
+    ) -> Result<AnswerBatch?, PeerFailure> {
         do throws(WireError) {
             let batch = try AnswerBatch(decoding: bytes)
             // The peer's answer is accepted only if both nodes still use the member list that applied when the request
@@ -225,7 +254,7 @@ extension PeerLink {
             guard batch.answers.count == count else {
                 return .failure(.broken("\(count) calls were given \(batch.answers.count) answers"))
             }
-            return .success(batch.answers)
+            return .success(batch)
         } catch {
             return .failure(.broken("\(error)"))
         }

@@ -5,6 +5,7 @@ package final class PeerLinks {
     package let transport: any PeerTransport
     /// The limit on the total size of the requests that wait in one send queue to a peer, in bytes.
     let laneBytes: Int
+    let notebook: Notebook
     private let clock: any TimeSource
     private let scheduler: OperationScheduler
     private var links: [PeerLink] = []
@@ -15,6 +16,7 @@ package final class PeerLinks {
         self.scheduler = scheduler
         transport = dependencies.transport
         clock = dependencies.clock
+        notebook = dependencies.notebook
         laneBytes = dependencies.settings.writeLimits.laneBytes
         membersChanged()
     }

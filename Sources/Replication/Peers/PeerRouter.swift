@@ -24,7 +24,7 @@ package final class PeerRouter: PeerCalls {
         guard member != roster.selfIndex else {
             let call = PeerCall(
                 operation, remainingMilliseconds: UInt32(clamping: timeoutMilliseconds), trace: trace)
-            let own = OwnCall(call, of: member, to: replica, completion: completion)
+            let own = OwnCall(call, of: member, to: replica, links.notebook, completion: completion)
             return scheduler.enqueue { own.start() }
         }
         guard trace.isRecorded else {
@@ -46,7 +46,15 @@ package final class PeerRouter: PeerCalls {
         timeoutMilliseconds: UInt64, completion: @escaping (Result<[PeerAnswer], PeerFailure>) -> Void
     ) {
         guard member != roster.selfIndex else {
-            return scheduler.enqueue { [replica] in replica.put(writes, in: table) { completion(.success($0)) } }
+            let notebook = links.notebook
+            let mark = notebook.begin(.call(.put), in: trace.ticket)
+            return scheduler.enqueue { [replica] in
+                let start = notebook.now
+                replica.put(writes, in: table) {
+                    notebook.end(mark, WaitResult($0), ofOwn: .put, since: start)
+                    completion(.success($0))
+                }
+            }
         }
         links[member].put(
             writes, in: table, trace: trace.unrecorded, timeoutMilliseconds: timeoutMilliseconds,
@@ -59,17 +67,32 @@ private final class OwnCall {
     private let call: PeerCall
     private let member: MemberIndex
     private let replica: Replica
+    private let notebook: Notebook
+    private let kind: CallKind
+    private let mark: Notebook.Mark
+    private var startNanoseconds: UInt64 = 0
     private let completion: (Result<PeerAnswer, PeerFailure>) -> Void
 
     init(
-        _ call: PeerCall, of member: MemberIndex, to replica: Replica,
+        _ call: PeerCall, of member: MemberIndex, to replica: Replica, _ notebook: Notebook,
         completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
     ) {
+        kind = CallKind(call.operation)
+        mark = notebook.begin(.call(kind), in: call.trace.ticket)
+        self.notebook = notebook
         self.call = call
         self.member = member
         self.replica = replica
         self.completion = completion
     }
 
-    func start() { replica.answer(call, of: member) { self.completion(.success($0)) } }
+    func start() {
+        startNanoseconds = notebook.now
+        replica.answer(call, of: member) { self.finish($0) }
+    }
+
+    private func finish(_ answer: PeerAnswer) {
+        notebook.end(mark, WaitResult(answer), ofOwn: kind, since: startNanoseconds)
+        completion(.success(answer))
+    }
 }

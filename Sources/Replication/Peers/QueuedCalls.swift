@@ -6,6 +6,8 @@ protocol QueuedCalls: AnyObject {
     var answerBytes: Int { get }
     /// The span of the call; nil if its trace is not recorded.
     var spanID: UInt64? { get }
+    /// The number of calls, and so of their answers.
+    var count: Int { get }
     func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32)
     /// Takes one answer for each call from the front of `answers`, and passes them to the completion handler.
     func complete(with answers: inout ArraySlice<PeerAnswer>)
@@ -26,6 +28,7 @@ final class QueuedCall: QueuedCalls {
     }
 
     var spanID: UInt64? { call.trace.isRecorded ? call.trace.spanID : nil }
+    var count: Int { 1 }
 
     func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32) {
         message.append(call, remainingMilliseconds: remainingMilliseconds)
@@ -56,6 +59,7 @@ final class QueuedPuts: QueuedCalls {
     var answerBytes: Int { 0 }
 
     var spanID: UInt64? { nil }
+    var count: Int { writes.count }
 
     func append(to message: inout CallBatchWriter, remainingMilliseconds: UInt32) {
         message.append(puts: writes, in: table, trace: trace, remainingMilliseconds: remainingMilliseconds)

@@ -1,3 +1,4 @@
+internal import Attributes
 package import HTTP
 
 /// Records the work that this node does for a client request as a coordinator or a replica, as spans, if the trace of
@@ -65,7 +66,10 @@ package final class ClusterSpans: ClusterTracer {
                 SpanAttribute("hedgehog.version", .bytes(version)),
             ]
             if let table = row.table { attributes.append(SpanAttribute("db.collection.name", .text("\(table.name)"))) }
-            if showsKeys { attributes.append(SpanAttribute("hedgehog.key", .bytes(row.key.bytes.prefix(128)))) }
+            if showsKeys {
+                let key = row.table?.text(of: row.key) ?? row.key.text
+                attributes.append(SpanAttribute("hedgehog.key", .bytes(key.prefix(ObservabilityLimits.spanKeyBytes))))
+            }
             span.addEvent("row.repaired", attributes, atNanoseconds: tracer.now)
         }
         tracer.end(span)

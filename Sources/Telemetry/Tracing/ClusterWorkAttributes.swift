@@ -1,3 +1,5 @@
+internal import Attributes
+
 /// The span attributes for one step of a client request, such as its coordination or a call to a replica. Only the
 /// values that become attributes are kept, not the whole operation, which may contain a large item.
 struct ClusterWorkAttributes: SpanAttributeSource {
@@ -61,7 +63,7 @@ struct ClusterWorkAttributes: SpanAttributeSource {
             if let item {
                 body("db.system.name", .text("hedgehogdb"))
                 body("db.collection.name", .text(item.table.name.description))
-                visit(item.key, body)
+                visit(item.key, in: item.table, body)
             }
             body("hedgehog.request_id", .bytes(requestID))
         case .writeStore(let bytes): body("hedgehog.value_bytes", .integer(bytes))
@@ -73,15 +75,15 @@ struct ClusterWorkAttributes: SpanAttributeSource {
         body("db.system.name", .text("hedgehogdb"))
         body("db.collection.name", .text(work.table.name.description))
         body("db.operation.name", .text(work.kind.rawValue))
-        visit(work.key, body)
+        visit(work.key, in: work.table, body)
         body("hedgehog.consistency", .text(work.consistency.rawValue))
         body("hedgehog.replicas", .text(names(work.replicas)))
         body("hedgehog.quorum.required", .integer(work.required))
     }
 
-    private func visit(_ key: ItemKey, _ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
+    private func visit(_ key: ItemKey, in table: TableState, _ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
         guard showsKeys else { return }
-        body("hedgehog.key", .bytes(key.text.prefix(ObservabilityLimits.spanKeyBytes)))
+        body("hedgehog.key", .bytes(table.text(of: key).prefix(ObservabilityLimits.spanKeyBytes)))
     }
 
     private func names(_ replicas: [MemberIndex]) -> String {

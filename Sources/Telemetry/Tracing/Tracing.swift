@@ -11,6 +11,7 @@ package final class Tracing {
     package private(set) var settings: TracingSettings
     package let tracer: Tracer
     package private(set) var recent = RecentSpans()
+    package var causeBudget: CauseBudget
     private let export: TelemetryExport?
     private let logExport: TelemetryExport?
     private let metricsExport: MetricsExport?
@@ -20,9 +21,10 @@ package final class Tracing {
         registry: MetricRegistry
     ) {
         self.settings = settings
+        causeBudget = CauseBudget(settings)
         var system = SystemRandomNumberGenerator()
         tracer = Tracer(
-            sampler: settings.sampler, rateLimit: TraceRateLimit(perSecond: settings.maximumTracesPerSecond),
+            sampler: settings.sampler, budget: TraceBudget(perSecond: settings.maximumTracesPerSecond),
             limits: settings.limits, random: IdentifierGenerator(seededBy: &system),
             monotonicNanoseconds: EventLoop.monotonicNanoseconds, wallNanoseconds: EventLoop.wallNanoseconds)
         let resource = TraceResource(Self.facts(nodeID), settings)
@@ -64,7 +66,14 @@ package final class Tracing {
     /// Changes how many new traces are recorded in a second, the one setting of tracing that needs no restart.
     package func apply(_ new: TracingSettings) {
         settings.maximumTracesPerSecond = new.maximumTracesPerSecond
-        tracer.rateLimit = TraceRateLimit(perSecond: new.maximumTracesPerSecond)
+        tracer.budget = TraceBudget(perSecond: new.maximumTracesPerSecond)
+        causeBudget = CauseBudget(new)
+    }
+
+    /// Exports a span that was made from the notes of a request. It is not stored, because the notes are.
+    package func exportRetroactive(_ span: SpanRecord) {
+        tracer.countRetroactiveSpan()
+        export?.add(span)
     }
 
     /// Sends the spans and log records that still wait for export, before the node stops, and then closes the exports.
@@ -114,6 +123,14 @@ package final class Tracing {
         guard gethostname(&name, name.count - 1) == 0 else { return nil }
         let text = String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
         return text.isEmpty ? nil : text
+    }
+}
+
+extension CauseBudget {
+    /// Without a cap, a request lacks a trace only while the export queue is nearly full, whose limit then applies.
+    fileprivate init(_ settings: TracingSettings) {
+        let cap = settings.maximumTracesPerSecond
+        self.init(perSecond: cap > 0 ? cap : ObservabilityLimits.exportQueueFullTracesPerSecond)
     }
 }
 

@@ -19,7 +19,7 @@ import Testing
         private func make() -> Tracer {
             var source = SystemRandomNumberGenerator()
             let tracer = Tracer(
-                sampler: .standard, rateLimit: TraceRateLimit(perSecond: perSecond), limits: limits,
+                sampler: .standard, budget: TraceBudget(perSecond: perSecond), limits: limits,
                 random: IdentifierGenerator(seededBy: &source),
                 monotonicNanoseconds: { [unowned self] in nanoseconds },
                 wallNanoseconds: { [unowned self] in nanoseconds + 1_000 })

@@ -35,6 +35,7 @@ final class PatientCaller: Caller {
     let isOpen = true
     let trace = RequestTrace.none
 
+    func stepFailed(_ error: ItemError) {}
     func beginStep() -> RequestTrace { trace }
 }
 

@@ -35,9 +35,10 @@ class Cluster:
         self.nodes.append(Node(folder, node_id=f"node-{host.number}", address=host.address,
                                command_prefix=[*host.prefix, *self.prefix, *clock], flags=[*peers, *self.flags]))
 
-    def start_candidate(self, host):
+    def start_candidate(self, host, prepare=lambda node: None):
         """Starts a further node, which waits until it is added to the cluster, and returns it."""
         self._append(host, bootstrap_expect=0)
+        prepare(self.nodes[-1])
         self.nodes[-1].start()
         return self.nodes[-1]
 

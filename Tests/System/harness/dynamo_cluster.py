@@ -117,7 +117,7 @@ class DynamoCluster:
             node.kill()
         self.start()
         first, second, third = self.nodes
-        new = self.cluster.start_candidate(Host(4))
+        new = self.start_replacement()
         begin_adding(second, new, replaced=first)
         self.nodes = [second, third, new]
         new.wait_until_ready()
@@ -125,6 +125,9 @@ class DynamoCluster:
         first.end()
         wait_until(lambda: all(tombstones_of(node, table) == 0 for node in self.nodes), "tombstones are purged")
         self.settle()
+
+    def start_replacement(self):
+        return self.cluster.start_candidate(Host(4))
 
     def end(self):
         self.cluster.end()

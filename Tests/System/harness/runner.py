@@ -54,6 +54,15 @@ class TestRun:
         """Calls `action` when the test ends, however it ends, in the reverse order of these calls."""
         self.stack.callback(action, *arguments)
 
+    def run_cases(self, *cases):
+        """Calls each function. One that cannot go on does not stop the others."""
+        for case in cases:
+            self.say(case.__name__)
+            try:
+                case()
+            except CheckFailed as failure:
+                self.checks.expect(False, str(failure))
+
     def say(self, line):
         print(line, flush=True)
 

@@ -52,7 +52,7 @@ class Board:
             one["id"] = self.count
             one["gridPos"] = {"x": self.x, "y": self.y + offset, "w": width, "h": height}
             if self.leads_to:
-                one["fieldConfig"]["defaults"]["links"] = data_links(self.leads_to, one["targets"])
+                one["fieldConfig"]["defaults"]["links"] = data_links(self.leads_to, one)
             (self.panels if self.folded is None else self.folded).append(one)
             offset += height
         self.x += width

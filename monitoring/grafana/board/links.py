@@ -19,6 +19,13 @@ WITH_TABLES = ("overview", "tables")  # the dashboards with the variable table
 # The part of a link between dashboards that passes on the selected time range, data source and Prometheus job. It
 # consists of three variables, which Grafana replaces by `name=value`.
 KEPT = "${__url_time_range}&${datasource:queryparam}&${job:queryparam}"
+ERROR_TITLE = re.compile(r"5xx|Error budget|Burn rate|under overload|Failed operations|status class"
+                         r"|DynamoDB requests|Coordinated operations|Responses other")
+SLOW_QUERY = re.compile(r"hedgehog_(http_request|coordinator|replication|event_loop|storage)\w*_seconds_bucket"
+                        r"|hedgehog_slow_request|hedgehog_request_phase")
+# The labels of these metrics have the same values as attributes of a request's span.
+REQUEST_QUERY = re.compile(r"hedgehog_(http_|slow_request|request_phase)")
+SPAN_ATTRIBUTES = {"operation": "hedgehog.operation", "table": "db.collection.name", "phase": "hedgehog.cause.phase"}
 
 
 def label_of(targets, *names):
@@ -49,13 +56,32 @@ def explore_link(title, source, query):
     return {"title": title, "url": f"/explore?schemaVersion=1&orgId=1&panes={panes}"}
 
 
-def data_links(leads_to, targets):
+def traces_link(panel: dict, nodes: str) -> dict:
+    """Panels of errors lead to the traces of failed requests, and panels of durations to those of slow ones."""
+    title = "Traces"
+    conditions = [f'resource.service.instance.id=~"{nodes}"']
+    targets = panel["targets"]
+    if ERROR_TITLE.search(panel["title"]):
+        title = "Failed traces"
+        conditions.append('span.hedgehog.error.code!=""')
+    elif any(SLOW_QUERY.search(target["expr"]) for target in targets):
+        title = "Slow traces"
+        conditions.append("span.hedgehog.slow=true")
+        if not label_of(targets, "node_id") and label_of(targets, "target_node"):
+            conditions[0] = f'span.hedgehog.cause.node=~"{nodes}"'
+    if all(REQUEST_QUERY.search(target["expr"]) for target in targets):
+        for label, attribute in SPAN_ATTRIBUTES.items():
+            if value := label_of(targets, label):
+                conditions.append(f'span.{attribute}="{value}"')
+    return explore_link(title, "tempo", {"queryType": "traceql", "query": "{" + " && ".join(conditions) + "}"})
+
+
+def data_links(leads_to, panel):
+    targets = panel["targets"]
     node = label_of(targets, "node_id", "target_node")
     nodes = node or "${node:pipe}"
     return [
         board_link(leads_to, node, label_of(targets, "table")),
-        explore_link(
-            "Traces", "tempo", {"queryType": "traceql", "query": f'{{resource.service.instance.id=~"{nodes}"}}'}
-        ),
+        traces_link(panel, nodes),
         explore_link("Logs", "loki", {"expr": f'{{job="hedgehogdb",node_id=~"{nodes}"}}'}),
     ]

@@ -145,9 +145,9 @@ def operations(board):
         series(
             "Requests by status class",
             "Client requests per second. 5xx are failures of the database. 4xx are answers to the caller, such as a "
-            "missing key.",
+            "missing key. Dots are failed requests: click one to open its trace.",
             "reqps",
-            request_rate_per("status"),
+            Target(request_rate(labels="status"), "{{status}}", exemplar=True),
             stack=True,
         ),
         series(
@@ -198,6 +198,37 @@ def saturation(board):
             Target("1 - hedgehog_disk_free_bytes{@} / hedgehog_disk_total_bytes{@}", "{{node_id}}"),
             limit=0.9,
             max=1,
+        ),
+    )
+
+
+def phases(board: Board) -> None:
+    board.row("Where does the time go?", leads_to="node")
+    family = "hedgehog_request_phase_seconds_total"
+    board.add(
+        8,
+        8,
+        series(
+            "Time of all requests by phase",
+            "Seconds per second, which is the mean number of requests in each phase. Only the waits that held a "
+            "request up count: not that for a third replica which it did not need.",
+            "short",
+            per("phase", rate(family)),
+            stack=True,
+        ),
+        series(
+            "Time of slow requests by phase",
+            "The same for the requests that took longer than --slow-ms.",
+            "short",
+            per("phase", rate(family, '{@,speed="slow"}')),
+            stack=True,
+        ),
+        series(
+            "Slow requests by cause",
+            "Slow requests per second by their longest phase. `hedgehogctl requests --slow` also names the node.",
+            "reqps",
+            per("phase", rate("hedgehog_slow_request_causes_total")),
+            stack=True,
         ),
     )
 
@@ -367,7 +398,7 @@ def client_errors(board):
         ),
         series(
             "Slow requests by operation",
-            "Requests per second that take longer than --slow-ms; the log has a line with the trace id of each.",
+            "Requests per second that take longer than --slow-ms; the log has a line with the cause of each.",
             "reqps",
             per("operation", rate("hedgehog_slow_requests_total", "{@," + CLIENTS + "}")),
         ),
@@ -376,6 +407,7 @@ def client_errors(board):
 
 def make():
     board = Board("hedgehog-overview", "HedgehogDB overview", __doc__.strip(), variables(table_variable()))
-    for section in (health, alerts, operations, saturation, objectives, reads_and_writes, by_node, client_errors):
+    sections = (health, alerts, operations, saturation, phases, objectives, reads_and_writes, by_node, client_errors)
+    for section in sections:
         section(board)
     return board

@@ -57,10 +57,12 @@ def tracing(board):
         series(
             "Traces by sampling decision",
             "Traces started per second. capped: over HEDGEHOG_TRACE_MAX_PER_SECOND; crowded: the export queue is "
-            "nearly full.",
+            "nearly full. Failed and slow requests are decided again when they end, within a budget of their own.",
             "ops",
-            per("decision", rate("hedgehog_tracing_traces_total")),
-            stack=True,
+            [
+                per("decision", rate("hedgehog_tracing_traces_total")),
+                per("decision", rate("hedgehog_tracing_explained_requests_total"), "failed or slow: {{decision}}"),
+            ],
         ),
         series(
             "Spans",

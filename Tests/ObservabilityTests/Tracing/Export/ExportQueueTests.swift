@@ -159,23 +159,6 @@ import Testing
         #expect(!recent.spans(of: SpanSamples.trace, limit: 5).isCut)
     }
 
-    @Test("The client requests that failed last are found, without the failed work of nodes for each other")
-    func failedRequests() {
-        let code = [SpanAttribute("http.response.status_code", .integer(503))]
-        let failed = SpanRecord.Status.error("503")
-        let recent = Self.keep([
-            SpanSamples.record(span: 1, attributes: code, status: failed),
-            SpanSamples.record(span: 2, attributes: code), SpanSamples.record(span: 3, status: failed),
-            SpanSamples.record(span: 4, attributes: code, status: failed),
-            SpanSamples.record(span: 5, attributes: code, status: failed),
-            SpanSamples.record(
-                span: 6, attributes: [SpanAttribute("http.response.status_code", .integer(501))], status: failed),
-        ])
-        #expect(Self.numbers(recent.failedRequests(limit: 10)) == [1, 4, 5])
-        let some = recent.failedRequests(limit: 2)
-        #expect(Self.numbers(some) == [4, 5] && some.isCut)
-    }
-
     @Test("The oldest spans are removed when there are too many")
     func removal() {
         let spans = (1...7).map { SpanSamples.record(span: $0, end: 2_000_000_000_000_000_000 + $0) }

@@ -1,0 +1,36 @@
+internal import Observability
+
+/// The latest failed and the latest slow requests of a node. Only others of their kind displace them.
+package struct RequestHistory {
+    /// A ring of the latest requests.
+    package struct List {
+        private var requests: [ExplainedRequest] = []
+        /// The number of requests since the start of the node, including those that were displaced.
+        package private(set) var total: Int = 0
+
+        mutating func append(_ request: ExplainedRequest) {
+            if total < capacity { requests.append(request) } else { requests[total % capacity] = request }
+            total += 1
+        }
+
+        package var newestFirst: [ExplainedRequest] {
+            requests.indices.map { requests[(total - 1 - $0) % capacity] }
+        }
+    }
+
+    package static let capacity: Int = 1_000
+
+    package private(set) var failed: List = List()
+    package private(set) var slow: List = List()
+
+    mutating func add(_ request: ExplainedRequest) {
+        if request.fault != nil { failed.append(request) }
+        if request.isSlow { slow.append(request) }
+    }
+
+    /// Returns the requests of both lists for which `matches` is true, each of them once.
+    package func requests(where matches: (ExplainedRequest) -> Bool) -> [ExplainedRequest] {
+        var seen: Set<SpanID> = []
+        return (failed.newestFirst + slow.newestFirst).filter { matches($0) && seen.insert($0.spanID).inserted }
+    }
+}

@@ -1,0 +1,28 @@
+/// The parts of a request that its path does not show, as log lines and spans name them.
+package final class RequestSubject: Sendable {
+    package let index: String?
+    /// The key of a DynamoDB item as its owner wrote it, or the partition key of a Query.
+    package let key: [UInt8]?
+    /// The name of the DynamoDB exception with which the request was answered.
+    package let exception: String?
+
+    package init(index: String?, key: [UInt8]?, exception: String?) {
+        self.index = index
+        self.key = key
+        self.exception = exception
+    }
+
+    package var logFields: [LogField] {
+        var fields: [LogField] = []
+        if let index { fields.append(LogField("index", .text(index))) }
+        if let key { fields.append(LogField("key", .bytes(key))) }
+        if let exception { fields.append(LogField("exception", .text(exception))) }
+        return fields
+    }
+
+    /// The most bytes that the fields take in a log line.
+    var bound: Int {
+        64 + LogBound.text(index?.utf8.count ?? 0) + LogBound.text(key?.count ?? 0)
+            + LogBound.text(exception?.utf8.count ?? 0)
+    }
+}

@@ -1,0 +1,24 @@
+/// The things for which a request can wait. Each moment of a request belongs to exactly one of them.
+package enum RequestPhase: String, CaseIterable, Sendable {
+    /// The client sends its request, or reads a long answer.
+    case client
+    /// An event loop is stalled, or finishes the other work of its iteration.
+    case eventLoop = "event_loop"
+    /// A write waits for room at its replicas, or a scan for its turn.
+    case admission
+    /// Other writes of the same key come first.
+    case key
+    /// A call waits to be sent to a member.
+    case sendQueue = "send_queue"
+    /// The part of a round trip that the replica does not account for.
+    case network
+    /// The whole round trip to a member that reports no times, as during an upgrade.
+    case replica
+    /// A call has timed out or failed, or is still on its way.
+    case noAnswer = "no_answer"
+    case commitQueue = "commit_queue"
+    case diskSync = "disk_sync"
+    case read
+    /// The coordinator works on the request.
+    case processing
+}

@@ -1,0 +1,86 @@
+internal import ArgumentParser
+
+struct RequestsCommand: CallingCommand {
+    enum Kind: String, EnumerableFlag {
+        case failed, slow, running
+
+        static func help(for kind: Kind) -> ArgumentHelp? {
+            switch kind {
+            case .failed: "Only requests that the cluster did not serve, or throttled."
+            case .slow: "Only requests that took longer than --slow-ms of their node."
+            case .running: "The requests that are running now, the oldest first."
+            }
+        }
+    }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "requests", abstract: "List the latest failed and slow requests of the cluster, with causes.",
+        discussion: """
+            Each node keeps its latest 1000 failed and 1000 slow requests until it stops. `hedgehogctl trace ID` shows \
+            the waits of one of them.
+            """)
+
+    @Flag var kind: Kind?
+    @Option(help: "Only requests for this table.") var table: String?
+    @Option(help: "The most requests to show, up to 1000.") var limit: Int = 20
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call { .requests(kind: kind?.rawValue, table: table, limit: limit) }
+
+    func run() throws {
+        try server.run { session in
+            let body = try session.answer(to: call()).body
+            let list = try RequestList(decodingJSON: body)
+            let none = "no \(kind?.rawValue ?? "failed or slow") requests\n"
+            try session.show(body, list: "requests") { (list.requests.isEmpty ? none : list.text).utf8 }
+            for member in list.silent { Output.complain(member.text) }
+            if list.cut { Output.complain("there are more requests; --limit and --table show others") }
+        }
+    }
+}
+
+/// A member that has not contributed to a report about the cluster.
+struct SilentMember: Decodable {
+    let nodeId: String
+    let reason: String
+
+    var text: String { printable("\(nodeId) did not answer: \(reason)") }
+}
+
+struct RequestList: Decodable {
+    struct Entry: Decodable {
+        let startedAt: String
+        let nodeId: String
+        let requestId: String
+        let method: String
+        let route: String?
+        let path: String?
+        let table: String?
+        let index: String?
+        let key: String?
+        let client: String?
+        let status: Int?
+        let exception: String?
+        let cause: String
+
+        /// The path of a DynamoDB request says nothing, and a node may be set to show no paths.
+        private var target: [String?] {
+            let subject = [table, index.map { "index " + $0 }, key]
+            if route?.hasPrefix("DynamoDB.") == true { return [route] + subject }
+            return path.map { [method, $0] } ?? [method, route] + subject
+        }
+
+        var text: String {
+            let request = target.compactMap(\.self).joined(separator: " ")
+            let result = exception ?? status.map(String.init) ?? "running"
+            let facts = [startedAt, nodeId, requestId, result, request, client.map { "by " + $0 }]
+            return printable(facts.compactMap(\.self).joined(separator: "  ")) + "\n    " + printable(cause) + "\n"
+        }
+    }
+
+    let requests: [Entry]
+    let cut: Bool
+    let silent: [SilentMember]
+
+    var text: String { requests.map(\.text).joined() }
+}

@@ -1,0 +1,75 @@
+"""Disks that stall and links that delay, for nodes that are not started yet."""
+
+import contextlib
+import socket
+import subprocess
+import threading
+import time
+from pathlib import Path
+
+from harness.node import free_port
+
+
+class StallingDisk:
+    def __init__(self, node):
+        library, self.switch = Path(node.folder, "stalling.so"), Path(node.folder, "stalled")
+        source = Path(__file__).with_name("stalling_sync.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        node.command_prefix += ["env", f"LD_PRELOAD={library}", f"STALL_SYNCS_WHILE={self.switch}"]
+
+    @contextlib.contextmanager
+    def stalled(self):
+        self.switch.touch()
+        try:
+            yield
+        finally:
+            self.switch.unlink()
+
+
+class DelayingLink:
+    """A proxy through which the other members reach a node. It holds each piece of an answer for `seconds`."""
+
+    def __init__(self, node):
+        self.node, self.seconds = node, 0
+        self.listener = socket.create_server(("127.0.0.1", free_port()))
+        node.flags += ["--advertise", f"127.0.0.1:{self.listener.getsockname()[1]}"]
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    @contextlib.contextmanager
+    def delayed(self, seconds):
+        self.seconds = seconds
+        try:
+            yield
+        finally:
+            self.seconds = 0
+
+    def _accept(self):
+        while True:
+            near, _ = self.listener.accept()
+            try:
+                far = socket.create_connection(self.node.address)
+            except OSError:
+                near.close()
+                continue
+            for source, target in ((near, far), (far, near)):
+                target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                threading.Thread(target=self._pass, args=(source, target, source is far), daemon=True).start()
+
+    def _pass(self, source, target, is_answer):
+        with contextlib.suppress(OSError):
+            while piece := source.recv(1 << 22):
+                time.sleep(self.seconds if is_answer else 0)
+                target.sendall(piece)
+        with contextlib.suppress(OSError):
+            target.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def frozen(*nodes):
+    for node in nodes:
+        node.pause()
+    try:
+        yield
+    finally:
+        for node in nodes:
+            node.resume()
