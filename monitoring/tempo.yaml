@@ -46,6 +46,11 @@ overrides:
   defaults:
     metrics_generator:
       processors: [service-graphs, span-metrics]
+      # The nodes' exemplars have this label too, and the data source links it to the trace.
+      trace_id_label_name: trace_id
+
+# By default, Tempo waits 30 s at every stop.
+backend_worker: {finish_on_shutdown_timeout: 1s}
 
 usage_report:
   reporting_enabled: false

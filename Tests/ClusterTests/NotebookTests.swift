@@ -63,6 +63,16 @@ import Testing
         #expect(shares == ["disk_sync 2": 600, "network 2": 2])
     }
 
+    @Test("Many failed calls to a replica that a batch does not need get none of the time")
+    func unneededFailures() {
+        let calls = (0..<128).map { _ in (needed: call(2), unneeded: call(3)) }
+        pass(1_000)
+        for pair in calls { notebook.end(pair.unneeded, .unreachable) }
+        pass(500)
+        for pair in calls { notebook.end(pair.needed, after: flight(1_500, sync: 1_500)) }
+        #expect(shares == ["disk_sync 2": 1_500])
+    }
+
     @Test("The time before a hedge belongs to the replica that was silent")
     func hedge() {
         _ = call(3)

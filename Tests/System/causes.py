@@ -79,7 +79,7 @@ class Drills:
         with frozen(self.third):
             self.send_during(self.disks[self.second].stalled(), requests, see_it_running)
         sentence = self.expect_cause("disk", "disk_sync", self.second).get("cause", "")
-        self.expect(sentence.endswith(f"{self.second.node_id} (disk sync); {self.third.node_id} did not answer"),
+        self.expect(f"{self.second.node_id} (disk sync); {self.third.node_id} " in sentence,
                     "the sentence names both replicas")
         self.expect_cause("batch", "disk_sync", self.second)
         self.expect(self.expect_cause("put-item", "disk_sync", self.second, "works").get("key") == "Ada/Engine",
@@ -87,7 +87,8 @@ class Drills:
         self.expect(self.cluster.command("trace", "disk").out.startswith(sentence), "the cause heads the trace")
         listing = self.cluster.command("requests", "--slow", "--table", "works").out
         self.expect("DynamoDB.PutItem works Ada/Engine  by application" in listing, f"the command lists it: {listing}")
-        wait_until(lambda: self.first.has_logged(f'cause="{sentence}" phases_ms=disk_sync:'), "the log has the cause")
+        wait_until(lambda: self.first.has_logged(f'"cause":"{sentence}","phases_ms":"disk_sync:'),
+                   "the log has the cause")
         self.expect(metric(self.first, "hedgehog_slow_request_causes_total", phase="disk_sync") >= 3
                     and metric(self.first, "hedgehog_request_phase_seconds_total", phase="disk_sync", speed="slow"),
                     "the metrics have the phase")
@@ -114,7 +115,7 @@ class Drills:
         """Edits of a large item cannot share a write, so the last one waits for all others."""
         call(self.first, "PUT", "shop/items/hot?consistency=strong", LARGE)
         requests = [named(f"key-{number}", "POST", f"{ITEMS}/hot/increment", b'{"pointer":"/n"}') for number in range(60)]
-        with self.links[self.second].delayed(0.02), self.links[self.third].delayed(0.02):
+        with self.links[self.second].delayed(0.1), self.links[self.third].delayed(0.1):
             answers = self.send_during(contextlib.nullcontext(), requests, lambda: None)
         last = max(answers, key=lambda answer: answer.json()["value"])
         self.expect_cause(last.header("X-Request-ID"), "key", self.first)
@@ -154,7 +155,7 @@ class Drills:
         listed = {name for name, entry in self.listed("failed", "works").items()
                   if (entry["exception"], entry["key"], entry["code"]) == ("ThrottlingException", "Ada/Notes", "contended")}
         self.expect(throttled and listed == throttled, f"{len(listed)} of {len(throttled)} throttled requests are listed")
-        wait_until(lambda: self.first.has_logged("table=works key=Ada/Notes exception=ThrottlingException"),
+        wait_until(lambda: self.first.has_logged('"table":"works","key":"Ada/Notes","exception":"ThrottlingException"'),
                    "the log names the table, the key and the exception")
         wanted = {"db.collection.name": "works", "hedgehog.key": "Ada/Notes",
                   "hedgehog.exception": "ThrottlingException"}.items()

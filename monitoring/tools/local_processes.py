@@ -94,6 +94,7 @@ class Processes:
 
     def stop(self) -> None:
         for name in filter(self.is_running, reversed(SERVICES)):
+            print(f"stopping {name}, which may take {STOP_SECONDS} s", flush=True)
             if not self.ends_by(name, signal.SIGTERM) and not self.ends_by(name, signal.SIGKILL):
                 raise MonitoringError(f"{name} has not ended after kill -9")
             (STATE / f"{name}.pid").unlink()

@@ -100,7 +100,8 @@ extension Notebook {
         guard let slot = slot(mark.ticket) else { return }
         let end = flight?.period.end ?? now
         slots[slot].notes.end(mark.number, result, flight, at: end)
-        makeRoom(in: slot, at: end)
+        // Making room accounts for the time so far, as if this wait had let the request go on. A failure rarely has.
+        if !result.isFailure || slots[slot].notes.isNearLimit { makeRoom(in: slot, at: end) }
     }
 
     /// Ends a call that this node's own store has worked on since `start`.

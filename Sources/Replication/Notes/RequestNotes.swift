@@ -65,6 +65,7 @@ package struct RequestNotes: Sendable {
     }
 
     var isFull: Bool { endedCount >= Self.endedWaits }
+    var isNearLimit: Bool { waits.count >= Self.maximumWaits * 3 / 4 }
 
     /// Ends the open waits without a result, because the request is over.
     package mutating func abandonWaits(at end: UInt64) {
