@@ -13,6 +13,10 @@ package struct DynamoHead {
         head.forEachField { name, value in
             if head.matches(name, lowercase: "x-amz-target") { target = head.bytes[value] }
             if head.matches(name, lowercase: "amz-sdk-invocation-id") { invocation = head.bytes[value] }
+            // PHP's SDK has a name of its own for it.
+            if invocation == nil, head.matches(name, lowercase: "aws-sdk-invocation-id") {
+                invocation = head.bytes[value]
+            }
         }
         guard let target else { return nil }
         (operation, self.target, self.invocation) = (DynamoOperation(target: target), target, invocation)

@@ -438,6 +438,9 @@ extension Unavailable {
                 + missing.causes(last: last ?? (missing.isEmpty ? "all are dead" : nil))
         case .shuttingDown: "the node is shutting down; send the request to another node"
         case .clock(let problem): "\(problem); try again, or ask another node"
+        case .contended where outcome == .unknown:
+            "other writes of the item came between and hide whether this one has taken effect; that is frequent when "
+                + "eventual PUTs or DELETEs race edits of one item"
         case .contended: "other conditional writes of the item came first; try again"
         case .notReady(let problem): problem
         case .indexBuilding: "the index is being built; GET of the index shows the progress"

@@ -45,6 +45,9 @@ package final class Server {
         ticker.start(afterMilliseconds: period, repeatMilliseconds: period) { [weak self] in self?.tick() }
     }
 
+    /// Takes the `Date` of responses from this clock, in milliseconds since 1970, and not from the machine's.
+    package func setDateClock(_ clock: @escaping () -> UInt64) { fields.dateMilliseconds = clock }
+
     deinit {
         for listener in listeners { listener.close() }
         ticker.close()

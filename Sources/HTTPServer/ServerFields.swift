@@ -5,6 +5,7 @@ internal import Reactor
 /// The header lines that the server adds to each response: the date, and whether the connection stays open. They are
 /// formatted once a second for all connections of a server.
 struct ServerFields {
+    var dateMilliseconds: () -> UInt64 = { EventLoop.wallMilliseconds() }
     private let idleSeconds: UInt64
     private var keeping: [UInt8] = []
     private var closing: [UInt8] = []
@@ -18,7 +19,7 @@ struct ServerFields {
     mutating func lines(keepsAlive: Bool, nowMilliseconds now: UInt64) -> [UInt8] {
         if checkedAtMilliseconds.map({ now - $0 >= 100 }) ?? true {
             checkedAtMilliseconds = now
-            refresh(second: EventLoop.wallMilliseconds() / 1_000)
+            refresh(second: dateMilliseconds() / 1_000)
         }
         return keepsAlive ? keeping : closing
     }

@@ -207,7 +207,7 @@ extension Node {
         // that was just registered never fires. The node therefore calls the callback's method directly.
         if let record = services.member.record { bootstrapped(record) }
         service.start()
-        // A new single node reports "ready" to systemd only once it serves items, which takes milliseconds. Every other
+        // A new single node reports "ready" to systemd only once it serves items, within about a second. Every other
         // node reports at once: in a new cluster it cannot serve without the other nodes, and the operator may start
         // those only after this report.
         if !services.member.isBootstrapped, configuration.cluster.bootstrapExpect == 1 {

@@ -13,6 +13,8 @@ final class Service {
     init(_ services: NodeServices, handler: API, limits: HTTPServerLimits) throws(StartError) {
         server = Server(loop: services.loop, limits: limits, handler: handler)
         handler.server = server
+        // Some SDKs sign by this time, and signatures are checked by cluster time.
+        server.setDateClock { [member = services.member] in member.clusterMilliseconds }
         server.makeCipher = services.tls.map { tls in { tls.makeSession() } }
         transport = services.transport
         do {

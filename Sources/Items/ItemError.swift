@@ -5,7 +5,7 @@ package indirect enum ItemError: Error, Sendable {
 
     package enum FeedLoss: String, Sendable {
         case tooOld = "the logs no longer have all changes since this token"
-        case foreign = "this token is of another table or cluster"
+        case foreign = "this token is of another table or cluster, or from before an accepted loss of data"
         case turnedOff = "the feed of this table was turned off"
     }
 

@@ -31,7 +31,8 @@ extension ItemService {
         }
         host.coordinator.change(key, in: table, change, trace: trace) { [self] in
             host.count(EditKind(action), $0)
-            completion(counted(result(of: edit, $0, refusal, table), action.isDelete ? .delete : .put, .strong, began))
+            let result = counted(result(of: edit, $0, refusal, table), action.isDelete ? .delete : .put, .strong, began)
+            confirmAbsence(in: result, .write, completion: completion)
         }
     }
 

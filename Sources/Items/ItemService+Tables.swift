@@ -9,7 +9,30 @@ extension ItemService {
     /// Returns a table as a majority of the members know it; nil if there is none.
     package func readTable(_ name: TableName, trace: RequestTrace, completion: @escaping Completion<TableState?>) {
         host.coordinator.readTable(name, trace: trace) { [self] in
+            if case .unavailable(let unavailable) = $0 { return completion(.failure(error(unavailable, .read))) }
             completion(result($0, name).map { host.coordinator.services.tables.catalog.live(name) })
+        }
+    }
+
+    /// Passes the result of a strong operation on. If that says that the table is deleted, a majority must confirm that
+    /// the name has no later table. [Otherwise: a node that has missed its new creation denies an acknowledged item.]
+    func confirmAbsence<Value>(
+        in result: Result<Value, ItemError>, _ quorum: ItemError.Quorum, completion: @escaping Completion<Value>
+    ) {
+        guard case .failure(.noTable(let name)) = result else { return completion(result) }
+        confirmAbsence(of: name, quorum) { completion(.failure($0)) }
+    }
+
+    func confirmAbsence(of name: TableName, _ quorum: ItemError.Quorum, completion: @escaping (ItemError) -> Void) {
+        if PlantedFault.absenceNotConfirmed.isPlanted { return completion(.noTable(name)) }
+        readTable(name, trace: .none) { [self] latest in
+            var reason = Unavailable.Reason.notReady("table \"\(name)\" was deleted and created again; try again")
+            if case .success(nil) = latest { return completion(.noTable(name)) }
+            if case .failure(.unavailable(let failure, _, _)) = latest { reason = failure.reason }
+            // A write may have reached the old table before its deletion.
+            let unavailable = Unavailable(
+                reason: reason, acks: 0, required: 1, outcome: quorum == .write ? .unknown : .notApplied)
+            completion(error(unavailable, quorum))
         }
     }
 

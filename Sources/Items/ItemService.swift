@@ -34,7 +34,8 @@ package final class ItemService {
     ) {
         let began = host.monotonicNanoseconds
         let end = { [self] (answer: Coordinator.ReadAnswer) in
-            completion(counted(result(answer, table), .get, level, began))
+            let result = counted(result(answer, table), .get, level, began)
+            if level == .strong { confirmAbsence(in: result, .read, completion: completion) } else { completion(result) }
         }
         if let answer = host.coordinator.get(key, in: table, level, trace: trace, completion: end) { end(answer) }
     }
@@ -47,7 +48,9 @@ package final class ItemService {
         if let error = refusal(of: lifetime) { return host.enqueue { completion(.failure(error)) } }
         let (began, isDelete) = (host.monotonicNanoseconds, value == nil)
         let end = { [self] (answer: Coordinator.WriteAnswer) in
-            completion(counted(result(answer, table), isDelete ? .delete : .put, level, began))
+            let result = counted(result(answer, table), isDelete ? .delete : .put, level, began)
+            guard case .noTable = answer, level == .strong else { return completion(result) }
+            confirmAbsence(in: result, .write, completion: completion)
         }
         guard let value else { return host.coordinator.delete(key, in: table, level, trace: trace, completion: end) }
         host.coordinator.put(value, key, in: table, level, lifetime: lifetime, trace: trace, completion: end)
@@ -68,8 +71,10 @@ package final class ItemService {
             return
         }
         let began = host.monotonicNanoseconds
-        host.coordinator.put(items, in: table, level, trace: trace) { [self] in
-            completion($0, counted(result($1, table), .put, level, began))
+        host.coordinator.put(items, in: table, level, trace: trace) { [self] index, answer in
+            let result = counted(result(answer, table), .put, level, began)
+            guard case .noTable = answer, level == .strong else { return completion(index, result) }
+            confirmAbsence(in: result, .write) { completion(index, $0) }
         }
     }
 

@@ -121,6 +121,8 @@ package final class Pager {
             note(.admission)
             alarm.start(afterMilliseconds: Self.retryMilliseconds, repeatMilliseconds: 0, awaitTurn)
         case .unavailable(let unavailable): fail(service.error(unavailable, .read))
+        case .noTable where level == .strong || scan.round.index != nil:
+            service.confirmAbsence(of: scan.round.table.name, .read, completion: fail)
         case .noTable: fail(.noTable(scan.round.table.name))
         }
     }

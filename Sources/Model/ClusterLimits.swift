@@ -187,6 +187,10 @@ package enum BackupLimits {
 
 /// Tolerances and intervals of the clocks by which a node timestamps writes.
 package enum TimeLimits {
+    /// A node notices that its monotonic clock has jumped or stood still if that was by more than about this.
+    package static let gapMilliseconds: UInt64 = 1_000
+    /// How long after a gap of the clock the reads of due items wait for a majority to confirm the time.
+    package static let confirmationMilliseconds: UInt64 = 250
     /// The interval at which a node saves cluster time, the median of the members' wall clocks, to its disk.
     static let saveIntervalMilliseconds: UInt64 = 60_000
     /// A node saves the offset between its wall clock and cluster time at once when the offset has changed by more than

@@ -6,6 +6,8 @@ internal import HTTPClient
 final class RestoreRun {
     private struct PageAnswer: Decodable {
         let outcomes: [String]
+        /// So many of the identical rows are items that have expired.
+        let expired: Int?
     }
 
     /// A table of the cluster, and the number of the backup's items that go into it.
@@ -127,9 +129,12 @@ final class RestoreRun {
             guard let body = try send(target.page(rows, with: target.keyOptions)) else {
                 return rows.removeAll()
             }
-            let outcomes = try PageAnswer(decodingJSON: body).outcomes.compactMap(RestoreOutcome.init)
+            let answer = try PageAnswer(decodingJSON: body)
+            let outcomes = answer.outcomes.compactMap(RestoreOutcome.init)
             guard outcomes.count == rows.count else { throw ControlFailure.invalidAnswer("a row has no outcome") }
             for (row, outcome) in zip(rows, outcomes) where !row.item.isTombstone { summary[outcome] += 1 }
+            summary[.identical] -= answer.expired ?? 0
+            summary[.expired] += answer.expired ?? 0
             rows = zip(rows, outcomes).filter { $1 == .failed }.map(\.0)
             progress.show(summary.finished, share: Double(summary.finished) / Double(max(summary.wanted, 1)))
             failures = rows.count < outcomes.count ? 0 : failures + 1

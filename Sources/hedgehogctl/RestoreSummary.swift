@@ -13,11 +13,12 @@ struct RestoreSummary {
     }
 
     var stored: Int { self[.storedWithVersion] + self[.storedWithNewVersion] }
-    var finished: Int { stored + self[.identical] + self[.different] }
+    var finished: Int { stored + self[.identical] + self[.different] + self[.expired] }
 
     var text: String {
         let details: [(count: Int, words: String)] = [
             (self[.storedWithNewVersion], "of them have a new version"), (self[.identical], "were there already"),
+            (self[.expired], "have expired since the backup"),
             (self[.different], "differ from the backup and were left as they are"), (wanted - finished, "are missing"),
         ]
         return "restored \(stored) rows" + details.filter { $0.count > 0 }.map { "; \($0.count) \($0.words)" }.joined()
@@ -29,6 +30,7 @@ struct RestoreSummary {
             $0.member("new_versions", self[.storedWithNewVersion])
             $0.member("identical", self[.identical])
             $0.member("different", self[.different])
+            $0.member("expired", self[.expired])
             $0.member("partial", isPartial)
         }
     }

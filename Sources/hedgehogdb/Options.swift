@@ -189,7 +189,7 @@ struct LogOptions: ParsableArguments {
     var slowMs: String?
     @Option(help: "Tables with their own metrics, at most 1000; further tables share the label __other__ (100).")
     var metricsMaxTables: String?
-    @Option(help: "New traces that this node records in a second, whoever asks for them; 0 for no limit (100).")
+    @Option(help: "New traces in a second, and as many again of failed or slow requests; 0 for no limit (100).")
     var traceMaxPerSecond: String?
 
     var settings: [Setting: String] {

@@ -43,6 +43,8 @@ extension PeerCall.Operation {
         case .fence(_, let key, _): "fence \(text(key))"
         case .log: "log"
         case .settleFences: "settle fences"
+        case .vote: "vote"
+        case .deleteSealed: "delete sealed"
         }
     }
 }

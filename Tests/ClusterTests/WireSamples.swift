@@ -96,6 +96,8 @@ enum WireSamples {
         .fence(users, key("a"), FenceRequest(version, known: nil)),
         .fence(long, longKey, FenceRequest(version, known: version, settles: true)),
         .settleFences(olderThanMilliseconds: .max),
+        .vote(.claims, CreationBallot(after: 7, number: .deleted(at: .init(rawValue: 9)), asksToAccept: true)),
+        .deleteSealed(TableState.claims.deleted(atMilliseconds: 5)),
         .log(users, LogRequest(after: .max, limit: 1_000, wantsDigests: true)),
         .rowPage(LeafRequest(KeyPlace(partition: 7, leaf: 63), after: rows[0].place, limit: 256), heldBytes: .max),
         .purge(partition: 65_535, HybridTimestamp(rawValue: .max - 1)),

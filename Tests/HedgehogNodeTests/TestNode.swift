@@ -39,9 +39,11 @@ final class TestNode: Sendable {
     ) throws {
         let flags = Self.standard(directory).merging(settings) { $1 }
         let read: @Sendable () throws -> NodeConfiguration = {
-            try NodeConfiguration(
+            var configuration = try NodeConfiguration(
                 from: SettingSources(flags: flags, environment: environment), terminalOutput: false,
                 descriptorLimit: 4096)
+            configuration.waitsForFormerPeers = false
+            return configuration
         }
         let configuration = try read()
         let events = Mailbox<Event>(capacity: 4)

@@ -11,6 +11,12 @@ final class Bootstrap {
     private var random: AnyRandom
     private let properties: KnownProperties
     let founding: Founding
+    private let clock: any TimeSource
+    /// How long this node waits for former peers before it founds a cluster alone, and when that wait ends.
+    private let foundingDelay: UInt64
+    private var foundsAt: UInt64?
+    /// Whether a running cluster has this node as a member.
+    private var isClaimed: Bool = false
     /// Checks a cluster configuration proposed during bootstrap against this node's own settings. Returns a description
     /// of the conflict, or nil if they agree.
     let contradiction: (ClusterRecord) -> String?
@@ -46,6 +52,9 @@ final class Bootstrap {
         self.membership = membership
         (store, random, properties) = (dependencies.store, dependencies.random, dependencies.properties)
         self.founding = founding
+        clock = dependencies.time.steadyClock
+        let isAloneAndEmpty = settings.bootstrapExpect == 1 && dependencies.tables.catalog.liveIDs.isEmpty
+        foundingDelay = isAloneAndEmpty ? settings.foundingDelayMilliseconds : 0
         self.contradiction = contradiction
         if case .accepted = stored { acceptedBy = [settings.nodeID] }
     }
@@ -136,6 +145,7 @@ extension Bootstrap {
             problem = isJoining ? Self.notAdded(settings.nodeID, record) : Self.notListed(settings.nodeID, record)
             return
         }
+        isClaimed = true
         if let why = contradiction(record) {
             problem = why
             return
@@ -188,6 +198,8 @@ extension Bootstrap {
 
 // Proposal and acceptance.
 extension Bootstrap {
+    var isFounding: Bool { foundingDelay > 0 && problem == nil && bootstrapped == nil }
+
     /// Continues forming a new cluster: proposes its first configuration, or puts that configuration into effect once
     /// all members have accepted it. Called once per heartbeat interval, so that it is retried after a failed disk
     /// write or while other nodes are not ready.
@@ -202,6 +214,11 @@ extension Bootstrap {
 
     private func proposeIfDue() {
         guard case .none = stored else { return }
+        if foundingDelay > 0 {
+            let end = foundsAt ?? clock.monotonicMilliseconds + foundingDelay
+            foundsAt = end
+            guard !isClaimed, clock.monotonicMilliseconds >= end else { return }
+        }
         guard !isJoining else {
             problem = problem ?? "waiting for an answer of a member of the cluster"
             return

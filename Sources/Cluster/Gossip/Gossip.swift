@@ -16,6 +16,7 @@ final class Gossip {
     /// a snapshot was restored. `by` is that peer.
     var onContradiction: ((_ by: NodeID) -> Void)?
     private var nextRoundAt: UInt64 = 0
+    private var founderCalledAt: UInt64 = 0
     /// The addresses to which a heartbeat was sent that has not been answered yet. No second one is sent there
     /// meanwhile.
     private var inFlight: Set<String> = []
@@ -73,7 +74,12 @@ final class Gossip {
 
     func tick() {
         let now = clock.monotonicMilliseconds
-        guard now >= nextRoundAt else { return }
+        if exchange(&time.wantsHeartbeats, with: false) {
+            outdated.formUnion(inFlight)
+            nextRoundAt = 0
+        }
+        if bootstrap.isFounding { bootstrap.advance() }
+        guard now >= nextRoundAt else { return callFounder(nowMilliseconds: now) }
         let interval = settings.heartbeatIntervalMilliseconds
         nextRoundAt = now + interval - interval / 10 + UInt64.random(in: 0...(interval / 5), using: &random)
         membership.tick(nowMilliseconds: now)
@@ -88,6 +94,18 @@ final class Gossip {
         failures = failures.filter { addresses.contains($0.key) || seeds.contains($0.key) }
         for node in known { send(to: node.address, target: node.nodeID) }
         for seed in seeds { send(to: seed, target: nil) }
+    }
+
+    /// The first member of a cluster that has grown may still have the flags with which it began alone. While it is
+    /// down, it gets heartbeats so often that one arrives before it could found another cluster on an empty disk.
+    private func callFounder(nowMilliseconds now: UInt64) {
+        guard !failures.isEmpty, now >= founderCalledAt + settings.heartbeatIntervalMilliseconds / 20,
+            let record = bootstrap.bootstrapped, !record.hasFirstMembers, let founder = record.nodeIDs.first,
+            let address = membership.address(of: founder), failures[address] != nil, !rejecting.contains(address),
+            !PlantedFault.founderNotCalled.isPlanted
+        else { return }
+        founderCalledAt = now
+        send(to: address, target: founder)
     }
 
     private func send(to address: String, target: NodeID?) {

@@ -318,8 +318,13 @@ extension ActiveMember {
     /// and accepts that data not yet restored may be lost. Returns false if nothing is being restored.
     func acceptDataLoss() -> Bool {
         let hadDamage = rowRepair.acceptLoss()
-        guard let recovery = policy.recovery, recovery.phase != .complete else { return hadDamage }
-        recovery.acceptLoss()
+        let recovery = policy.recovery?.phase == .complete ? nil : policy.recovery
+        guard hadDamage || recovery != nil else { return false }
+        if record.level >= .lossMarks, !PlantedFault.lossNotMarked.isPlanted {
+            let tables = dependencies.tables
+            tables.adopt(tables.catalog.nextLossMark(nowMilliseconds: dependencies.time.milliseconds)) { _ in }
+        }
+        recovery?.acceptLoss()
         return true
     }
 
@@ -356,12 +361,13 @@ extension ActiveMember {
         roster.learn(batch.envelope.replacements)
         if batch.calls.contains(where: { $0.trace != .none }) { activity.serve() }
         let tooEarly = PlantedFault.epochJudgedAtReceipt.isPlanted ? roster.envelope(to: sender) : nil
-        let notebook = dependencies.notebook
+        let (notebook, time) = (dependencies.notebook, dependencies.time)
         let arrival = arrival ?? notebook.now
         let reportsTimes = record.level >= .replicaTimes
         let hasWrites = batch.calls.contains { CallKind($0.operation).isWrite }
         let gathering = Gathering<PeerAnswer>(count: batch.calls.count) { [roster] answers in
-            let times = reportsTimes ? notebook.replicaTimes(since: arrival, hasWrites: hasWrites) : nil
+            var times = reportsTimes ? notebook.replicaTimes(since: arrival, hasWrites: hasWrites) : nil
+            times?.clusterMilliseconds = time.confirmedMilliseconds ?? 0
             completion(AnswerBatch(tooEarly ?? roster.envelope(to: sender), answers: answers, times: times).encoded)
         }
         let (clock, tracer) = (dependencies.clock, dependencies.tracer)
@@ -432,7 +438,7 @@ extension PeerCall {
             guard trace != .none else { return nil }
             return (item.isTombstone ? .delete : .put, table)
         case .readTable, .writeTable, .page, .sums, .readCatalog, .compare, .leaves, .list, .promise, .purge, .fence,
-            .settleFences, .change, .rowPage, .log:
+            .settleFences, .change, .rowPage, .log, .vote, .deleteSealed:
             return nil
         }
     }
@@ -465,6 +471,12 @@ extension ActiveMember {
             let advice = keepsNewcomer ? nil : next.failedMember.flatMap(roster.successionAdvice)
             plan.warnings.append(
                 "the change that is under way (\(running.summary)) is given up" + (advice.map { "; or \($0)" } ?? ""))
+        }
+        if record.nodeIDs.count == 1, let newcomer = next.joiningMembers.first {
+            let address = gossip.candidate(next.members[newcomer].nodeID)?.address ?? "ADDRESS"
+            plan.warnings.append(
+                "from its next start on, give \(record.nodeIDs[0]) --bootstrap-expect 0 --seed-nodes \(address), so "
+                    + "that it never founds a second cluster if it loses its disk")
         }
         for member in record.current.members where member != next.failedMember {
             let liveness = roster.liveness(of: member)

@@ -47,6 +47,7 @@ extension ClusterNode {
     package var clockProblem: String? { active?.roster.clockProblem }
 
     package var clusterTime: ClusterTimeStatus { dependencies.time.status }
+    package var clusterMilliseconds: UInt64 { dependencies.time.milliseconds }
 
     /// How many rows of each other member differed from this node's rows in their last successful anti-entropy session.
     /// A member without such a session since this process started is left out.

@@ -47,6 +47,7 @@ package final class ClusterNode {
             founding: Founding(row: rows[.founding], dependencies), contradiction: contradiction)
         gossip = Gossip(dependencies, membership: membership, bootstrap: bootstrap)
         dependencies.time.restore(rows[.time])
+        dependencies.tables.votes.restore(rows[.creations])
         dependencies.properties.restore(rows[.properties])
         let observer = dependencies.observer
         // These callbacks may safely capture the node as `unowned`: only the event loop runs them, and the node is
@@ -163,6 +164,7 @@ package final class ClusterNode {
     /// Does the periodic work of the node: sends gossip, hedges and times out operations, and drives repair. Must be
     /// called at least ten times per heartbeat interval, and every few milliseconds while `wantsFastTicks` is true.
     package func tick() {
+        dependencies.time.steadyClock.tick()
         bootstrap.prepareNextRecord()
         gossip.tick()
         active?.tick(hasLeft: hasLeft)
@@ -265,6 +267,9 @@ extension ClusterNode {
     /// Whether this node belongs to a bootstrapped cluster and has not left it. This is faster than `record != nil`,
     /// which copies the whole cluster configuration.
     package var isBootstrapped: Bool { !hasLeft && active != nil }
+
+    /// Whether this node is about to found a cluster alone, unless a former peer claims it first.
+    package var isFounding: Bool { bootstrap.isFounding }
 
     /// The reasons why this node serves no clients, in sentences; empty while it serves them.
     package var bootstrapProblems: [String] {

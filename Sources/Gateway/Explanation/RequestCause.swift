@@ -58,7 +58,7 @@ package struct RequestCause: Sendable {
         if let failure, nanoseconds < Self.promptNanoseconds { return "failed after \(total): \(failure)" }
         let time = "\(total), of which \(Self.text(longest?.nanoseconds ?? nanoseconds)) \(activity)"
         let clauses = ([time] + troubles).joined(separator: "; ")
-        return failure.map { "failed after \(clauses): \($0)" } ?? clauses
+        return failure.map { "failed after \(clauses); the error was: \($0)" } ?? clauses
     }
 
     private var activity: String {

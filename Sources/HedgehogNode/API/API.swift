@@ -27,6 +27,7 @@ final class API: RequestHandler {
     private let explainer: RequestExplainer
     /// The server that calls this handler, and knows the running requests.
     weak var server: Server?
+    private var mayBeFounding: Bool = true
 
     init(node: NodeServices, observer: RequestObserver, spans: RequestSpans, explainer: RequestExplainer) {
         self.explainer = explainer
@@ -84,10 +85,18 @@ final class API: RequestHandler {
     func handle(_ exchange: Exchange) {
         if exchange.head.method == .post, let head = DynamoHead(exchange.head) {
             begin(exchange, head.route, head.counterpart)
+            if isFounding { return hold(exchange) { self.dynamo.handle(exchange, head) } }
             return dynamo.handle(exchange, head)
         }
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
+        if isFounding, !route.isInternal, !streamsBody(of: exchange.head) {
+            return hold(exchange) { self.handle(exchange, context, route) }
+        }
+        handle(exchange, context, route)
+    }
+
+    private func handle(_ exchange: Exchange, _ context: RequestContext, _ route: Route) {
         do {
             try admit(exchange, context, route)
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
@@ -100,7 +109,42 @@ final class API: RequestHandler {
             try dispatch(exchange, route)
         } catch {
             node.access.countRefused(error)
-            if case .changes = route { node.feeds.fail(exchange, error) } else { exchange.fail(error) }
+            failUnlessOutdated(exchange, route, error)
+        }
+    }
+
+    /// A node that starts alone on an empty disk first waits briefly for former peers. Its clients wait with it.
+    private var isFounding: Bool {
+        mayBeFounding = mayBeFounding && node.member.isFounding
+        return mayBeFounding
+    }
+
+    private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
+        let timer = Timer(loop: node.loop)
+        let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.notes)
+        timer.start(afterMilliseconds: 10, repeatMilliseconds: 10) { [self] in
+            guard !isFounding || !exchange.isOpen else { return }
+            timer.close()
+            node.notebook.end(mark)
+            if exchange.isOpen { resume() }
+        }
+    }
+
+    private func failUnlessOutdated(_ exchange: Exchange, _ route: Route, _ failure: Failure) {
+        let fail = { [node] (failure: Failure) in
+            if case .changes = route { node.feeds.fail(exchange, failure) } else { exchange.fail(failure) }
+        }
+        guard let refresh = CatalogRefresh(after: failure, exchange, route) else { return fail(failure) }
+        refresh.start(node.items, trace: exchange.trace) { [self] exists in
+            guard exchange.isOpen else { return }
+            do throws(Failure) {
+                guard try exists.mapError(Failure.init).get() || failure.code == .changesGone else { throw failure }
+                // The start of such a body is gone.
+                if streamsBody(of: exchange.head) { throw Failure(.notReady, "the table is new here; try again") }
+                try dispatch(exchange, route)
+            } catch {
+                fail(error)
+            }
         }
     }
 
@@ -246,7 +290,7 @@ final class API: RequestHandler {
             do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
         } then: { [self] body throws(Failure) in
             exchange.body = body
-            try dispatch(exchange, route)
+            do throws(Failure) { try dispatch(exchange, route) } catch { failUnlessOutdated(exchange, route, error) }
         }
     }
 

@@ -53,7 +53,10 @@ struct BackupRoutes {
         try restore(body, policy, exchange) { outcomes, failure in
             if let failure { exchange.context.noteInAnswer(failure) }
             exchange.answer {
-                $0.array("outcomes", outcomes) { $0.text($1.rawValue) }
+                // Earlier releases of hedgehogctl refuse an outcome that they do not know.
+                $0.array("outcomes", outcomes) { $0.text(($1 == .expired ? .identical : $1).rawValue) }
+                let expired = outcomes.count { $0 == .expired }
+                if expired > 0 { $0.member("expired", expired) }
                 failure?.writeMembers(to: &$0)
             }
         }

@@ -13,6 +13,8 @@ package struct NodeConfiguration: Sendable {
     let isNodeIDGiven: Bool
     /// Whether the data directory held the folder of a replaced store at the start. The node then forms no cluster.
     var hasReplacedStore = false
+    /// A program that embeds a node in a directory of its own making may turn this off.
+    var waitsForFormerPeers: Bool = true
     /// The addresses on which the node listens, at least one. Other nodes use the first, unless `advertise` is given.
     package internal(set) var bind: [SocketAddress]
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.

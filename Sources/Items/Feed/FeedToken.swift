@@ -16,7 +16,7 @@ package struct FeedToken: Equatable, Sendable {
     /// The text of a token remembers so many of the latest changes.
     private static let encodedChanges: Int = 6
 
-    /// A hash of the cluster and the table.
+    /// A hash of the cluster, the table and the catalog's loss mark.
     let feed: UInt64
     var epoch: UInt32
     /// By the low half of the store's id.
@@ -25,15 +25,15 @@ package struct FeedToken: Equatable, Sendable {
     var delivered: [UInt64] = []
     /// The key after which the first scan of the table goes on; empty at its start, and nil once it has ended.
     var scanned: [UInt8]?
+    /// By store: the end of the log when the reader last got rows, if that is beyond its cursor. Only for N = 1.
+    var horizons: [UInt64: UInt64] = [:]
 
-    init(feed: UInt64, epoch: UInt32) { (self.feed, self.epoch) = (feed, epoch) }
-
-    static func feed(of table: TableID, in record: ClusterRecord) -> UInt64 { table.rawValue ^ record.clusterID.low }
-}
+    init(feed: UInt64, epoch: UInt32) { (self.feed, self.epoch) = (feed, epoch) }}
 
 // The text is Base64 for URLs, without padding, of: format (1), feed (8), epoch (4), the number of cursors (2), each
 // with store (8), position (8) and runs, the number of changes (1), each (8), the length of the scanned key plus one
-// (2), that key, and a checksum (4). The runs (1 each) count trusted and doubted partitions in turns.
+// (2), that key, any horizons, each with store (8) and position (8), and a checksum (4). The runs (1 each) count trusted
+// and doubted partitions in turns.
 extension FeedToken {
     package var text: [UInt8] {
         var bytes = [Self.format]
@@ -48,7 +48,12 @@ extension FeedToken {
         bytes.append(UInt8(min(delivered.count, Self.encodedChanges)))
         for hash in delivered.suffix(Self.encodedChanges) { bytes.appendBigEndian(hash) }
         bytes.appendBigEndian(UInt16(scanned.map { $0.count + 1 } ?? 0))
-        return Self.text(sealing: bytes + (scanned ?? []))
+        bytes += scanned ?? []
+        for (store, position) in horizons.sorted(by: { $0.key < $1.key }) {
+            bytes.appendBigEndian(store)
+            bytes.appendBigEndian(position)
+        }
+        return Self.text(sealing: bytes)
     }
 
     package static func text(sealing content: [UInt8]) -> [UInt8] {
@@ -71,6 +76,7 @@ extension FeedToken {
         }
         for _ in 0..<(try reader.number() as UInt8) { delivered.append(try reader.number()) }
         scanned = reader.take(Int(try reader.number() as UInt16) - 1)
+        while let store: UInt64 = reader.integer() { horizons[store] = try reader.number() as UInt64 }
         guard self.text == text, scanned.map({ $0.isEmpty || ItemKey(ofAnyForm: $0) != nil }) ?? true else {
             throw .damaged
         }

@@ -20,7 +20,7 @@ package struct FeedQuery {
 package struct FeedPage {
     /// The newest rows of the keys that have changed, tombstones included.
     package let changes: [Page.Entry]
-    package let token: FeedToken
+    package internal(set) var token: FeedToken
     package let hasMore: Bool
     package var lagMicroseconds: UInt64 = 0
 }
@@ -28,25 +28,37 @@ package struct FeedPage {
 extension ItemService {
     package func token(parsing text: [UInt8], of table: TableState) throws(FeedToken.Flaw) -> FeedToken {
         let record = host.coordinator.services.roster.record
-        return try FeedToken(
-            parsing: text, feed: FeedToken.feed(of: table.id, in: record), partitions: record.partitions)
+        return try FeedToken(parsing: text, feed: feed(of: table), partitions: record.partitions)
+    }
+
+    private func feed(of table: TableState) -> UInt64 {
+        let services = host.coordinator.services
+        return table.id.rawValue ^ services.roster.record.clusterID.low ^ services.tables.catalog.lossMark
     }
 
     /// Reads the next page of a changes feed. The first one has only a token, so a reader has it before any item.
     package func changes(_ query: FeedQuery, for caller: any Caller, completion: @escaping Completion<FeedPage>) {
-        guard let table = host.coordinator.services.tables.catalog.live(query.table.id) else {
+        read(query, caller) { [self] in confirmAbsence(in: $0, .read, completion: completion) }
+    }
+
+    private func read(_ query: FeedQuery, _ caller: any Caller, _ completion: @escaping Completion<FeedPage>) {
+        let catalog = host.coordinator.services.tables.catalog
+        guard let table = catalog.live(query.table.name) else {
             return host.enqueue { completion(.failure(.noTable(query.table.name))) }
         }
-        guard table.options.hasFeed else { return askForFeed(query, caller, completion) }
         var query = query
         query.table = table
+        guard table.options.hasFeed else { return askForFeed(query, caller, completion) }
         guard case .token(let token) = query.start else { return firstToken(query, caller, completion) }
+        guard token.feed == feed(of: table) else { return host.enqueue { completion(.failure(.changesGone(.foreign))) } }
         guard token.epoch <= host.coordinator.services.roster.record.epoch else {
             let late = Unavailable(notBegun: .notReady("this node has not learned the new members yet"))
             return host.enqueue { completion(.failure(self.error(late, .read))) }
         }
-        guard token.scanned == nil else { return scan(query, token, caller, completion) }
-        FeedRead(self, query, token, caller, completion: completion).start()
+        FeedHorizons(self, table, caller).check(token, completion: completion) { [self, query] ended in
+            guard token.scanned == nil else { return scan(query, token, caller, ended) }
+            FeedRead(self, query, token, caller, completion: ended).start()
+        }
     }
 
     /// Only a majority of the members can tell that the feed is off.
@@ -55,7 +67,7 @@ extension ItemService {
             switch ($0, query.start) {
             case (.failure(let error), _): completion(.failure(error))
             case (.success(let table), _) where table.options.hasFeed:
-                changes(query, for: caller, completion: completion)
+                read(query, caller, completion)
             case (_, .token): completion(.failure(.changesGone(.turnedOff)))
             default: completion(.failure(.noFeed(query.table.name)))
             }
@@ -64,9 +76,10 @@ extension ItemService {
 
     private func firstToken(_ query: FeedQuery, _ caller: any Caller, _ completion: @escaping Completion<FeedPage>) {
         let roster = host.coordinator.services.roster
+        let feed = feed(of: query.table)
         let page = { (pages: [LogPage?]) in
             let record = roster.record
-            var token = FeedToken(feed: FeedToken.feed(of: query.table.id, in: record), epoch: record.epoch)
+            var token = FeedToken(feed: feed, epoch: record.epoch)
             token.cursors = FeedLogs(pages, after: nil, roster).cursors
             token.scanned = query.start == .beginning ? [] : nil
             return FeedPage(changes: [], token: token, hasMore: query.start == .beginning)

@@ -449,14 +449,3 @@ extension AntiEntropySession {
         }
     }
 }
-
-extension Result where Success == PeerAnswer, Failure == PeerFailure {
-    /// Describes why a call to a peer gave no result: it failed, or the answer is of another kind than the call
-    /// expects.
-    var failureText: String {
-        switch self {
-        case .success(let answer): answer.explanation
-        case .failure(let failure): failure.description
-        }
-    }
-}

@@ -61,7 +61,8 @@ final class RowRestore {
 
     private func outcome(leaving present: StoredItem?) -> RestoreOutcome {
         // A row that is not wanted in place of no item is a tombstone or has expired.
-        present.map { $0.value == row.value && $0.expiry == row.expiry } ?? true ? .identical : .different
+        guard let present else { return row.isTombstone ? .identical : .expired }
+        return present.value == row.value && present.expiry == row.expiry ? .identical : .different
     }
 
     /// The write is conditional unless it may replace any item. [Otherwise: a client creates the item after the read,

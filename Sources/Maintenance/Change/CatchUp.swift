@@ -40,6 +40,8 @@ package final class CatchUp: BackgroundTask {
     /// seems to hold much of its last partitions, and fetches their rows one by one.]
     private var initialBytes: [PartitionID: UInt64] = [:]
     private var beganAt: UInt64?
+    /// The same moment by the steady clock. Fences from before it must be settled.
+    private var fencesBefore: UInt64?
     /// The most bytes per second that this node copies now; 0 if there is no limit.
     private var bytesPerSecond: Int
     /// When an operator paused the copying, or nil if it is not paused, and how long earlier pauses have lasted. Pauses
@@ -141,12 +143,14 @@ package final class CatchUp: BackgroundTask {
         }
         lastPeer = peer
         if beganAt == nil { problem = "copying its partitions" }
-        let began = beganAt ?? now
-        beganAt = began
+        let steadyNow = dependencies.time.steadyClock.monotonicMilliseconds
+        let began = fencesBefore ?? steadyNow
+        fencesBefore = began
+        beganAt = beganAt ?? now
         guard needsSettledFences, !isLearning else { return compare(with: peer) }
         isSettling = true
         calls.call(
-            peer, .settleFences(olderThanMilliseconds: UInt32(clamping: now - began)), over: .bulk, trace: .none,
+            peer, .settleFences(olderThanMilliseconds: UInt32(clamping: steadyNow - began)), over: .bulk, trace: .none,
             timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds
         ) { [self] answer in
             isSettling = false

@@ -65,12 +65,12 @@ package final class Recovery {
     ) {
         self.isAfterRollback = isAfterRollback
         tablesAtStart = replica.catalog.catalog.liveIDs
-        startedAt = dependencies.clock.monotonicMilliseconds
+        startedAt = dependencies.time.steadyClock.monotonicMilliseconds
         self.replica = replica
         self.calls = calls
         self.agreement = agreement
         self.dependencies = dependencies
-        clock = dependencies.clock
+        clock = dependencies.time.steadyClock
         settings = dependencies.settings
         timeouts = OperationTimeouts(calls.roster, dependencies)
         fenceSupport = FenceSupport(calls.roster, dependencies)

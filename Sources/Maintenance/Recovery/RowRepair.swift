@@ -30,7 +30,7 @@ package final class RowRepair: BackgroundTask {
     package init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies) {
         self.replica = replica
         self.calls = calls
-        clock = dependencies.clock
+        clock = dependencies.time.steadyClock
         observer = dependencies.observer
         settings = dependencies.settings
         timeouts = OperationTimeouts(calls.roster, dependencies)

@@ -10,6 +10,10 @@ package struct PeerCall: Equatable, Sendable {
         /// Asks a replica to store a value or a tombstone under a key.
         case put(TableState, ItemKey, StoredItem)
         case readTable(TableName)
+        /// Asks for a vote on the creation of this table. `CreationVotes` describes the answers.
+        case vote(TableState, CreationBallot)
+        /// Stores the deletion of an empty table, if the table still refuses writes at this member.
+        case deleteSealed(TableState)
         case writeTable(TableState)
         indirect case page(PageRequest)
         /// Reads the item count, tombstone count, size and digest of each partition of a table. To prepare a

@@ -8,19 +8,22 @@ package struct ReplicaTimes: Equatable, Sendable {
     package var readMicroseconds: UInt32 = 0
     /// The disk synced these writes, or the batch before them.
     package var syncMicroseconds: UInt32 = 0
+    /// The replica's cluster time when it answered; zero unless a majority has confirmed that time.
+    package var clusterMilliseconds: UInt64 = 0
 
     package init() {}
 }
 
-// Wire layout: the four times in the order above, with 4 bytes each.
+// Wire layout: the four durations in the order above, with 4 bytes each, and cluster time (8).
 extension ReplicaTimes {
-    static let wireBytes: Int = 16
+    static let wireBytes: Int = 24
 
     func append(to bytes: inout [UInt8]) {
         bytes.appendBigEndian(loopMicroseconds)
         bytes.appendBigEndian(queueMicroseconds)
         bytes.appendBigEndian(readMicroseconds)
         bytes.appendBigEndian(syncMicroseconds)
+        bytes.appendBigEndian(clusterMilliseconds)
     }
 
     init(reading reader: inout WireReader) throws(WireError) {
@@ -28,5 +31,6 @@ extension ReplicaTimes {
         queueMicroseconds = try reader.integer(UInt32.self, .number)
         readMicroseconds = try reader.integer(UInt32.self, .number)
         syncMicroseconds = try reader.integer(UInt32.self, .number)
+        clusterMilliseconds = try reader.wallMilliseconds()
     }
 }

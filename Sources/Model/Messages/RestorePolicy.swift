@@ -22,6 +22,8 @@ package enum RestoreOutcome: String, CaseIterable, Sendable {
     case identical
     /// The table has another item under the key, which stays.
     case different
+    /// The item has expired since the backup.
+    case expired
     /// It is not known that the row is stored.
     case failed
 }

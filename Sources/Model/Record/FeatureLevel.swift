@@ -15,6 +15,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let changesFeed: FeatureLevel = keySchemas
     /// All members read the times that a replica adds to its answers.
     package static let replicaTimes: FeatureLevel = FeatureLevel(5)
+    /// All members vote on the creation of a table, and delete an empty table only while it is sealed.
+    package static let tableVotes: FeatureLevel = replicaTimes
+    /// All members know the marks by which a feed's token shows that writes were given up.
+    package static let lossMarks: FeatureLevel = replicaTimes
     /// The highest level that this program knows.
     package static let latest: FeatureLevel = replicaTimes
 

@@ -23,4 +23,6 @@ package enum ClusterRow: Hashable, Sendable {
     case founding
     /// The stored row that is 1 if the directory was last served on port 8080, the default of the first release.
     case formerPort
+    /// This node's votes on the creations of tables that it does not have yet.
+    case creations
 }

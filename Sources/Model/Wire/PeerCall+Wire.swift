@@ -21,6 +21,8 @@ enum CallCode: UInt8 {
     case change = 19
     case log = 20
     case rowPage = 27
+    case vote = 28
+    case deleteSealed = 29
 }
 
 // Wire layout of a call from one node to another (`PeerCall`), field sizes in bytes: code of the operation (1),
@@ -76,7 +78,8 @@ extension PeerCall {
         case .settleFences(let milliseconds): bytes.appendBigEndian(milliseconds)
         case .log(_, let request): request.append(to: &bytes)
         case .change(let change): change.append(to: &bytes)
-        case .writeTable, .sums, .readCatalog: break
+        case .vote(_, let ballot): ballot.append(to: &bytes)
+        case .writeTable, .deleteSealed, .sums, .readCatalog: break
         }
     }
 
@@ -114,6 +117,8 @@ extension PeerCall.Operation {
         case .settleFences: .settleFences
         case .change: .change
         case .log: .log
+        case .vote: .vote
+        case .deleteSealed: .deleteSealed
         }
     }
 
@@ -125,7 +130,7 @@ extension PeerCall.Operation {
         case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
             .sums(let table), .fence(let table, _, _), .log(let table, _):
             table.brief
-        case .writeTable(let table): table
+        case .writeTable(let table), .vote(let table, _), .deleteSealed(let table): table
         case .page(let request): request.table.brief
         case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change: nil
         }
@@ -146,7 +151,8 @@ extension PeerCall.Operation {
         case .rowPage(let start, _): start.wireBytes + 8
         case .log: table + LogRequest.wireBytes
         case .change(let change): change.wireBytes
-        case .writeTable, .sums, .readCatalog: table
+        case .vote: table + CreationBallot.wireBytes
+        case .writeTable, .deleteSealed, .sums, .readCatalog: table
         }
     }
 
@@ -168,6 +174,8 @@ extension PeerCall.Operation {
         case .sums: self = .sums(try tables.briefTable(reading: &reader))
         case .readTable: self = .readTable(try reader.tableName())
         case .readCatalog: self = .readCatalog
+        case .vote: self = .vote(try tables.table(reading: &reader), try CreationBallot(reading: &reader))
+        case .deleteSealed: self = .deleteSealed(try tables.table(reading: &reader))
         case .compare: self = .compare(try TreeDigest(reading: &reader))
         case .leaves: self = .leaves(try reader.partitions())
         case .list: self = .list(try LeafRequest(reading: &reader))

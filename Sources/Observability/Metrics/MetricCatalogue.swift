@@ -287,7 +287,7 @@ extension MetricFamily {
     package static let restoredRows = counter(
         "hedgehog_restored_rows_total",
         "Rows of backups that this node was asked to restore: stored with the same_version or a new_version; left "
-            + "out because the table has an identical or a different item; failed.",
+            + "out because the table has an identical or a different item; expired since the backup; failed.",
         labels: ["result"])
     package static let conditionalWrites = counter(
         "hedgehog_conditional_writes_total",

@@ -105,6 +105,12 @@ extension Exchange {
     /// Begins server-sent events, which nginx then does not hold back.
     func startEvents() {
         startStream(as: "text/event-stream") { $0.append("X-Accel-Buffering: no\r\n") }
-        _ = send(Array("retry: 1000\n".utf8))
+        var start = Array("retry: 1000\n".utf8)
+        // A client that follows the standard forgets its id at an event without one, and would go on from `now`.
+        let resumed = head.lastEventID ?? (try? context.query.single("since"))
+        if let resumed, !resumed.span.equals("now"), resumed.allSatisfy({ (0x21...0x7E).contains($0) }) {
+            start += Array("id: ".utf8) + resumed + "\n".utf8
+        }
+        _ = send(start)
     }
 }

@@ -253,7 +253,9 @@ extension Coordinator {
             let end = clock.monotonicMilliseconds + CoordinatorLimits.sealMilliseconds / 2
             requireEmpty(table.deleted(atMilliseconds: 0), trace, orElse: completion) { [self] in
                 guard clock.monotonicMilliseconds < end else { return completion(.mayHaveItems) }
-                deleteTable(table.name, trace: trace) { completion(.answered($0)) }
+                let kind = TableOperation.Kind.delete(table.id, isSealed: true)
+                services.scheduler.start(
+                    TableOperation(kind, table.name, [], context(trace)) { completion(.answered($0)) })
             }
         }
     }

@@ -1,6 +1,6 @@
 /// Chooses one of the concurrent creations of a table with a key schema, by a conditional write of the whole table
 /// under its name. Each creator then writes the chosen table. [Otherwise: both succeed, their options merge, and items
-/// of two schemas share a table.]
+/// of two schemas share a table.] From feature level 5 on, `CreationProposal` does this for all tables.
 struct NameClaim {
     enum Outcome {
         case claimed(by: TableState)

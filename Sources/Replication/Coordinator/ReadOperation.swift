@@ -161,11 +161,19 @@ final class StrongRead: Operation {
         }
     }
 
+    private func waitForTime(toConclude found: StoredItem) {
+        state = .pausing
+        let waits = context.waitsForTime { [self, round = versions] in
+            if state == .pausing, versions === round { conclude(found) }
+        }
+        if !waits { fail(.uncertainTime) }
+    }
+
     private func conclude(_ found: StoredItem) {
         guard let versions else { return }
         // An item that is due is absent only when W replicas hold its tombstone. [Otherwise: 404, and then 200 through
         // a node whose clock is slower.]
-        guard let item = context.services.time.current(found) else { return fail(.uncertainTime) }
+        guard let item = context.services.time.current(found) else { return waitForTime(toConclude: found) }
         if PlantedFault.dueTakenForAbsent.isPlanted, item.version != found.version { return answer(.item(item)) }
         // If the key's tombstones were purged, the read has no replica to repair: a purge happens only after all
         // replicas have stored the delete.
@@ -316,7 +324,9 @@ final class EventualRead: Operation {
         switch answer {
         case .success(.item(nil)): finish(.noItem)
         case .success(.item(let found?)):
-            guard let item = context.services.time.current(found) else { return fail(.uncertainTime) }
+            let time = context.services.time
+            if time.isDue(found.expiry), context.waitsForTime(then: { self.answered(answer, by: member) }) { return }
+            guard let item = time.eventual(found) else { return fail(.uncertainTime) }
             finish(Coordinator.ReadAnswer(item))
         case .success(.tableDeleted): finish(.noTable)
         default:

@@ -5,7 +5,8 @@ final class TableOperation: Operation {
     enum Kind {
         case create(createdAtMilliseconds: UInt64)
         case configure(TableID)
-        case delete(TableID?)
+        /// `isSealed` tells that the table was found empty, and refuses writes for a while.
+        case delete(TableID?, isSealed: Bool = false)
         /// Only brings this node's state of the name up to date.
         case read
     }
@@ -48,6 +49,7 @@ final class TableOperation: Operation {
     private var silent: [MemberIndex] = []
     /// The number of grace periods that are running. Only the last one belongs to the present round.
     private var graces: Int = 0
+    private var proposal: CreationProposal?
 
     init(
         _ kind: Kind, _ name: TableName, _ options: [TableOption], _ context: OperationContext,
@@ -73,7 +75,9 @@ final class TableOperation: Operation {
         if !isReadPossible { context.enqueue { self.failReadIfQuorumImpossible() } }
     }
 
-    func membersChanged() { restart() }
+    func membersChanged() {
+        if let proposal { proposal.start() } else { restart() }
+    }
 
     private func restart() {
         guard state != .adopting, state != .claiming else { return }
@@ -213,7 +217,7 @@ extension TableOperation {
             }
             if options.isEmpty { refuse(.done) } else { writeWithOptions(table) }
         case .read: refuse(.done)
-        case .delete(let id):
+        case .delete(let id, let isSealed):
             let latest = tables.catalog.latestState(of: name, newest)
             guard id == nil || id == latest?.id else { return refuse(.noTable) }
             if latest?.options.isProtected == true { return refuse(.protected) }
@@ -221,12 +225,13 @@ extension TableOperation {
             guard let deleted = services.tables.catalog.deleting(name, after: newest, nowMilliseconds: now) else {
                 return refuse(.noTable)
             }
-            write(deleted)
+            let checksSeals = isSealed && record.level >= .tableVotes && !PlantedFault.deletionOutlivesSeal.isPlanted
+            if checksSeals { deleteWhileSealed(deleted) } else { write(deleted) }
         }
     }
 
     private func writeWithOptions(_ table: TableState) {
-        guard !options.isEmpty else { return write(table) }
+        guard !options.isEmpty else { return writeIfChosen(table) }
         if let problem = context.roster.clockProblem { return fail(.clock(problem)) }
         let version = context.services.stamper.stamp(above: table.options.highestClock)
         var next = table
@@ -235,10 +240,58 @@ extension TableOperation {
         guard next.options.visibleIndexCount <= max(TableOptions.maximumIndexes, table.options.visibleIndexCount),
             next.options.encodedBytes <= max(TableOptions.maximumBytes, table.options.encodedBytes)
         else { return answer(.tooManyOptions) }
-        guard case .create = kind, next.options.keySchema != nil, !PlantedFault.nameNotClaimed.isPlanted else {
-            return write(next)
+        writeIfChosen(next)
+    }
+
+    /// Another member stores the deletion first, and only while its seal holds. [Otherwise: this node stores it and
+    /// dies, or is frozen. The seals end, and its return deletes the items that were written since.]
+    private func deleteWhileSealed(_ deletion: TableState) {
+        (state, mayTakeEffect) = (.claiming, true)
+        let roster = context.roster
+        let live = record.memberIndexes.filter { roster.liveness(of: $0).takesWrites }
+        let asked = record.current.members.count == 1 ? live : live.filter { $0 != roster.selfIndex }
+        var pending = asked.count
+        for member in asked {
+            call(member, .deleteSealed(deletion)) { [self] answer in
+                pending -= 1
+                guard state == .claiming else { return }
+                if answer == .success(.stored) { return write(deletion) }
+                if pending == 0 { fail(.tooFewReplicas(last: explain(answer.failureText, of: member))) }
+            }
         }
-        claim(next)
+    }
+
+    private func writeIfChosen(_ table: TableState) {
+        guard case .create = kind, !PlantedFault.nameNotClaimed.isPlanted else { return write(table) }
+        let hasKeySchema = table.options.keySchema != nil
+        guard record.level >= .tableVotes else { return hasKeySchema ? claim(table) : write(table) }
+        // Items with a key schema are written only conditionally.
+        if hasKeySchema, case .permanent(let reason)? = context.services.fenceSupport.problem {
+            return answer(.unsupported(reason))
+        }
+        state = .claiming
+        let after = tables.catalog.latestState(of: name, newest)?.generation ?? 0
+        proposal = CreationProposal(table, after: after, context) { self.voted($0, on: table) }
+        proposal?.start()
+    }
+
+    private func voted(_ outcome: CreationProposal.Outcome, on table: TableState) {
+        if proposal.take()?.mayTakeEffect == true { mayTakeEffect = true }
+        switch outcome {
+        case .failed(let last): fail(.tooFewReplicas(last: last))
+        case .chosen(let first):
+            // A client that repeats its failed creation completes that one.
+            let isRepetition = table.options.keySchema == nil && first.options.all == table.options.all
+            if first != table, !isRepetition { success = .refused(.exists) }
+            write(first)
+        case .overtaken(let later) where !later.isDeleted:
+            if later != table || !mayTakeEffect { success = .refused(.exists) }
+            write(later)
+        case .overtaken where mayTakeEffect: fail(.notReady("the table was created and deleted meanwhile"))
+        case .overtaken(let deletion):
+            (state, newest) = (.reading, deletion)
+            decide()
+        }
     }
 
     private func claim(_ table: TableState) {
@@ -307,6 +360,8 @@ extension TableOperation {
     }
 
     private func fail(_ reason: Unavailable.Reason) {
+        if proposal?.mayTakeEffect == true { mayTakeEffect = true }
+        proposal.take()?.cancel()
         answer(
             .unavailable(
                 Unavailable(

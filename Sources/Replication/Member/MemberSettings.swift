@@ -28,6 +28,9 @@ package struct MemberSettings: Sendable {
     package var syncsEveryWrite = true
     /// The feature level to which this node lets its cluster rise.
     package var allowedLevel: FeatureLevel = .latest
+    /// How long a node that starts alone on an empty disk waits for a heartbeat of a former peer. [Otherwise: the
+    /// founder of a grown cluster loses its disk, and acknowledges writes in a second cluster.]
+    package var foundingDelayMilliseconds: UInt64 = 0
     /// The most bytes per second at which this node copies the partitions that it gets by a change of the members, so
     /// that clients are not slowed down; 0 for no limit.
     package var copiedBytesPerSecond = 0

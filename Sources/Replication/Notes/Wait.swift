@@ -51,7 +51,7 @@ package struct Wait: Sendable {
 
 /// The calls to a replica that the notes tell apart, with the names that their spans have.
 package enum CallKind: String, Sendable {
-    case version, get, put, delete, repair, fence, page, sums, changes, other
+    case version, get, put, delete, repair, fence, page, sums, changes, vote, other
     case indexPage = "index_page"
     case readTable = "read_table"
     case writeTable = "write_table"
@@ -67,14 +67,15 @@ package enum CallKind: String, Sendable {
         case .sums: self = .sums
         case .log: self = .changes
         case .readTable: self = .readTable
-        case .writeTable: self = .writeTable
+        case .writeTable, .deleteSealed: self = .writeTable
+        case .vote: self = .vote
         default: self = .other
         }
     }
 
     package var isWrite: Bool {
         switch self {
-        case .put, .delete, .repair, .fence, .writeTable: true
+        case .put, .delete, .repair, .fence, .writeTable, .vote: true
         case .version, .get, .page, .sums, .changes, .other, .indexPage, .readTable: false
         }
     }

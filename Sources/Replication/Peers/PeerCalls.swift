@@ -103,3 +103,14 @@ extension Roster {
             current: current, quorums: record.quorums, next: list, nextQuorums: next.quorums)
     }
 }
+
+extension Result where Success == PeerAnswer, Failure == PeerFailure {
+    /// Describes why a call to a peer gave no result: it failed, or the answer is of another kind than the call
+    /// expects.
+    package var failureText: String {
+        switch self {
+        case .success(let answer): answer.explanation
+        case .failure(let failure): failure.description
+        }
+    }
+}

@@ -181,6 +181,9 @@ package final class PeerLink {
                 flight.times = answers?.times
                 flight.rest = flight.times == nil ? .replica : .network
             }
+            if let theirs = flight.times?.clusterMilliseconds, theirs > 0 {
+                links.time.compare(with: theirs, of: links.roster.nodeID(of: member), during: flight.period)
+            }
             flight.ahead = ahead
             lanes[lane.rawValue].lastFlight = (flight.period, flight.longestPhase)
             complete(batch, over: lane, result, after: flight)

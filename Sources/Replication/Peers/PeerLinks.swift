@@ -6,6 +6,7 @@ package final class PeerLinks {
     /// The limit on the total size of the requests that wait in one send queue to a peer, in bytes.
     let laneBytes: Int
     let notebook: Notebook
+    let time: ClusterTime
     private let clock: any TimeSource
     private let scheduler: OperationScheduler
     private var links: [PeerLink] = []
@@ -17,6 +18,7 @@ package final class PeerLinks {
         transport = dependencies.transport
         clock = dependencies.clock
         notebook = dependencies.notebook
+        time = dependencies.time
         laneBytes = dependencies.settings.writeLimits.laneBytes
         membersChanged()
     }

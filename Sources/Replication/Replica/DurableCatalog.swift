@@ -6,6 +6,7 @@ package final class DurableCatalog {
     /// the table, so that heartbeats can carry the latest changes first. A table that has changed more than once is
     /// perhaps listed more than once.
     package private(set) var changes: [TableName]
+    package let votes: CreationVotes
     private let store: any ReplicaStore
     private let observer: any ClusterObserver
     /// Whether any table has had a default TTL. If none has, replicas need not compare it with the coordinator's.
@@ -29,6 +30,7 @@ package final class DurableCatalog {
         hasDefaultTTLs = catalog.liveTables.contains { $0.options.ttlVersion > .zero }
         expiringByAttribute = Set(catalog.liveTables.filter { $0.options.expiryIndex != nil }.map(\.name))
         self.store = store
+        votes = CreationVotes(store: store)
         self.observer = observer
         uptimeAtStart = store.uptimeMilliseconds
     }
@@ -121,6 +123,15 @@ extension DurableCatalog {
         let now = store.uptimeMilliseconds
         seals = seals.filter { $0.value > now }
         seals[table] = now + CoordinatorLimits.sealMilliseconds
+    }
+
+    /// Stores the deletion only while the seal leaves heartbeats the time to spread it.
+    func adoptIfSealed(_ deletion: TableState, completion: @escaping (PeerAnswer) -> Void) {
+        let remaining = (seals[deletion.id] ?? 0).subtractingToZero(store.uptimeMilliseconds)
+        guard deletion.isDeleted, remaining >= CoordinatorLimits.sealMilliseconds / 3 else {
+            return completion(.refused("the table may have got items since it was found empty"))
+        }
+        adopt(deletion, completion: completion)
     }
 
     func unseal(_ table: TableID) { seals[table] = nil }

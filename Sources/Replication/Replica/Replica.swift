@@ -47,6 +47,10 @@ package final class Replica {
         case .readTable(let name):
             if policy.knowsCatalog { catalog.read(name, completion: completion) } else { completion(.recovering) }
         case .writeTable(let state): catalog.adopt(state, completion: completion)
+        case .vote(let table, let ballot):
+            guard policy.knowsCatalog else { return completion(.recovering) }
+            catalog.votes.answer(ballot, for: table, in: catalog.catalog, completion: completion)
+        case .deleteSealed(let deletion): catalog.adoptIfSealed(deletion, completion: completion)
         case .page(let request): page(request, completion: completion)
         case .sums(let table) where table.isDeleted: seal(table, completion: completion)
         case .sums(let table): sums(table, completion: completion)

@@ -41,15 +41,22 @@ final class ScanOperation: Operation {
             let valid = pages.enumerated().compactMap { index, page in
                 page.map { context.roster.valid($0, of: MemberIndex(index)) }
             }
-            let (page, time) = (PageMerge.merge(valid, for: request), context.services.time)
-            guard page.entries.contains(where: { time.isDue($0.item.expiry) }) else { return answer(.page(page)) }
-            guard let now = time.passedExpiry else {
-                return answer(.unavailable(context.services.readUnavailable(.uncertainTime)))
-            }
-            answer(.page(Page(entries: page.entries.filter { $0.item.expiry > now }, next: page.next)))
+            answerUnexpired(of: PageMerge.merge(valid, for: request))
         case .tableDeleted: answer(.noTable)
         case .uncovered(let reason): answer(.unavailable(context.services.readUnavailable(reason)))
         }
+    }
+
+    private func answerUnexpired(of page: Page) {
+        guard !isFinished else { return }
+        let time = context.services.time
+        guard page.entries.contains(where: { time.isDue($0.item.expiry) }) else { return answer(.page(page)) }
+        // A change of the members starts a new round meanwhile.
+        if context.waitsForTime(then: { [self] in if round == nil { answerUnexpired(of: page) } }) { return }
+        guard let now = time.passedExpiry else {
+            return answer(.unavailable(context.services.readUnavailable(.uncertainTime)))
+        }
+        answer(.page(Page(entries: page.entries.filter { $0.item.expiry > now }, next: page.next)))
     }
 
     private func answer(_ answer: Coordinator.PageAnswer) {

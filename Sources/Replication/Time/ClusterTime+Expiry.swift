@@ -4,18 +4,24 @@ extension ClusterTime {
     private var isTrusted: Bool { isAgreed || PlantedFault.expiryByOwnClock.isPlanted }
 
     /// The latest expiry that has passed; nil while the time is uncertain.
-    package var passedExpiry: Expiry? { isTrusted ? Expiry(milliseconds: milliseconds) : nil }
+    package var passedExpiry: Expiry? {
+        let now = milliseconds
+        return isTrusted ? Expiry(milliseconds: min(now, openGap?.safeMilliseconds ?? now)) : nil
+    }
 
     /// Whether the expiry has passed by this node's time, which may be uncertain.
     func isDue(_ expiry: Expiry) -> Bool { expiry != .never && expiry.milliseconds <= milliseconds }
 
-    package func hasPassed(_ expiry: Expiry) -> Bool { isDue(expiry) && isTrusted }
+    package func hasPassed(_ expiry: Expiry) -> Bool { isDue(expiry) && passedExpiry.map { expiry <= $0 } == true }
 
     /// Returns the row as it is now: an item that is due becomes its tombstone. Returns nil if that cannot be told.
     func current(_ row: StoredItem) -> StoredItem? {
         guard !row.isTombstone, isDue(row.expiry) else { return row }
-        return isTrusted ? row.expired : nil
+        return hasPassed(row.expiry) ? row.expired : nil
     }
+
+    /// Like `current`, but an item stays while only an unconfirmed gap makes it due.
+    func eventual(_ row: StoredItem) -> StoredItem? { current(row) ?? (isTrusted ? row : nil) }
 
     /// Returns when an item that is written now expires; nil if that depends on a time that is uncertain.
     func expiry(after lifetime: Lifetime, in table: TableState, replacing base: StoredItem? = nil) -> Expiry? {
@@ -29,6 +35,15 @@ extension ClusterTime {
         guard let seconds else { return .never }
         let end = min(milliseconds + UInt64(seconds) * 1_000, WireLimits.wallMilliseconds)
         return isTrusted ? Expiry(milliseconds: end) : nil
+    }
+}
+
+extension OperationContext {
+    /// Returns true and calls `retry` a little later if a gap of the clock is just being confirmed.
+    func waitsForTime(then retry: @escaping () -> Void) -> Bool {
+        guard services.time.awaitsConfirmation else { return false }
+        scheduler.resume(afterMilliseconds: 1, retry)
+        return true
     }
 }
 

@@ -6,10 +6,11 @@
 /// affect it. A new measurement may set cluster time back; `HybridClock` provides timestamps that always increase.
 package final class ClusterTime {
     private let own: NodeID
-    private let clock: any TimeSource
+    let clock: any TimeSource
+    package let steadyClock: SteadyClock
     private let store: any ReplicaStore
     private let observer: any ClusterObserver
-    private let toleranceMicroseconds: Int64
+    let toleranceMicroseconds: Int64
     /// The other members of the cluster, whose clocks are measured. Empty before the bootstrap and on a single node,
     /// where cluster time is this node's own wall clock.
     private var others: [NodeID] = []
@@ -19,7 +20,7 @@ package final class ClusterTime {
     private var readings: [NodeID: ClockReading] = [:]
     /// The microseconds to add to this node's monotonic clock to get cluster time; nil while cluster time is unknown
     /// and this node uses its own wall clock instead.
-    private var offset: Int64?
+    private(set) var offset: Int64?
     private var errorMicroseconds: Int64 = 0
     private var agreeing = 1
     /// The members whose wall clocks are too far from the median of all members' clocks, for warnings to operators.
@@ -29,6 +30,13 @@ package final class ClusterTime {
     /// once.
     private var isReportedUncertain = false
     private var stored: StoredTime?
+    var gap: OpenGap?
+    /// An answer counts only if its message was sent at this time of the monotonic clock or later, in nanoseconds.
+    var measuresSince: UInt64 = 0
+    /// For each member, the offset of the last time with which it has contradicted this node.
+    var checkedOffsets: [NodeID: Int64] = [:]
+    /// Whether the clocks should be measured at once. The sender of the heartbeats resets it.
+    package var wantsHeartbeats: Bool = false
 
     init(
         _ settings: MemberSettings, clock: any TimeSource, store: any ReplicaStore, observer: any ClusterObserver
@@ -38,6 +46,8 @@ package final class ClusterTime {
         self.store = store
         self.observer = observer
         toleranceMicroseconds = Int64(settings.maximumClockSkewMilliseconds) * 1_000
+        steadyClock = SteadyClock(clock, heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds)
+        steadyClock.onGap = { [weak self] in self?.open($0) }
     }
 
     /// The current time that all nodes share, normally the median of their wall clocks, in milliseconds since 1970.
@@ -53,7 +63,7 @@ package final class ClusterTime {
         return ClockReading(offset: Int64(clock.wallMicroseconds) - now, takenAt: now)
     }
 
-    private var members: Int { others.count + 1 }
+    var members: Int { others.count + 1 }
     var isAgreed: Bool { agreeing * 2 > members }
 }
 
@@ -74,6 +84,7 @@ extension ClusterTime {
     package func adopt(_ record: ClusterRecord, isDead: (NodeID) -> Bool) {
         others = record.nodeIDs.filter { $0 != own }
         readings = readings.filter { others.contains($0.key) }
+        closeGapIfConfirmed()
         refresh(isDead: isDead)
     }
 
@@ -83,7 +94,19 @@ extension ClusterTime {
         let reading = ClockReading(
             wallMilliseconds: wallMilliseconds, sentAt: Int64(sentAtNanoseconds / 1_000),
             receivedAt: monotonicMicroseconds)
+        steadyClock.lookForGap()
+        guard sentAtNanoseconds >= measuresSince else { return }
+        judgeGap(by: member, before: readings[member], after: reading)
         if readings[member]?.isReplaced(by: reading) ?? true { readings[member] = reading }
+    }
+
+    /// Forgets all readings. As after a restart, the time is an estimate until most clocks are measured and agree.
+    func startOver(from estimate: Int64) {
+        readings = [:]
+        agreeing = 1
+        offset = estimate
+        gap = nil
+        wantsHeartbeats = true
     }
 
     /// Chooses the member whose wall clock serves as the cluster's common time. Called after each measurement of a
@@ -139,7 +162,7 @@ extension ClusterTime {
 
     private func persist() {
         let now = StoredTime(wallMilliseconds: clock.wallMilliseconds, clusterMilliseconds: milliseconds)
-        guard stored?.isOutdated(by: now) ?? true else { return }
+        guard openGap == nil, stored?.isOutdated(by: now) ?? true else { return }
         stored = now
         store.submit(.time, now.encoded) { [self] result in
             if result != .committed { stored = nil }
@@ -179,6 +202,11 @@ extension ClusterTime {
         if !isAgreed {
             sentences.append(
                 "cluster time is uncertain: it agrees with the known wall clocks of \(agreeing) of \(members) members")
+        }
+        if let gap, !awaitsConfirmation {
+            sentences.append(
+                "expiry waits: this node has stalled or its clock has jumped by \(gap.period.nanoseconds / 1_000_000) "
+                    + "ms, and no majority of the members has confirmed the time since")
         }
         return sentences.isEmpty ? nil : sentences.joined(separator: "; ")
     }

@@ -18,6 +18,7 @@ extension MetaRow {
         case .time: Array("time".utf8)
         case .properties: Array("properties".utf8)
         case .founding: Array("founding".utf8)
+        case .creations: Array("creations".utf8)
         case .formerPort: Array("port-8080".utf8)
         }
     }

@@ -54,6 +54,8 @@ extension PeerCall.Operation {
         case .purge: "purge"
         case .fence: "fence"
         case .settleFences: "settle_fences"
+        case .vote: "vote"
+        case .deleteSealed: "write_table"
         case .change: "change"
         case .log: "changes"
         }

@@ -71,6 +71,21 @@ extension IndexScript {
         expect(reader.restarts == 2, otherwise: "a reader was not told of lost entries")
     }
 
+    func feedOfGivenUpWrite() {
+        let reader = beginFeed()
+        run.cut(c, from: a, b)
+        put(city: 1)
+        follow(reader)
+        run.run(milliseconds: 700)
+        for node in [a, b] { run.replaceDisk(of: node) }
+        reconnect()
+        run.run(milliseconds: 5_000)
+        for node in [a, b] { node.process?.enqueue { _ = node.member?.acceptDataLoss() } }
+        run.run(milliseconds: 2_000)
+        expectCopy(reader)
+        expect(reader.restarts > 0, otherwise: "a reader was not told of a write that was given up")
+    }
+
     func feedBesideHiddenRow() {
         let reader = beginFeed()
         put(city: 1)

@@ -34,7 +34,13 @@ struct IndexScript {
         case .expiryBesideFence: expiryBesideFence
         case .expiryAfterSettling: expiryAfterSettling
         case .receiptsAfterManyChanges: receiptsAfterManyChanges
-        case .creationsWithTwoSchemas: creationsWithTwoSchemas
+        case .creationsWithTwoSchemas, .creationsByClaim: creationsWithTwoSchemas
+        case .creatorsApart: creatorsApart
+        case .tableRecreatedWhileAway: tableRecreatedWhileAway
+        case .emptyTableDeletedLate: emptyTableDeletedLate
+        case .machinePaused: machinePaused
+        case .clocksLeap: clocksLeap
+        case .feedOfGivenUpWrite: feedOfGivenUpWrite
         case .attemptFoundBehindFence: attemptFoundBehindFence
         case .attributeExtendedWhileAway: attributeExtendedWhileAway
         case .attributeDisabledWhileAway: attributeDisabledWhileAway
@@ -61,7 +67,7 @@ struct IndexScript {
     func play(_ steps: (IndexScript) -> () -> Void) {
         run.waitForConditionalWrites()
         run.wait(until: "all members have the feature level") {
-            run.nodes.allSatisfy { $0.member?.record?.level == .latest }
+            run.nodes.allSatisfy { $0.member?.record?.level == $0.settings.allowedLevel }
         }
         run.run(milliseconds: 500)
         steps(self)()

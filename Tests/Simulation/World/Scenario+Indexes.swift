@@ -25,6 +25,7 @@ extension Scenario {
         case .expiryBehindPurge: gcGraceMilliseconds = 2_000
         case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
         case .damageBehindFence: readQuorum = 3
+        case .creationsByClaim: allowedLevel = .keySchemas
         case .refusalInLostWrite, .attemptBehindGroups: timing.replicaMilliseconds = 4_500
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4

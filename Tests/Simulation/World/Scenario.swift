@@ -29,6 +29,7 @@ package struct Scenario: Sendable {
     var joiningNodes = 0
     /// The node that holds the feature level back until it restarts.
     var nodeBeforeUpgrade: Int?
+    var allowedLevel: FeatureLevel = .latest
     /// How many members leave the simulated cluster during the run, after new ones have joined.
     var removedNodes = 0
     /// Whether the members that the simulation removes from the cluster fail before their removal. These members are

@@ -32,7 +32,8 @@ extension ScriptedRun {
         if obstacles != [reason] { checker.fail("\(reason), but the feature level waits for \(obstacles)") }
     }
 
-    /// Tests that a founder which starts on an empty disk as before stops serving, also after a restart while cut off.
+    /// Tests that a founder which starts on an empty disk as before rejoins its cluster. If it is cut off and founds
+    /// another, it stops serving when a peer reaches it, also after a restart.
     func foundSecondCluster() {
         let founder = nodes[0]
         for (node, epoch) in [(nodes[1], 4), (nodes[2], 7 as UInt32)] {
@@ -40,6 +41,17 @@ extension ScriptedRun {
             wait(until: "the node has joined") { isStable(node, epoch: epoch) }
         }
         putEverywhere("old", item)
+        founder.settings.foundingDelayMilliseconds = founder.settings.heartbeatIntervalMilliseconds / 2
+        for _ in 0..<3 {
+            founder.kill()
+            run(milliseconds: UInt64(world.random.within(500...700)))
+            replaceDisk(of: founder)
+            wait(until: "the founder has a cluster") { founder.member?.record != nil }
+            guard founder.member?.record == nodes[1].member?.record else {
+                return checker.fail("a node has founded a cluster although its peers can reach it")
+            }
+            wait(until: "the founder has recovered") { founder.member?.isRecovering == false }
+        }
         isolate(founder)
         replaceDisk(of: founder)
         wait(until: "a second cluster is founded") { founder.member?.isBootstrapped == true }

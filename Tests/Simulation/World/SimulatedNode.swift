@@ -123,7 +123,7 @@ final class SimulatedNode {
         store?.crash()
         network.stopListening(process)
         checker.processDied(process)
-        settings.allowedLevel = .latest
+        if settings.allowedLevel == .first { settings.allowedLevel = .latest }
         self.process = nil
         store = nil
         member = nil
@@ -216,7 +216,7 @@ extension Scenario {
         settings.failureTimeoutMilliseconds = timing.failureMilliseconds
         settings.antiEntropyIntervalMilliseconds = antiEntropyIntervalMilliseconds
         settings.recentWriteSlots = 1 << 10
-        if index == nodeBeforeUpgrade { settings.allowedLevel = .first }
+        settings.allowedLevel = index == nodeBeforeUpgrade ? .first : allowedLevel
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         return settings

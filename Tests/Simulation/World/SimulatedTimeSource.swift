@@ -8,7 +8,7 @@ final class SimulatedTimeSource: TimeSource {
     private static let epochMilliseconds: Int64 = 1_800_000_000_000
 
     private let world: World
-    private let monotonicStart: UInt64
+    private var monotonicStart: UInt64
     /// How much faster than true time the wall clock and the monotonic clock of the machine run, in parts per million.
     private var driftPerMillion: Int64 = 0
     private var anchor: UInt64 = 0
@@ -18,7 +18,7 @@ final class SimulatedTimeSource: TimeSource {
     init(_ world: World, offsetMilliseconds: Int64) {
         self.world = world
         self.offsetMilliseconds = offsetMilliseconds
-        monotonicStart = UInt64(world.random.below(1_000_000_000))
+        monotonicStart = UInt64(world.random.below(1_000_000_000)) + 1_000_000
     }
 
     var wallMilliseconds: UInt64 {
@@ -35,6 +35,12 @@ final class SimulatedTimeSource: TimeSource {
 
     func jump(byMilliseconds milliseconds: Int64) {
         offsetMilliseconds += milliseconds
+    }
+
+    /// Moves both clocks, as a hypervisor may. They may go back only by time in which the process was frozen.
+    func moveBoth(byMilliseconds milliseconds: Int64) {
+        jump(byMilliseconds: milliseconds)
+        monotonicStart = UInt64(Int64(monotonicStart) + milliseconds)
     }
 
     /// Sets the machine's wall clock to true time, as an operator would.

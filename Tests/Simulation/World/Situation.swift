@@ -310,6 +310,20 @@ package enum Situation: String, CaseIterable, Sendable {
     case feedAtLoneNode = "feed-at-lone-node"
     /// Three nodes create one name at once, each with another key schema; and again after its deletion.
     case creationsWithTwoSchemas = "creations-with-two-schemas"
+    /// The same at feature level 4, where a conditional write chooses the table.
+    case creationsByClaim = "creations-by-claim"
+    /// Two members that cannot reach each other create one name with other options. The third restarts in between.
+    case creatorsApart = "creators-apart"
+    /// A node that has missed the deletion and new creation of a table gets strong requests.
+    case tableRecreatedWhileAway = "table-recreated-while-away"
+    /// The coordinator of a deletion of an empty table dies, and returns after the table has got an item.
+    case emptyTableDeletedLate = "empty-table-deleted-late"
+    /// A machine is paused with both its clocks, and then renews an item, also while another member is dead.
+    case machinePaused = "machine-paused"
+    /// Both clocks of a node jump two hours ahead: among its peers, cut off, and beside a dead member.
+    case clocksLeap = "clocks-leap"
+    /// A reader has seen a write that is lost with two disks, and then given up.
+    case feedOfGivenUpWrite = "feed-of-given-up-write"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.
     case attemptFoundBehindFence = "attempt-found-behind-fence"
     /// The replica that deletes due items has missed the extension of one.
@@ -462,6 +476,8 @@ extension Scenario {
         faults.losesDisks = situation != .nameForgottenByMostMembers && situation != .tableDroppedAfterWrongClocks
         switch situation {
         case .creationsInTwoPeriods, .creationFailedInNewPeriod:
+            // At later levels, the vote on a creation would hide a fault in these rules.
+            allowedLevel = .keySchemas
             (timing.operationMilliseconds, timing.replicaMilliseconds) = (5_000, 4_000)
             timing.failureMilliseconds = 3_000
         case .tableOnlyOnRecoveringMember: (members, networkConditions.delayMicroseconds) = (5, 5_000...8_000)
