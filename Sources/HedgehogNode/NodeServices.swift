@@ -191,8 +191,8 @@ extension MemberSettings {
         maximumClockSkewMilliseconds = cluster.maximumClockSkewMilliseconds
         antiEntropyIntervalMilliseconds = cluster.antiEntropyIntervalMilliseconds
         allowedLevel = configuration.compatibility.allowedLevel
-        // Former peers call ten times in a heartbeat interval.
-        foundingDelayMilliseconds = configuration.waitsForFormerPeers ? max(500, heartbeatIntervalMilliseconds / 4) : 0
+        // Former peers call five times in a heartbeat interval.
+        foundingDelayMilliseconds = configuration.waitsForFormerPeers ? max(500, heartbeatIntervalMilliseconds / 2) : 0
         syncsEveryWrite = configuration.sync == .always
         copiedBytesPerSecond = configuration.copiedBytesPerSecond
     }

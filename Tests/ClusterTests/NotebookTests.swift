@@ -73,6 +73,17 @@ import Testing
         #expect(shares == ["disk_sync 2": 1_500])
     }
 
+    @Test("A slow sync stays the cause when quick ones follow it")
+    func quickSyncsInBetween() {
+        let arrival = notebook.now
+        for milliseconds: UInt64 in [2_000, 1, 1] {
+            let start = notebook.now
+            pass(milliseconds)
+            notebook.noteSync(Period(from: start, to: notebook.now))
+        }
+        #expect(notebook.replicaTimes(since: arrival, hasWrites: true).syncMicroseconds == 2_002_000)
+    }
+
     @Test("The time before a hedge belongs to the replica that was silent")
     func hedge() {
         _ = call(3)

@@ -17,6 +17,8 @@ final class Gossip {
     var onContradiction: ((_ by: NodeID) -> Void)?
     private var nextRoundAt: UInt64 = 0
     private var founderCalledAt: UInt64 = 0
+    /// Whether a member has reported `--bootstrap-expect 1`.
+    private var startsAlone: [NodeID: Bool] = [:]
     /// The addresses to which a heartbeat was sent that has not been answered yet. No second one is sent there
     /// meanwhile.
     private var inFlight: Set<String> = []
@@ -96,15 +98,17 @@ final class Gossip {
         for seed in seeds { send(to: seed, target: nil) }
     }
 
-    /// The first member of a cluster that has grown may still have the flags with which it began alone. While it is
-    /// down, it gets heartbeats so often that one arrives before it could found another cluster on an empty disk.
+    /// The first member of a cluster that has grown may still have the flags with which it began alone. It gets
+    /// heartbeats so often that one arrives before it could found another cluster on an empty disk. That holds while it
+    /// answers, too, because it can restart between two regular heartbeats.
     private func callFounder(nowMilliseconds now: UInt64) {
-        guard !failures.isEmpty, now >= founderCalledAt + settings.heartbeatIntervalMilliseconds / 20,
-            let record = bootstrap.bootstrapped, !record.hasFirstMembers, let founder = record.nodeIDs.first,
-            let address = membership.address(of: founder), failures[address] != nil, !rejecting.contains(address),
+        guard now >= founderCalledAt + settings.heartbeatIntervalMilliseconds * 3 / 20 else { return }
+        founderCalledAt = now
+        guard let record = bootstrap.bootstrapped, !record.hasFirstMembers, let founder = record.members.first?.nodeID,
+            founder != settings.nodeID, record.member(founder) != nil, startsAlone[founder] != false,
+            let address = membership.address(of: founder), !rejecting.contains(address),
             !PlantedFault.founderNotCalled.isPlanted
         else { return }
-        founderCalledAt = now
         send(to: address, target: founder)
     }
 
@@ -369,6 +373,7 @@ extension Gossip {
         for node in message.known where isKnownMember(node) { membership.apply(node, nowMilliseconds: now) }
         properties.merge(message, membership, record: bootstrap.bootstrapped ?? message.bootstrap.record)
         digests[message.sender.nodeID] = message.catalogDigest
+        startsAlone[message.sender.nodeID] = message.bootstrap.expected == 1
         epochs[message.sender.nodeID] = message.bootstrap.isBootstrapped ? message.bootstrap.record?.epoch : nil
         // A sender whose rollback this node has just found does not know of it yet. [Otherwise: it starts cut off,
         // stops waiting for a confirmation, and reports a table that was deleted long ago as an intact member would.]

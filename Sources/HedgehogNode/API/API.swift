@@ -121,7 +121,7 @@ final class API: RequestHandler {
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
         let timer = Timer(loop: node.loop)
-        let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.notes)
+        let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.ticket)
         timer.start(afterMilliseconds: 10, repeatMilliseconds: 10) { [self] in
             guard !isFounding || !exchange.isOpen else { return }
             timer.close()

@@ -21,12 +21,17 @@ package final class Notebook {
         var shared: (ticket: NotesTicket, since: UInt64) = (.none, 0)
     }
 
+    private static let slowSyncNanoseconds: UInt64 = 10_000_000
+    private static let keptSlowSyncs: Int = 16
+
     package var stalls: LoopStalls = LoopStalls()
     private let clock: any TimeSource
     private var slots: [Slot] = []
     private var freeSlots: [UInt16] = []
     /// A write waits for the sync of its own batch, and for the rest of the sync before it.
     private var syncs: (earlier: Period, last: Period) = (.empty, .empty)
+    /// Slow syncs are kept apart, oldest first, because quick syncs of metadata may lie between them and the write.
+    private var slowSyncs: [Period] = []
 
     package init(clock: any TimeSource) { self.clock = clock }
 
@@ -158,7 +163,14 @@ extension Notebook {
 // The times of this node as a replica.
 extension Notebook {
     /// Must be called before the writes of the synced batch get their results.
-    package func noteSync(_ period: Period) { syncs = (syncs.last, period) }
+    package func noteSync(_ period: Period) {
+        guard period.nanoseconds >= Self.slowSyncNanoseconds else {
+            syncs = (syncs.last, period)
+            return
+        }
+        if slowSyncs.count == Self.keptSlowSyncs { slowSyncs.removeFirst() }
+        slowSyncs.append(period)
+    }
 
     /// Returns where the time went since a message arrived at this machine.
     package func replicaTimes(since arrival: UInt64, hasWrites: Bool) -> ReplicaTimes {
@@ -175,6 +187,8 @@ extension Notebook {
     }
 
     private func syncNanoseconds(in period: Period) -> UInt64 {
-        syncs.earlier.overlap(period).nanoseconds + syncs.last.overlap(period).nanoseconds
+        let quick = syncs.earlier.overlap(period).nanoseconds + syncs.last.overlap(period).nanoseconds
+        guard let last = slowSyncs.last, last.end > period.start else { return quick }
+        return slowSyncs.reduce(quick) { $0 + $1.overlap(period).nanoseconds }
     }
 }

@@ -1,4 +1,5 @@
 internal import Cluster
+internal import Items
 
 // `Situation` describes each of these scripts.
 extension IndexScript {

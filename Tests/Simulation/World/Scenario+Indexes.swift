@@ -1,3 +1,5 @@
+internal import Cluster
+
 extension Scenario {
     /// Whether most clocks are right all the time, so that items must expire on time.
     var keepsTime: Bool {

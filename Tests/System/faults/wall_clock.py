@@ -1,4 +1,7 @@
-"""A wall clock for one node, which a test can set while the node runs (libfaketime). Monotonic time stays correct."""
+"""A wall clock for one node, which a test can set while the node runs (libfaketime).
+
+Monotonic time stays correct unless the clock is made with `moves_both`, as for a virtual machine.
+"""
 
 import glob
 import os
@@ -16,7 +19,8 @@ def library():
 
 
 class WallClock:
-    def __init__(self, folder):
+    def __init__(self, folder, moves_both=False):
+        self.moves_both = moves_both
         os.makedirs(folder, exist_ok=True)
         self.path = os.path.join(folder, "clock")
         self.offset_seconds = 0
@@ -32,8 +36,8 @@ class WallClock:
         would make waits by monotonic time return immediately.
         """
         return ["env", f"LD_PRELOAD={library()}", f"FAKETIME_TIMESTAMP_FILE={self.path}",
-                "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0", "NO_FAKE_STAT=1",
-                f"FAKETIME_CACHE_DURATION={REREAD_SECONDS}", "env"]
+                f"FAKETIME_DONT_FAKE_MONOTONIC={int(not self.moves_both)}", "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                "NO_FAKE_STAT=1", f"FAKETIME_CACHE_DURATION={REREAD_SECONDS}", "env"]
 
     def set(self, offset_seconds):
         """Sets the clock. The node uses the new time within REREAD_SECONDS."""

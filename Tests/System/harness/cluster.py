@@ -10,6 +10,7 @@ from faults.wall_clock import WallClock
 from harness.checks import wait_until
 from harness.http_client import Unanswered, ask_once
 from harness.node import Node, NodeFailure
+from harness.node_queries import metric
 
 TABLE_SECONDS = 60
 
@@ -115,10 +116,11 @@ class Cluster:
                 self.kill(number)
 
     def skew_seconds(self, number):
-        """Returns how far the Date of a response of the node is from the time to which its clock was set."""
+        """Returns how far the wall clock of the node is from the time to which it was set."""
         try:
             date = ask_once(self.node(number).address, "GET", "/livez").header("Date")
+            ahead = metric(self.node(number), "hedgehog_clock_ahead_seconds")
         except (OSError, Unanswered) as error:
             raise NodeFailure(f"node-{number} does not answer with its time: {error}") from None
-        shown = parsedate_to_datetime(date).timestamp()
+        shown = parsedate_to_datetime(date).timestamp() + ahead
         return abs(shown - time.time() - self.clock(number).offset_seconds)

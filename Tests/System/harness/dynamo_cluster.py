@@ -135,12 +135,8 @@ class DynamoCluster:
 
     def check(self, *parts):
         """Calls each part with this cluster. A part that cannot go on does not stop the others."""
-        for part in parts:
-            self.test.say(f"{self.folder.name}: {part.__name__}")
-            try:
-                part(self)
-            except CheckFailed as failure:
-                self.expect(False, str(failure))
+        self.test.say(f"cluster {self.folder.name}")
+        self.test.run_cases(*parts, given=[self])
 
     def equal(self, found, wanted, sentence):
         detail = "" if found == wanted else f": {str(found)[:300]} instead of {str(wanted)[:300]}"

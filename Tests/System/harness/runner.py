@@ -49,17 +49,27 @@ class TestRun:
         self.folder = tempfile.mkdtemp(prefix=f"hedgehog-{test.name}-", dir=os.environ.get("LOAD_FOLDER"))
         self.keeps_folder = os.environ.get("KEEP", "") not in ("", "0")
         self.stack = contextlib.ExitStack()
+        self.wanted_case = os.environ.get("CASE", "").replace("-", "_")
+        self.known_cases = []
 
     def at_end(self, action, *arguments):
         """Calls `action` when the test ends, however it ends, in the reverse order of these calls."""
         self.stack.callback(action, *arguments)
 
-    def run_cases(self, *cases):
-        """Calls each function. One that cannot go on does not stop the others."""
+    def wants(self, name):
+        """Returns whether the case of this name is to run: all are, unless CASE names one."""
+        name = name.replace("-", "_").replace(" ", "_").lstrip("_")
+        self.known_cases.append(name)
+        return self.wanted_case in ("", name)
+
+    def run_cases(self, *cases, given=()):
+        """Calls each function with the arguments `given`. One that cannot go on does not stop the others."""
         for case in cases:
-            self.say(case.__name__)
+            if not self.wants(case.__name__):
+                continue
+            self.say(case.__name__.lstrip("_"))
             try:
-                case()
+                case(*given)
             except CheckFailed as failure:
                 self.checks.expect(False, str(failure))
 
@@ -84,8 +94,10 @@ def main(program, tests):
     if set(sys.argv[2:]) & {"help", "-h", "--help"}:
         print_usage(program, test, sys.stdout)
         return 0
+    arguments = [argument for argument in sys.argv[2:] if not argument.startswith("CASE=")]
+    os.environ.update(argument.split("=", 1) for argument in sys.argv[2:] if argument not in arguments)
     try:
-        values = read_arguments(test.parameters, sys.argv[2:])
+        values = read_arguments(test.parameters, arguments)
     except ArgumentError as error:
         print(f"{name}: {error}\n", file=sys.stderr)
         print_parameters(program, test, sys.stderr)
@@ -107,6 +119,7 @@ def print_usage(program, test, stream):
               encoding="utf-8") as file:
         print("\n" + ast.get_docstring(ast.parse(file.read())), file=stream)
     print("\nEnvironment: HEDGEHOGDB and CHECK_HISTORY (executables to use; without them, they are built first),\n"
+          "CASE (runs only the case of this name; an unknown name lists them),\n"
           "FLAGS (more flags of hedgehogdb), KEEP=1 (keeps stores and logs of a passed test too),\n"
           "LOAD_FOLDER (where stores and logs are; without it, in the temporary folder of the system)", file=stream)
 
@@ -170,6 +183,9 @@ def run(test, values):
         failure = repr(error)
     if failure:
         test_run.checks.expect(False, str(failure))
+    elif test_run.wanted_case not in ("", *test_run.known_cases):
+        known = ", ".join(dict.fromkeys(test_run.known_cases)) or "none, because its steps build on each other"
+        test_run.checks.expect(False, f"{test.name} has no case {test_run.wanted_case}; it has: {known}")
     return report(test, settings, test_run, time.monotonic() - began)
 
 
