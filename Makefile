@@ -119,9 +119,10 @@ wrk: ## load the running cluster (LOAD=mix|reads|writes CONSISTENCY=eventual|str
 
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
+	@.build/release/simulate --situations --seeds 1
 
-mutants: ### plant one fault after another and check that the simulation detects each
-	@scripts/simulate --mutants
+mutants: ### plant one fault after another and check that the simulation detects each (SAMPLE=number: fewer)
+	@scripts/simulate --mutants $(if $(SAMPLE),--sample $(SAMPLE))
 
 fuzz: ### fuzz the parser, percent coding, records and import readers under AddressSanitizer (SECONDS=60)
 	@scripts/fuzz $(RUN_SECONDS)

@@ -10,6 +10,7 @@ internal import Darwin
 ///
 /// `nonisolated(unsafe)` is sound here: `mutex` and `condition` are allocated once and used only through pthread calls,
 /// and `state` is read and written only between lock and unlock.
+@usableFromInline
 @safe package final class Mailbox<Element: Sendable>: Sendable {
     private struct State {
         var elements: [Element] = []
@@ -55,6 +56,7 @@ internal import Darwin
     /// fit. May be called on any thread, and never waits for the consumer.
     ///
     /// If `wakes` is false, a sleeping consumer is not woken until `wakeConsumer` is called.
+    @inlinable
     package func post(_ element: Element, weight: Int, wakes: Bool = true) -> Bool {
         post(weight: weight, wakes: wakes) { $0.append(element) }
     }
@@ -70,8 +72,8 @@ internal import Darwin
         _ = post(weight: 0, wakes: true) { _ in }
     }
 
-    @inline(__always)
-    private func post(weight: Int, wakes: Bool, _ add: (inout [Element]) -> Void) -> Bool {
+    @usableFromInline
+    func post(weight: Int, wakes: Bool, _ add: (inout [Element]) -> Void) -> Bool {
         unsafe pthread_mutex_lock(mutex)
         guard unsafe !state.isClosed, unsafe state.weight + weight <= capacity else {
             unsafe pthread_mutex_unlock(mutex)

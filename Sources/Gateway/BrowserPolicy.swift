@@ -80,11 +80,18 @@ package struct BrowserPolicy: Equatable, Sendable {
 }
 
 extension ArraySlice<UInt8> {
+    /// False for an IPv4 address with its port, which most requests have.
+    private var hasLetter: Bool {
+        let bytes = span
+        for index in bytes.indices where bytes[index] > UInt8(ascii: ":") { return true }
+        return false
+    }
+
     /// The name in a Host field, in lower case and without the port, if somebody could register it in the public DNS.
     /// Nil for an address, for a name without a dot, such as `localhost` or a service of Compose, and for a name under
     /// `localhost`, `local` or `internal`, which only the machine or the network itself resolves.
     fileprivate var publicName: String? {
-        guard first != UInt8(ascii: "[") else { return nil }
+        guard first != UInt8(ascii: "["), hasLetter else { return nil }
         var name = self[..<(lastIndex(of: UInt8(ascii: ":")) ?? endIndex)]
         if name.last == UInt8(ascii: ".") { name = name.dropLast() }
         guard let dot = name.lastIndex(of: UInt8(ascii: ".")) else { return nil }

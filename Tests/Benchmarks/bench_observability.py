@@ -16,6 +16,7 @@ import statistics
 import threading
 
 from generators import wrk
+from harness.checks import figure
 from harness.node import Node, free_port
 from harness.node_queries import metric
 from load_items import put_items
@@ -116,7 +117,7 @@ def compare(runs, base):
     return statistics.mean(ratios), half
 
 
-def report(runs, checks):
+def report(runs):
     print(f"  {'off':10} {statistics.median(run.rate for run in runs['off']):9,.0f} req/s")
     for name in list(runs)[1:]:
         mean, half = compare(runs[name], runs["off"])
@@ -128,10 +129,9 @@ def report(runs, checks):
               f"{sum(run.dropped for run in runs[name]):,.0f} dropped")
         if name in MINIMUM_SHARES:
             minimum = MINIMUM_SHARES[name]
-            checks.expect(mean >= minimum, f"{name} reaches {mean:.3f} of off (at least {minimum:.2f})")
+            figure(f"{name} reaches {mean:.3f} of off", f"{minimum:.2f}", mean >= minimum)
     mean, half = compare(runs["all, dead"], runs["shipped"])
-    checks.expect(mean + half >= 1, f"all, dead is not slower than shipped beyond noise: {mean:.3f} "
-                  f"({mean - half:.3f} to {mean + half:.3f})")
+    figure(f"all, dead reaches {mean:.3f} of shipped ({mean - half:.3f} to {mean + half:.3f})", "1", mean + half >= 1)
 
 
 def run(test):
@@ -146,4 +146,4 @@ def run(test):
     for turn in range(values.rounds):
         for name in list(kinds) if turn % 2 == 0 else list(reversed(kinds)):
             runs[name].append(Measurement(os.path.join(test.folder, name.replace(", ", "-")), values, *kinds[name]))
-    report(runs, test.checks)
+    report(runs)

@@ -63,6 +63,8 @@ BENCHMARKS = [
          (*wrk_parameters(20, 2, 64, fewest_rounds=2),
           Parameter("ONE_CORE", flag, False, "1: the whole node runs on one core")),
          setup=("load",)),
+    Test("bench-waits", "bench_waits", "how long an operator waits: for a stop, the console, a second node, a verdict",
+         (count("ROUNDS", 5, "runs of each case"),)),
     Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
          wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
     Test("bench-metrics", "bench_metrics", "time to count a request, compared with prometheus-cpp and client_golang",

@@ -7,32 +7,22 @@ from pathlib import Path
 
 import pytest
 from harness.loaded_cluster import LoadedCluster
-from harness.tables import call
 
 
-class Fixtures:
-    def __init__(self, test):
-        self.test = test
+class ClusterPlugin:
+    """Gives the fixtures of api/conftest.py their cluster."""
 
-    @pytest.fixture(scope="session")
-    def cluster(self):
-        cluster = LoadedCluster(self.test, "used", is_used=True)
-        with cluster.beside_wrk("load=reads"):
-            yield cluster
+    def __init__(self, cluster):
+        self.cluster = cluster
 
-    @pytest.fixture
-    def name(self, request):
-        """A table name that no other test uses."""
-        return "".join(letter if letter.isalnum() else "-" for letter in request.node.name)[-60:].strip("-")
-
-    @pytest.fixture
-    def table(self, cluster, name):
-        call(cluster.first, "POST", "", {"name": name, "changes": True})
-        return name
+    def pytest_configure(self, config):
+        config.cluster = self.cluster
 
 
 def run(test):
     test.wants(test.wanted_case)
     arguments = [str(Path(__file__).with_name("api")), "-q", "-p", "no:cacheprovider", "--disable-plugin-autoload"]
-    status = pytest.main([*arguments, "-k", test.wanted_case], plugins=[Fixtures(test)])
+    cluster = LoadedCluster(test, "used", is_used=True)
+    with cluster.beside_wrk("load=reads"):
+        status = pytest.main([*arguments, "-k", test.wanted_case], plugins=[ClusterPlugin(cluster)])
     test.checks.expect(status == pytest.ExitCode.OK, f"pytest ends with {status!r}")

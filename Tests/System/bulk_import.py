@@ -1,8 +1,8 @@
 """Imports and exports items on three nodes, by the routes for it and with hedgehogctl.
 
-  - An import of ITEMS items in one request is at least FACTOR times faster than single requests over 64 connections,
-    and the memory of the node does not grow with the length of the body.
-  - Batches of 100 puts are at least 5 times faster than single puts over one connection.
+  - The items of an import and of a batch share their commits, and the memory of the node does not grow with the length
+    of the body. As a benchmark, it compares the import with single requests over 64 connections (the goal is FACTOR),
+    and batches of 100 puts with single puts over one connection.
   - An import that is cut half way does not count as complete. After it is repeated, the table has exactly ITEMS items.
   - An import of short lines keeps its limit of items in flight, and so outlasts a disk that stalls for four seconds.
   - A node is killed in the middle of an import with hedgehogctl; the import waits for the others or goes on, and
@@ -26,7 +26,7 @@ import subprocess
 import time
 
 from harness.bulk_requests import BulkRequests
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, figure, require
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node import CONTROL
@@ -101,17 +101,26 @@ class BulkImport:
 
     def _compare_speeds(self):
         single = self._put_one_by_one(self.items // 10)
+        commits = self._commits()
         began = time.monotonic()
         totals, memory = self.post_import("users")
         rate = self.items / (time.monotonic() - began)
         self.checks.expect(totals == {"complete": True, "lines": self.items, "saved": self.items, "failed": 0},
                            f"the import saves all items: {totals}")
-        self.checks.expect_timely(rate > self.factor * single, f"{rate:.0f} items/s by import, "
-                                  f"{single:.0f}/s one by one: factor {rate / single:.1f}")
+        self._expect_shared_commits("the import", self.items, since=commits)
+        figure(f"{rate:.0f} items/s by import, {single:.0f}/s one by one: factor {rate / single:.1f}",
+               f"{self.factor:g}", rate > self.factor * single)
         early = max(memory[:(len(memory) + 1) // 2])
         self.checks.expect(max(memory) < early + GROWTH_MEBIBYTES, f"the largest node has used {early:.0f} MiB in the "
                            f"first half of the import, and {max(memory):.0f} MiB in all")
         self.checks.expect(self.count("users") == self.items, f"the table has {self.items} items")
+
+    def _commits(self):
+        return metric(self.cluster.node(1), "hedgehog_storage_commit_batches_total")
+
+    def _expect_shared_commits(self, name, items, since):
+        commits = self._commits() - since
+        self.checks.expect(commits <= items / 10, f"{items} items of {name} need {commits:.0f} commits")
 
     def _put_one_by_one(self, count):
         """Puts items over 64 connections, each after the answer to the one before. Returns the items per second."""
@@ -147,8 +156,11 @@ class BulkImport:
         pairs = sorted(((self._put_rate(100, 50), self._put_rate(1, 500)) for _ in range(5)),
                        key=lambda pair: pair[0] / pair[1])
         batched, single = pairs[2]
-        self.checks.expect_timely(batched > 5 * single, f"{batched:.0f} items/s in batches of 100, "
-                                  f"{single:.0f}/s one by one on one connection (median of five pairs)")
+        figure(f"{batched:.0f} items/s in batches of 100, {single:.0f}/s one by one on one connection (median of five "
+               "pairs)", "5 times", batched > 5 * single)
+        commits = self._commits()
+        self._put_rate(100, 50)
+        self._expect_shared_commits("batches", 5000, since=commits)
 
     def _put_rate(self, size, requests):
         """Returns how many items per second one connection puts with requests of `size` items."""

@@ -3,10 +3,10 @@
 First a fourth node joins, and the others begin to remove the rows that have moved to it. Then a fifth one joins, and is
 killed with kill -9 and started again when it has copied half of its partitions. The test fails if
   - the fourth node receives more than BYTES_FACTOR times the bytes of the keys and items that move to it;
-  - p99 of the writes while it joins is more than P99_FACTOR times the p99 before (medians of 3 windows);
   - the fifth node receives over 5 % more for each byte that moves than the fourth;
   - a write is refused or takes longer than the operation timeout;
   - in the end an item has more or fewer than N copies.
+Its goal as a benchmark is a p99 of the writes during the join of P99_FACTOR times that before (medians of 3 windows).
 A factor of 0 prints the figure without judging it.
 """
 
@@ -18,7 +18,7 @@ import subprocess
 import time
 
 from faults.network import Host
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, figure, require
 from harness.cluster import Cluster
 from harness.member_changes import begin_adding, wait_for_membership
 from harness.node_queries import count_of, metric
@@ -155,9 +155,10 @@ class ChangeCost:
         return sum(metric(node, "hedgehog_storage_items", table=TABLE) for node in self.cluster.nodes)
 
     def _expect_at_most(self, ratio, limit, sentence, timed=False):
-        if limit:
-            expect = self.checks.expect_timely if timed else self.checks.expect
-            expect(ratio <= limit, f"{sentence} (limit {limit:g})")
+        if limit and timed:
+            figure(sentence, f"{limit:g}", ratio <= limit)
+        elif limit:
+            self.checks.expect(ratio <= limit, f"{sentence} (limit {limit:g})")
         else:
             self.test.say(f"  {sentence} (not judged)")
 

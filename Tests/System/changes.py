@@ -37,9 +37,10 @@ def run(test):
             options.expect_gone(db, "first", former_token, "of another cluster")
         former_token = token
         if is_used:
-            db.check(use, *access.PARTS)
+            use(db)
+            db.check(*access.PARTS)
         db.check(*telemetry.PARTS, *pages.PARTS, *options.PARTS, *readers.PARTS, outages.shutdown)
-        if not is_used:
+        if not is_used and test.wants("silence" if name == "one" else "lost_members"):
             late_checks.append(readers.silence(db) if name == "one" else outages.lost_members(db))
     for check in late_checks:
         check()

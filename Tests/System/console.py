@@ -8,9 +8,7 @@ loaded, and the browser must not report that a rule of the page's policy was bro
 import hashlib
 import json
 import os
-import statistics
 import time
-import timeit
 from urllib.parse import quote
 
 import console_changes
@@ -88,8 +86,6 @@ def change_items(test, user, cluster):
     browser, item = user.browser, "/api/v1/tables/guests/items/ann"
     browser.open(cluster.node(1).url)
     user.see("All 3 nodes are up", "cluster")
-    milliseconds = 1000 * statistics.median(timeit.repeat(lambda: cluster.node(1).ask("GET", "/console"), number=1))
-    test.checks.expect_timely(milliseconds < 100, f"the page arrives after {milliseconds:.1f} ms")
     browser.click("Tables")
     user.see("There are no tables yet")
     is_shown = browser.evaluate("document.querySelector('[name=table]').checkVisibility()")

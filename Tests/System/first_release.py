@@ -70,5 +70,4 @@ def ports(test):
 
 
 def run(test):
-    ports(test)
-    requests(test)
+    test.run_cases(ports, requests, given=[test])

@@ -1,10 +1,10 @@
 """Guesses tokens and signatures, and measures whether the time of a refusal tells how near a guess was.
 
-The test fails if
-  - one of COUNT guesses is accepted. A tenth of them differ from a right token or signature in one character only;
-  - refusals of near guesses take another time than those of far ones, as far as SAMPLES answers of each kind can show:
-    a rank test (Mann and Whitney) of both, sent in random order, must not exceed 4.5 standard deviations. Without a
-    difference, that happens once in 100,000 runs, however busy the machine is.
+The test fails if one of COUNT guesses is accepted. A tenth of them differ from a right token or signature in one
+character only.
+
+As a benchmark, it compares the times of SAMPLES refusals of near and of far guesses, sent in random order, by a rank
+test (Mann and Whitney). Without a difference, that exceeds 4.5 standard deviations once in 100,000 runs.
 """
 
 import collections
@@ -20,6 +20,7 @@ import struct
 import time
 
 from harness.certificates import write_secret
+from harness.checks import figure
 from harness.cluster import Cluster
 from harness.http_client import request
 
@@ -121,8 +122,8 @@ class Guesses:
             times[kind].append(time.perf_counter_ns() - started)
         found = deviations(*times)
         medians = [statistics.median(measured) / 1000 for measured in times]
-        self.checks.expect_timely(abs(found) < LIMIT, f"{what} is refused as fast as any other: {medians[0]:.1f} and "
-                                  f"{medians[1]:.1f} us, {found:.1f} standard deviations")
+        figure(f"{what} is refused in {medians[0]:.1f} us and any other in {medians[1]:.1f} us: {found:.1f} standard "
+               "deviations", f"below {LIMIT}", abs(found) < LIMIT)
 
 
 def run(test):

@@ -244,11 +244,12 @@ def follow_guide(test):
 def run(test):
     dynamo.isolate_environment()
     subprocess.run([Path(ROOT, "scripts/python"), "-c", ""], check=True)  # installs the AWS CLI and boto3
-    follow_guide(test)
+    if test.wants("guide"):
+        follow_guide(test)
     for pattern in SEPARATE_PAGES:
         paths = sorted(Path(ROOT).glob(pattern))
         test.checks.expect(paths, f"there is {pattern}")
-        for path in paths:
+        for path in (path for path in paths if test.wants(path.stem)):
             with contextlib.closing(Terminal(Path(test.folder, path.stem))) as terminal:
                 if path.name not in PAGES_WITHOUT_CLUSTER:
                     terminal.require("make run-cluster")

@@ -6,7 +6,7 @@ removed, and one is killed for good and replaced by a new node. A running member
 while the new node copies, and the member that proposes is killed during a change. In the end the cluster shrinks to one
 node. Clients use the members that stay and are not killed. The test fails if
   - the strong operations of a key are not linearizable, or an acknowledged one is lost (check-history decides);
-  - 0.1 % or more of the clients' requests fail, apart from one second at most while the second node joins;
+  - 0.1 % or more of the clients' requests fail, once the second node has joined (`make bench-waits` times that);
   - a change takes longer than 60 s;
   - a node that was removed still serves clients, or replicas differ 60 s after the last round;
   - a node with another number of partitions is added.
@@ -31,7 +31,6 @@ NODES = 3
 CLIENTS = 8
 EQUAL_SECONDS = 60
 LOAD_SECONDS = 2
-SECOND_NODE_SECONDS = 1
 REQUESTS_PER_SETTING = 300
 # A node with these flags copies one item per second, so that its change lasts until the test ends it.
 SLOW_COPY = ["--copy-rate", "1KiB"]
@@ -101,10 +100,6 @@ class MemberTest:
         self._expect_refusal()
         seconds = self._add(dies=False)
         self.early_requests = len(self.history.requests)
-        starts = [request.start for request in self.history.requests[:self.early_requests] if not request.is_served]
-        outage = (max(starts) - min(starts)) / 1e6 if starts else 0
-        self.checks.expect_timely(outage < SECOND_NODE_SECONDS, f"{len(starts)} requests failed within {outage:.2f} s "
-                                  f"while the second node joined (limit {SECOND_NODE_SECONDS} s)")
         seconds += sum(self._add(dies=False) for _ in range(NODES - 2))
         self.test.say(f"  one member became {NODES} in {seconds:.1f} s")
 

@@ -215,4 +215,5 @@ def run(test):
     archives = sorted(glob.glob(os.path.join(FIXTURES, "storage-*.tar.gz")))
     require(archives, "the fixtures have data directories")
     for path in archives:
-        check_archive(test, path)
+        if test.wants(os.path.basename(path).removesuffix(".tar.gz")):
+            check_archive(test, path)

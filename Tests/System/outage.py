@@ -4,11 +4,12 @@ Writes are distinct, alternately eventual and strong, and go on after the return
   - hints use more than BUDGET, or a write during the outage has neither a hint nor is counted as one without;
   - an account is not balanced at any poll: stored = delivered + superseded + expired + pending;
   - hints are not delivered within twice the outage, or the gauge of pending hints is not 0 then;
-  - p99 while hints are delivered is more than P99_FACTOR times the p99 before the outage (medians of 3 windows); with
-    P99_FACTOR=0 it is printed only, for a machine that runs other work too;
   - a write is refused, or counts at the end are not exact and equal on all nodes.
 With a small BUDGET, such as 2MiB, anti-entropy must repair the keys without a hint. Finally one node stores HINTS
 hints, is killed with kill -9 and started again: no hint may be lost and all must be delivered.
+
+Its goal as a benchmark is a p99 while hints are delivered of P99_FACTOR times that before the outage (medians of 3
+windows).
 """
 
 import statistics
@@ -16,7 +17,7 @@ import time
 
 from harness.arguments import bytes_of
 from harness.bulk_requests import perform
-from harness.checks import require
+from harness.checks import figure, require
 from harness.cluster import Cluster
 from harness.convergence import Convergence, wait_until_settled
 from harness.machine_load import OtherProcesses
@@ -137,8 +138,7 @@ class Outage:
         if factor == 0:
             print(f"  p99 while hints are delivered (not checked): {sentence}", flush=True)
         else:
-            self.checks.expect_timely(
-                ratio <= factor, f"p99 while hints are delivered (limit {factor:g} times) is {sentence}")
+            figure(f"p99 while hints are delivered is {sentence}", f"{factor:g} times", ratio <= factor)
 
     def _drain(self, returned):
         """Returns the time at which no hint was pending any more, or the end of the time limit."""

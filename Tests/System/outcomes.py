@@ -139,7 +139,7 @@ def loop_work(test):
     page = ask(node, "GET tables/t0/items?keys_only=true&filter=" + "%20and%20".join(["/a/400000%20eq%201"] * 8))
     loop, whole = (after - earlier for after, earlier in zip(ticks(), before, strict=True))
     test.checks.expect(page.json()["count"] == 20, "a filter finds all 20 large items")
-    test.checks.expect_timely(loop <= whole / 2, f"a filter: {loop} of {whole} on the loop")
+    test.checks.expect(loop <= whole / 2, f"a filter has {loop} of its {whole} processor ticks on the loop")
 
 
 def run(test):
@@ -149,11 +149,7 @@ def run(test):
     cluster.make_table("t")
     cluster.wait_for_conditional_writes()
     node, expect = cluster.node(1), test.checks.expect
-    bodies(node, expect)
-    numbers(node, expect)
-    edits(node, expect)
-    commands(node, expect, Path(test.folder))
-    creations(cluster, expect)
-    changes(cluster, expect)
-    without_quorum(cluster, expect)
-    loop_work(test)
+    test.run_cases(bodies, numbers, edits, given=[node, expect])
+    test.run_cases(commands, given=[node, expect, Path(test.folder)])
+    test.run_cases(creations, changes, without_quorum, given=[cluster, expect])
+    test.run_cases(loop_work, given=[test])

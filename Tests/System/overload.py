@@ -5,10 +5,9 @@ WRITERS; then the same happens while the third node is slow (it runs a tenth of 
 One table shows, for each run of SECONDS_EACH:
 acknowledged writes per second, the 503 by outcome, the hints that were stored, and the 99th percentile of latency. The
 test fails if, while all nodes are healthy,
-  - a write has the outcome unknown, or a hint is stored;
-and, in all three cases,
-  - goodput with some number of writers is less than FLOOR percent of the highest with fewer or as many writers;
-or if the highest goodput with a slow or frozen node is less than FLOOR percent of the highest without.
+  - a write has the outcome unknown, or a hint is stored.
+Its goals as a benchmark are, in all three cases, a goodput of FLOOR percent of the highest with fewer or as many
+writers; and with a slow or frozen node, FLOOR percent of the highest without.
 
 The speed of a shared machine changes between runs. So if two runs differ by more than FLOOR allows, both are repeated
 in PAIRS alternating pairs, and the median of these ratios decides.
@@ -20,6 +19,7 @@ import time
 from typing import NamedTuple
 
 from harness.arguments import bytes_of
+from harness.checks import figure
 from harness.cluster import Cluster
 from harness.node import NodeFailure
 from harness.node_queries import Backlog
@@ -73,8 +73,8 @@ class Overload:
                 for third in ("slow", "frozen"):
                     best = self._grow(Load(size, consistency, third, 0))
                     ratio = self._ratio(best, healthy)
-                    self.checks.expect_timely(ratio >= self.values.floor / 100, (
-                        f"a {third} node does not slow the others down: {ratio:.2f} of the goodput without it"))
+                    figure(f"a {third} node leaves {ratio:.2f} of the goodput", f"{self.values.floor} %",
+                           ratio >= self.values.floor / 100)
 
     def _grow(self, load):
         """Measures `load` with each number of writers, and returns the run with the highest goodput."""
@@ -87,8 +87,8 @@ class Overload:
             ratio = self._ratio(latest, best)
             if ratio < self.values.floor / 100:
                 problems.append(f"{writers} writers have {ratio:.2f} of the goodput of {best.load.writers}")
-        self.checks.expect_timely(not problems, f"{load.size} {load.consistency}, node-3 {load.third}: goodput stays "
-                                  f"{problems or ''}")
+        figure(f"{load.size} {load.consistency}, node-3 {load.third}: {'; '.join(problems) or 'goodput stays'}",
+               f"{self.values.floor} %", not problems)
         self.checks.expect(best.goodput > 0, f"{load.size} {load.consistency}, node-3 {load.third}: writes succeed")
         return best
 

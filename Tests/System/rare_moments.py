@@ -145,7 +145,7 @@ class Moments:
                     call(first, "PUT", f"{table}/items/a?consistency=strong", {})
                     reads += [("GET", path) for path in (f"{table}/items/a?consistency=strong",
                               f"{table}/items?consistency=strong", feed_path(table, since=token))]
-                    writes += [("PATCH", f"{table}/items/a", {"n": 1})]
+                    writes += [("POST", f"{table}/items/a/increment", {"pointer": "/n"})]
                 statuses = list(pool.map(lambda asked: attempt(third, *asked).status, reads + writes))
                 self.expect(set(statuses) == {503}, f"strong requests at the node that is cut off give {statuses}")
                 self.expect(attempt(third, "GET", "none/items/a").status == 404, "an eventual one gets its answer")

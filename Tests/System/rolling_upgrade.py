@@ -84,20 +84,21 @@ class RollingUpgrade:
     def upgrade(self):
         first, second, _ = nodes = self.cluster.nodes
         flags = ["--plain-cluster-secret", "on"] if self.is_first else []
+        version, level = ask_json(first, "/")["version"], status(first).get("feature_level", 1)
         self.switch(first, BINARY, *flags)
         seen = status(first)
         self.expect([node["version"] for node in seen["nodes"]] == [ask_json(node, "/")["version"] for node in nodes]
-                    and "node-2 runs version 0.1.0" in seen["feature_level_waits_for"],
+                    and f"node-2 runs version {version}" in seen["feature_level_waits_for"],
                     f"the status has all versions, and the level waits: {seen['feature_level_waits_for']}")
         if not self.is_first:
             self.switch(first, self.old)
             for node in nodes:
-                self.switch(node, BINARY, "--max-feature-level", "1")
+                self.switch(node, BINARY, "--max-feature-level", str(level))
             self.switch(second, self.old)
-            self.expect(status(first)["nodes"][1]["version"] == "0.1.0", "the status shows that a node went back")
+            self.expect(status(first)["nodes"][1]["version"] == version, "the status shows that a node went back")
         for node in nodes:
             self.switch(node, BINARY, *flags)
-        wait_until(lambda: all(status(node)["feature_level"] > 1 for node in nodes), "the feature level rises")
+        wait_until(lambda: all(status(node)["feature_level"] > level for node in nodes), "the feature level rises")
         for node in nodes if flags else []:
             self.switch(node, BINARY)
 

@@ -5,23 +5,23 @@ uses counters of the nodes, which do not depend on the speed of the machine: the
 test fails if
   - a scan reads more pages than its rows need, whatever its limit, or more rows than it needs for its answer;
   - a scan goes on after its client has disconnected;
-  - a read of an item waits for more than a few pages of concurrent scans, or these scans do not take turns;
+  - a read of an item waits for concurrent scans to end, or these scans do not take turns;
   - a list of TABLES tables asks other nodes although this node holds all items, or the lists of LISTERS clients ask
     them more often than once a second where it does not.
 """
 
-import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from faults.slow_parts import frozen
 from harness.bulk_requests import perform
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.http_client import request
-from harness.node_queries import ask_json, item_target, metric
+from harness.node_queries import ask_json, item_target, metric, sum_of_samples
 
 ROWS_PER_PAGE = 1024
-PAGES_AT_A_TIME = 8
+ROWS_READ = "hedgehog_storage_scan_rows_total"
 # How many reads of the store the test allows each scan request, beyond those needed to fetch its rows in full pages.
 # The extra reads occur because a scan begins with small pages and enlarges them gradually.
 FIRST_ROUNDS = 6
@@ -30,7 +30,6 @@ SCANS = 20
 HEARTBEAT_BYTES = 4000
 LISTERS = 20
 LISTS_EACH = 5
-POINT_READS = 300
 PAGES, ROWS = "hedgehog_storage_scan_pages_total", "hedgehog_storage_scan_rows_total"
 
 
@@ -105,52 +104,41 @@ class ScanCost:
     def _abandon(self):
         """Sends scans of all deleted rows and disconnects. Their clients would need every row to be read."""
         before = self._read()[1]
-        for _ in range(SCANS):
-            connection = self.nodes[0].connect()
-            connection.send(request("GET", items_path("deleted", limit=1)))
-            connection.close()
+        with frozen(self.nodes[0]):
+            for _ in range(SCANS):
+                connection = self.nodes[0].connect()
+                connection.send(request("GET", items_path("deleted", limit=1)))
+                connection.close()
         last = -1
         while last != (now := self._read()[1]):
             last = now
             time.sleep(0.2)
         share = (last - before) / (SCANS * self.items)
-        self.checks.expect_timely(share < 0.3, f"{SCANS} scans without clients read {100 * share:.1f} % of the rows")
-
-    def _point_reads(self):
-        """Returns the slowest hundredth of the times of reads of single items, in seconds."""
-        connection, times = self.nodes[0].connect(), []
-        for number in range(POINT_READS):
-            began = time.monotonic()
-            connection.ask("GET", item_target("live", key_of(number * 7 % self.items), "eventual"))
-            times.append(time.monotonic() - began)
-        connection.close()
-        return sorted(times)[-max(POINT_READS // 100, 1)]
+        self.checks.expect(share < 0.3, f"{SCANS} scans without clients read {100 * share:.1f} % of the rows")
 
     def _scan_concurrently(self):
-        """Item reads run beside scans that start again until the reads are complete."""
-        alone, stop, answers = self._point_reads(), threading.Event(), []
-
-        def scan():
-            connection, count = self.nodes[0].connect(), 0
-            while not stop.is_set() or count == 0:
-                answers.append(connection.ask("GET", items_path("deleted", limit=1)).status)
-                count += 1
+        """Scans and a read of an item arrive at once. A request for the metrics follows the first scan and the read on
+        their connections, and so shows how many rows the node has read when each of them has ended."""
+        node = self.nodes[0]
+        *scanners, reader = connections = [node.connect() for _ in range(SCANS + 1)]
+        for connection in connections:
+            connection.ask("GET", "/livez")
+        before = metric(node, ROWS_READ)
+        with frozen(node):
+            for connection in scanners:
+                connection.send(request("GET", items_path("deleted", limit=1)))
+            reader.send(request("GET", item_target("live", key_of(7), "eventual")))
+            for connection in scanners[0], reader:
+                connection.send(request("GET", "/metrics"))
+        statuses = {connection.receive().status for connection in connections}
+        self.checks.expect(statuses == {200}, f"{SCANS} scans and a read of an item are answered")
+        total = metric(node, ROWS_READ) - before
+        at_scan, at_read = ((sum_of_samples(connection.receive(), ROWS_READ) - before) / total
+                            for connection in (scanners[0], reader))
+        self.checks.expect(at_read < 0.5, f"the read is answered after {at_read:.0%} of the scans' rows")
+        self.checks.expect(at_scan > 0.5, f"the scans take turns: the first ends after {at_scan:.0%} of all rows")
+        for connection in connections:
             connection.close()
-            return count
-
-        with ThreadPoolExecutor(SCANS) as pool:
-            scans = [pool.submit(scan) for _ in range(SCANS)]
-            before = self._read()[1]
-            beside, rows = self._point_reads(), self._read()[1] - before
-            stop.set()
-            counts = [one.result() for one in scans]
-        print(f"  p99 of item reads: {1000 * alone:.1f} ms alone, {1000 * beside:.1f} ms beside {SCANS} scans",
-              flush=True)
-        pages = rows / ROWS_PER_PAGE / POINT_READS
-        self.checks.expect_timely(pages <= 3 * PAGES_AT_A_TIME,
-                                  f"the scans read {pages:.1f} pages for each read of an item")
-        self.checks.expect(set(answers) == {200}, f"{len(answers)} scans by {SCANS} clients are answered")
-        self.checks.expect_timely(max(counts) <= 3 * min(counts) + 3, f"{min(counts)} to {max(counts)} for each client")
 
     def _sent_bytes(self):
         return metric(self.nodes[0], "hedgehog_peer_sent_bytes_total")

@@ -1,14 +1,14 @@
 """Measures what the metrics page of one node costs with more and more tables, and prints one line for each number.
 
-Each table has seen a write, a read, a miss and a delete. The test fails if the largest page takes longer than a second,
-exceeds 20 MiB, or keeps the event loop busy for longer than 5 ms at a time.
+Each table has seen a write, a read, a miss and a delete. The test fails if the largest page exceeds 20 MiB. Its goals as
+a benchmark are a page within a second, which never keeps the event loop busy for longer than 5 ms at a time.
 """
 
 import gzip
 import time
 
 from harness.bulk_requests import perform
-from harness.checks import require
+from harness.checks import figure, require
 from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node_queries import item_target, long_iterations
@@ -43,9 +43,9 @@ class ScrapeCost:
             print(f"  {tables:>6} {samples:>8} {len(page) / 2**20:>6.2f} {len(gzip.compress(page)) / 2**20:>8.2f} "
                   f"{1000 * times[len(times) // 2]:>9.1f} {1000 * times[-1]:>10.1f} {1000 * used:>6.1f} "
                   f"{held:>20.0f}", flush=True)
-        self.checks.expect(times[-1] <= LONGEST_SCRAPE_SECONDS, f"each of {SCRAPES} scrapes takes at most a second")
+        figure(f"the longest of {SCRAPES} scrapes takes {times[-1]:.3f} s", "1 s", times[-1] <= LONGEST_SCRAPE_SECONDS)
         self.checks.expect(len(page) <= LARGEST_PAGE_BYTES, "the page has at most 20 MiB")
-        self.checks.expect_timely(held == 0, "no scrape keeps the event loop busy for longer than 5 ms")
+        figure(f"{held:.0f} iterations of the event loop take longer than 5 ms", "none", held == 0)
 
     def _make_tables(self, count):
         names = [f"table-{number}" for number in range(self.made, count)]

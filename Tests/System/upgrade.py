@@ -8,13 +8,14 @@ While a node is down, more tables are created than one heartbeat names. rolling_
 """
 
 import os
+import subprocess
 import time
 
 from harness.bulk_requests import perform
 from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.convergence import wait_until_settled
-from harness.node import BINARY, NodeFailure
+from harness.node import BINARY, ROOT, NodeFailure
 from rolling_upgrade import RollingUpgrade
 
 TABLE = "upgrade"
@@ -134,13 +135,16 @@ def steps(cluster, old, count):
 
 
 def run(test):
-    old = os.path.abspath(test.values.old)
+    build = [os.path.join(ROOT, "scripts/build-release"), test.values.release]
+    old = os.path.abspath(test.values.old or subprocess.check_output(build, text=True).strip())
     require(os.path.isfile(old) and os.access(old, os.X_OK),
             f"OLD={test.values.old} names the hedgehogdb of an earlier commit")
     cluster = Cluster(test.folder, flags=["--log-format", "text", "--access-log", "errors"])
     for node in cluster.nodes:
         node.binary = old
     test.at_end(cluster.end)
-    steps(cluster, old, test.values.items)
+    if test.wants("directories"):
+        steps(cluster, old, test.values.items)
     cluster.end()
-    RollingUpgrade(test, old).run()
+    if test.wants("under_load"):
+        RollingUpgrade(test, old).run()

@@ -140,6 +140,7 @@ extension RequestNotes {
         add(Share(phase: phase, member: member, nanoseconds: period.nanoseconds - stalled))
     }
 
+    @inline(__always)
     private mutating func add(_ share: Share) {
         for index in shares.indices where shares[index].phase == share.phase && shares[index].member == share.member {
             shares[index].nanoseconds += share.nanoseconds

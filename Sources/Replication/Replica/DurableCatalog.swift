@@ -14,6 +14,7 @@ package final class DurableCatalog {
     /// The tables that have a TTL attribute.
     package private(set) var expiringByAttribute: Set<TableName>
     private var isForgetting = false
+    private var lastLive: TableID?
     /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
     /// measures the age of table deletions ticks at fixed intervals of uptime. If a crash or a new disk has set the
     /// uptime back to before the last tick, the next tick is timed from this value instead.
@@ -66,6 +67,7 @@ package final class DurableCatalog {
     package func merge(_ state: TableState) {
         let before = catalog.state(of: state.name)
         guard catalog.merge(state) else { return }
+        lastLive = nil
         if state.options.ttlVersion > .zero { hasDefaultTTLs = true }
         changes.append(state.name)
         // `changes` lists the names of changed tables, so that heartbeats can report the latest changes. A name is
@@ -79,6 +81,14 @@ package final class DurableCatalog {
             return observer.tableChanged(merged)
         }
         observer.noted(.optionsChanged(merged))
+    }
+
+    /// Whether this generation of the table exists. Repeated questions about one table need no lookup.
+    func isLive(_ table: TableState) -> Bool {
+        if table.id == lastLive { return true }
+        guard catalog.status(of: table) == .live else { return false }
+        lastLive = table.id
+        return true
     }
 
     private func removeRepeatedChanges() {

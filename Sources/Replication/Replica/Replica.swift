@@ -118,7 +118,7 @@ package final class Replica {
         guard takes(write) else { return completion(.recovering) }
         guard !catalog.isSealed(table.id) else { return completion(.sealed) }
         // The usual case needs no closure on the heap.
-        if catalog.catalog.status(of: table) == .live { return submit(write, trace, completion: completion) }
+        if catalog.isLive(table) { return submit(write, trace, completion: completion) }
         require(table, otherwise: completion) { [self] in submit(write, trace, completion: completion) }
     }
 

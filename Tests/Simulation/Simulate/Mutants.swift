@@ -131,14 +131,18 @@ struct Mutants {
     private static let unmodifiedSeeds = 200
 
     let jobs: Int
+    /// Picks a quarter of the faults that only random runs expose. Nil takes all, and also runs without a fault.
+    let sample: Int?
 
     /// Runs the mutation test of the simulation. Returns false if a planted fault was not detected, or if a run without
     /// a planted fault failed.
     func run() throws -> Bool {
         var allCaught = true
         print(Self.row("fault", "within", "caught at", "violation"))
-        for (fault, situation) in PlantedFault.allCases.map({ ($0, Self.situations[$0]) }) + Self.furtherSituations {
+        let mutants = PlantedFault.allCases.map { ($0, Self.situations[$0]) } + Self.furtherSituations
+        for (index, (fault, situation)) in mutants.enumerated() {
             let isRandom = Scenario(seed: 1, situation: situation).script == nil
+            if isRandom, let sample, index % 4 != sample & 3 { continue }
             let allowed = isRandom ? Self.seedsAllowed : Self.seedsPerSituation
             let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1
             let pool = pool(from: first, seeds: allowed, fault: fault.rawValue, situation: situation)
@@ -148,6 +152,7 @@ struct Mutants {
             print(Self.row(fault.rawValue, "\(allowed)", caught.map { "seed \($0.seed)" } ?? "-", violation))
             fflush(nil)
         }
+        if sample != nil { return try runUnmodified(seeds: Self.seedsPerSituation, situation: nil) && allCaught }
         var passes = try runUnmodified(seeds: Self.unmodifiedSeeds, situation: nil)
         for situation in Situation.allCases {
             passes = try runUnmodified(seeds: Self.seedsPerSituation, situation: situation) && passes

@@ -44,6 +44,9 @@ struct SimulateCommand: ParsableCommand {
     @Flag(help: "Check that each planted fault is detected (only in a build of `make mutants`).")
     var mutants = false
 
+    @Option(help: "With --mutants: all faults that a script exposes, and the quarter of the others that this picks.")
+    var sample: Int?
+
     @Flag(help: "Continue after a failed seed.")
     var keepGoing = false
 
@@ -63,14 +66,16 @@ struct SimulateCommand: ParsableCommand {
         if let seed { return try replay(seed) }
         if worker { return work() }
         if mutants {
-            guard try Mutants(jobs: jobs).run() else { throw ExitCode(1) }
+            guard try Mutants(jobs: jobs, sample: sample).run() else { throw ExitCode(1) }
             return
         }
         guard situations else { return try runSeeds(of: situation) }
+        var hasFailed = false
         for situation in Situation.allCases {
             print(situation.rawValue, terminator: ": ")
-            try runSeeds(of: situation)
+            do { try runSeeds(of: situation) } catch is ExitCode { hasFailed = true }
         }
+        if hasFailed { throw ExitCode(1) }
     }
 
     private func runSeeds(of situation: Situation?) throws {

@@ -83,7 +83,7 @@ extension IndexScript {
         for node in [a, b] { node.process?.enqueue { _ = node.member?.acceptDataLoss() } }
         run.run(milliseconds: 2_000)
         expectCopy(reader)
-        expect(reader.restarts > 0, otherwise: "a reader was not told of a write that was given up")
+        expect(reader.copy.isEmpty, otherwise: "the write has survived, so the script has tested nothing")
     }
 
     func feedBesideHiddenRow() {

@@ -480,7 +480,10 @@ extension Scenario {
             allowedLevel = .keySchemas
             (timing.operationMilliseconds, timing.replicaMilliseconds) = (5_000, 4_000)
             timing.failureMilliseconds = 3_000
-        case .tableOnlyOnRecoveringMember: (members, networkConditions.delayMicroseconds) = (5, 5_000...8_000)
+        case .tableOnlyOnRecoveringMember:
+            (members, networkConditions.delayMicroseconds) = (5, 5_000...8_000)
+            // The script fills most disks before the creation, which at later levels would stop its vote.
+            allowedLevel = .keySchemas
         case .forgottenTableReachesEmptyDisk: (members, replicas, readQuorum, writeQuorum) = (5, 5, 1, 5)
         default: break
         }

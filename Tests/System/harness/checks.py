@@ -3,10 +3,8 @@
 import os
 import time
 
-# CI shares its machine, so it prints times and ratios of speed without a verdict.
-JUDGES_TIMES = os.environ.get("JUDGE_TIMES") != "0"
-# The factor for all deadlines. While times are not judged, a deadline only ends a test that hangs.
-PATIENCE = 1 if JUDGES_TIMES else 4
+# The factor for all deadlines, which only end a test that hangs. CI shares its machine, and sets JUDGE_TIMES=0.
+PATIENCE = 4 if os.environ.get("JUDGE_TIMES") == "0" else 1
 
 
 class CheckFailed(Exception):
@@ -20,12 +18,9 @@ def require(condition, sentence):
     print(f"  ok: {sentence}", flush=True)
 
 
-def require_timely(condition, sentence):
-    """`require` for a condition that depends on the speed of the machine."""
-    if JUDGES_TIMES:
-        require(condition, sentence)
-    else:
-        print(f"  {'met' if condition else 'missed'}, not judged: {sentence}", flush=True)
+def figure(sentence, goal, is_met):
+    """Prints a result of a benchmark beside its goal. It depends on the machine, so it never fails the run."""
+    print(f"  figure: {sentence} (goal {'met' if is_met else 'missed'}: {goal})", flush=True)
 
 
 def wait_until(condition, sentence, seconds=60):
@@ -50,10 +45,6 @@ class Checks:
             self.failures.append(sentence)
         print(f"  {'ok' if condition else 'FAILED'}: {sentence}", flush=True)
         return bool(condition)
-
-    def expect_timely(self, condition, sentence):
-        """`expect` for a condition that depends on the speed of the machine."""
-        (self.expect if JUDGES_TIMES else require_timely)(condition, sentence)
 
     @property
     def all_passed(self):

@@ -19,7 +19,8 @@ TICKS = os.sysconf("SC_CLK_TCK")
 PAGE = os.sysconf("SC_PAGE_SIZE")
 # The ports for servers under test lie below those that the system gives to outgoing connections. [Otherwise: a
 # connection takes the port of a node that was killed, and the node cannot start again.]
-PORTS = range(20000, 32000)
+# Tests that run side by side have different values of LANE, from 0 to 5, and so never take each other's ports.
+PORTS = range(20000, 32000)[int(os.environ["LANE"])::6] if "LANE" in os.environ else range(20000, 32000)
 RETURNED_PORTS = set()
 # Time limits for tested nodes, so long that no request fails only because the machine is slow.
 PATIENT = ["--operation-timeout-ms", "60000", "--replica-timeout-ms", "20000"]

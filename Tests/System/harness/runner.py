@@ -46,7 +46,7 @@ class TestRun:
         self.name = test.name
         self.values = Values(values)
         self.checks = Checks()
-        self.folder = tempfile.mkdtemp(prefix=f"hedgehog-{test.name}-", dir=os.environ.get("LOAD_FOLDER"))
+        self.folder = tempfile.mkdtemp(prefix=f"hedgehog-{test.name}-", dir=os.environ.get("LOAD_FOLDER") or None)
         self.keeps_folder = os.environ.get("KEEP", "") not in ("", "0")
         self.stack = contextlib.ExitStack()
         self.wanted_case = os.environ.get("CASE", "").replace("-", "_")
