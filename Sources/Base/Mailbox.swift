@@ -10,8 +10,7 @@ internal import Darwin
 ///
 /// `nonisolated(unsafe)` is sound here: `mutex` and `condition` are allocated once and used only through pthread calls,
 /// and `state` is read and written only between lock and unlock.
-@usableFromInline
-@safe package final class Mailbox<Element: Sendable>: Sendable {
+@usableFromInline @safe package final class Mailbox<Element: Sendable>: Sendable {
     private struct State {
         var elements: [Element] = []
         var weight = 0

@@ -35,7 +35,11 @@ package final class ItemService {
         let began = host.monotonicNanoseconds
         let end = { [self] (answer: Coordinator.ReadAnswer) in
             let result = counted(result(answer, table), .get, level, began)
-            if level == .strong { confirmAbsence(in: result, .read, completion: completion) } else { completion(result) }
+            if level == .strong {
+                confirmAbsence(in: result, .read, completion: completion)
+            } else {
+                completion(result)
+            }
         }
         if let answer = host.coordinator.get(key, in: table, level, trace: trace, completion: end) { end(answer) }
     }

@@ -1,5 +1,6 @@
-// When an operator gives up acknowledged writes, a reserved name of the catalog gets a new generation. The tokens of all
-// feeds depend on it. [Otherwise: a reader has seen such a write, no log tells it of the loss, and its copy stays wrong.]
+// When an operator gives up acknowledged writes, a reserved name of the catalog gets a new generation. The tokens of
+// all feeds depend on it. [Otherwise: a reader has seen such a write, no log tells it of the loss, and its copy stays
+// wrong.]
 extension Catalog {
     package static let lossMarkName: TableName = TableName(reserved: "data-loss")
 

@@ -19,6 +19,8 @@ package struct CatalogRefresh {
         let isRead = method == .get || method == .head
         switch route {
         case .increment, .touch, .changes, .query: return true
+        // The body of a batch, which is not parsed yet, may ask for strong operations.
+        case .batch: return true
         case .table where !isRead, .index where !isRead, .item where method == .patch: return true
         case .item where !isRead && (try? WriteConditions(exchange.head).isEmpty) == false: return true
         default: return (try? exchange.consistency()) == .strong

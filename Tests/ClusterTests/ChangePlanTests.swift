@@ -71,7 +71,9 @@ extension MemberGroup {
     func warnings() throws {
         let single = try MemberGroup.bootstrapped(1)
         try single.startCandidate()
-        #expect(try single.plan(.add("node-2"), at: 0).warnings.map { $0.contains("need both") } == [true])
+        let growing = try single.plan(.add("node-2"), at: 0).warnings
+        #expect(growing.map { $0.contains("need both") } == [true, false])
+        #expect(growing.last?.contains("give node-1 --bootstrap-expect 0 --seed-nodes") == true)
 
         let group = try MemberGroup.bootstrapped()
         group.stop(0)

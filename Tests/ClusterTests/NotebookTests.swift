@@ -5,12 +5,12 @@ import Testing
 @testable import Simulation
 
 @Suite struct NotebookTests {
-    private final class Clock: TimeSource {
+    private final class ManualTime: TimeSource {
         var wallMilliseconds: UInt64 = 0
         var monotonicMilliseconds: UInt64 = 1_000
     }
 
-    private let clock = Clock()
+    private let clock = ManualTime()
     private let notebook: Notebook
     private let ticket: NotesTicket
 

@@ -32,7 +32,8 @@ class Drills:
         self.cluster = LoadedCluster(test, "used", is_used=True, prepare=self.prepare,
                                      flags=["--failure-timeout-ms", "60000", "--access-log", "errors"])
         self.first, self.second, self.third = self.cluster.nodes
-        self.cluster.create("works", {"GlobalSecondaryIndexes": [index("by-year", "year")]}, by="S", title="S", year="N")
+        self.cluster.create("works", {"GlobalSecondaryIndexes": [index("by-year", "year")]}, by="S", title="S",
+                            year="N")
         self.cluster.wait_for_indexes("works", "by-year")
         build_index(self.cluster.nodes, "shop", "by-n", ["/n"])
 
@@ -65,7 +66,8 @@ class Drills:
         return entry
 
     def dynamo(self, name, operation, **body):
-        return self.cluster.caller(self.first).request(operation, {"TableName": "works", **body}, {"x-request-id": name})
+        return self.cluster.caller(self.first).request(operation, {"TableName": "works", **body},
+                                                       {"x-request-id": name})
 
     def slow_disk(self):
         def see_it_running():
@@ -114,7 +116,8 @@ class Drills:
     def contended_key(self):
         """Edits of a large item cannot share a write, so the last one waits for all others."""
         call(self.first, "PUT", "shop/items/hot?consistency=strong", LARGE)
-        requests = [named(f"key-{number}", "POST", f"{ITEMS}/hot/increment", b'{"pointer":"/n"}') for number in range(60)]
+        requests = [named(f"key-{number}", "POST", f"{ITEMS}/hot/increment", b'{"pointer":"/n"}')
+                    for number in range(60)]
         with self.links[self.second].delayed(0.1), self.links[self.third].delayed(0.1):
             answers = self.send_during(contextlib.nullcontext(), requests, lambda: None)
         last = max(answers, key=lambda answer: answer.json()["value"])
@@ -149,12 +152,15 @@ class Drills:
 
     def throttling(self):
         """More edits of one item arrive than may wait for it."""
-        requests = [self.dynamo(f"edit-{number}", "PutItem", Item=item(by="Ada", title="Notes")) for number in range(300)]
+        requests = [self.dynamo(f"edit-{number}", "PutItem", Item=item(by="Ada", title="Notes"))
+                    for number in range(300)]
         answers = self.send_during(frozen(self.second, self.third), requests)
         throttled = {answer.header("X-Request-ID") for answer in answers if result_of(answer) == "ThrottlingException"}
         listed = {name for name, entry in self.listed("failed", "works").items()
-                  if (entry["exception"], entry["key"], entry["code"]) == ("ThrottlingException", "Ada/Notes", "contended")}
-        self.expect(throttled and listed == throttled, f"{len(listed)} of {len(throttled)} throttled requests are listed")
+                  if (entry["exception"], entry["key"], entry["code"]) == ("ThrottlingException", "Ada/Notes",
+                                                                           "contended")}
+        self.expect(throttled and listed == throttled,
+                    f"{len(listed)} of {len(throttled)} throttled requests are listed")
         wait_until(lambda: self.first.has_logged('"table":"works","key":"Ada/Notes","exception":"ThrottlingException"'),
                    "the log names the table, the key and the exception")
         wanted = {"db.collection.name": "works", "hedgehog.key": "Ada/Notes",

@@ -98,7 +98,8 @@ class Moments:
                 with self.cut(1, 2, 3) if place == "cut off" else contextlib.nullcontext():
                     self.clock.set(7200)
                     time.sleep(REREAD_SECONDS + 4)
-                    statuses = [attempt(first, "GET", "t/items/k1").status, attempt(first, "PUT", "t/items/k1", {}).status]
+                    statuses = [attempt(first, "GET", "t/items/k1").status,
+                                attempt(first, "PUT", "t/items/k1", {}).status]
                     self.expect(statuses == [200, 200], f"{place}, eventual requests give {statuses}")
                 time.sleep(2)
                 left = len(exported(first, "t")), Caller(second).call("Scan", TableName="leases")["Count"]
@@ -198,24 +199,32 @@ class Moments:
             self.expect(Copy("t").catch_up([third, first]).live() == {}, "a new copy lacks the write")
 
     def power_failure_during_scan(self):
-        """A copy of the directory stands for what the last sync has left on the disk."""
-        with self.nodes("power", count=1, flags=["--sync", "interval"]) as (node,):
-            put_all(node, "t", {"b": {}, "c": {}})
-            copy = Copy("t", since=poll(node, "t", since=0)["next"], limit=1)
-            with frozen(node):
+        for count in 1, 3:
+            with self.nodes(f"power-{count}", count, flags=["--sync", "interval"]) as nodes:
+                self.lose_power(nodes)
+
+    def lose_power(self, nodes):
+        """A copy of each directory stands for what the last sync has left on the disk."""
+        def status_after_restart():
+            self.cluster.start_all()
+            return wait_until(lambda: {attempt(nodes[0], "GET", copy.path()).status} - {503}, "the feed answers")
+
+        put_all(nodes[0], "t", {"b": {}, "c": {}})
+        copy = Copy("t", since=poll(nodes[0], "t", since=0)["next"], limit=1)
+        with frozen(*nodes):
+            for node in nodes:
                 subprocess.run(["cp", "-a", "--sparse=always", node.store, f"{node.store}-synced"], check=True)
-            put_all(node, "t", {"a": {}})
-            copy.apply_page(call(node, "GET", copy.path()).json())
-            require(list(copy.live()) == ["a"], "the first scan has a write that is not synced")
-            node.kill()
-            node.start_and_wait()
-            self.expect(attempt(node, "GET", copy.path()).status == 200, "the token outlasts a crash without a loss")
-            node.kill()
+        call(nodes[0], "PUT", "t/items/a?consistency=strong", {})
+        time.sleep(0.5)
+        copy.apply_page(call(nodes[0], "GET", copy.path()).json())
+        require(list(copy.live()) == ["a"], "the first scan has a write that is not synced")
+        self.cluster.end()
+        self.expect(status_after_restart() == {200}, "the token outlasts a crash without a loss")
+        self.cluster.end()
+        for node in nodes:
             shutil.rmtree(node.store)
             os.rename(f"{node.store}-synced", node.store)
-            node.start_and_wait()
-            put_all(node, "t", {"d": {}})
-            self.expect(refusal(attempt(node, "GET", copy.path())) == GONE, "after the loss of that write, it is gone")
+        self.expect(status_after_restart() == {410}, f"after the loss of that write on {len(nodes)} nodes, it is gone")
 
 
 def run(test):

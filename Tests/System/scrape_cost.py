@@ -1,7 +1,7 @@
 """Measures what the metrics page of one node costs with more and more tables, and prints one line for each number.
 
-Each table has seen a write, a read, a miss and a delete. The test fails if the largest page exceeds 20 MiB. Its goals as
-a benchmark are a page within a second, which never keeps the event loop busy for longer than 5 ms at a time.
+Each table has seen a write, a read, a miss and a delete. The test fails if the largest page exceeds 20 MiB. Its goals
+as a benchmark are a page within a second, which never keeps the event loop busy for longer than 5 ms at a time.
 """
 
 import gzip

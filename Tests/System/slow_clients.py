@@ -1,7 +1,7 @@
 """Opens IDLE idle connections and SLOW connections that send one byte a second.
 
-An idle node must wake only for its timers and use little memory. A normal client is timed while these connections are open.
-The slow ones must receive 408 and be closed.
+An idle node must wake only for its timers and use little memory. A normal client is timed while these connections are
+open. The slow ones must receive 408 and be closed.
 """
 
 import selectors

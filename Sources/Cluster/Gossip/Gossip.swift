@@ -106,8 +106,7 @@ final class Gossip {
         founderCalledAt = now
         guard let record = bootstrap.bootstrapped, !record.hasFirstMembers, let founder = record.members.first?.nodeID,
             founder != settings.nodeID, record.member(founder) != nil, startsAlone[founder] != false,
-            let address = membership.address(of: founder), !rejecting.contains(address),
-            !PlantedFault.founderNotCalled.isPlanted
+            let address = membership.address(of: founder), !PlantedFault.founderNotCalled.isPlanted
         else { return }
         send(to: address, target: founder)
     }

@@ -320,12 +320,17 @@ extension ActiveMember {
         let hadDamage = rowRepair.acceptLoss()
         let recovery = policy.recovery?.phase == .complete ? nil : policy.recovery
         guard hadDamage || recovery != nil else { return false }
-        if record.level >= .lossMarks, !PlantedFault.lossNotMarked.isPlanted {
-            let tables = dependencies.tables
-            tables.adopt(tables.catalog.nextLossMark(nowMilliseconds: dependencies.time.milliseconds)) { _ in }
-        }
+        if record.level >= .lossMarks, !PlantedFault.lossNotMarked.isPlanted { markLoss() }
         recovery?.acceptLoss()
         return true
+    }
+
+    /// Tries until the disk takes the mark.
+    private func markLoss() {
+        let tables = dependencies.tables
+        tables.adopt(tables.catalog.nextLossMark(nowMilliseconds: dependencies.time.milliseconds)) { [self] in
+            if $0 != .stored { scheduler.resume(afterMilliseconds: RecoveryLimits.againMilliseconds, markLoss) }
+        }
     }
 
     /// A node that joins gets the record before the tables.

@@ -1,9 +1,9 @@
-/// Notices that a store without replicas has lost writes which a reader has seen.
+/// Notices that all copies have lost writes which a reader has seen.
 ///
 /// A page has the newest rows, whose entries may lie beyond the reader's cursor. So the token also gets the end of the
 /// log, its horizon, and the next read checks that the log still has that position. [Otherwise: the first scan lists an
-/// item, the power fails under `--sync interval`, and the log still fits the cursor.] A store with replicas needs no
-/// horizon: it recovers its lost writes, or an operator gives them up, which changes `Catalog.lossMark`.
+/// item, the power fails under `--sync interval`, and the log still fits the cursor.] Replicas that sync every write
+/// need no horizon: they recover lost writes, or an operator gives them up, which changes `Catalog.lossMark`.
 struct FeedHorizons {
     typealias Completion = ItemService.Completion<FeedPage>
 
@@ -19,12 +19,19 @@ struct FeedHorizons {
 
     private var roster: any Roster { service.host.coordinator.services.roster }
 
-    /// Calls `read` unless a horizon is lost, and gives the page that it finds new horizons.
+    private var mayLoseWrites: Bool {
+        // Conditional writes are ruled out for good where a member does not sync every write.
+        if case .permanent? = service.host.coordinator.services.fenceSupport.problem { return true }
+        return roster.record.quorums.replicas == 1
+    }
+
+    /// Calls `read` unless W horizons are lost, and gives the page that it finds new horizons.
     func check(_ token: FeedToken, completion: @escaping Completion, read: @escaping (@escaping Completion) -> Void) {
         let ended: Completion = { extend($0, completion) }
         guard !token.horizons.isEmpty else { return read(ended) }
         logs(after: token.horizons, orElse: completion) { pages in
-            let isLost = pages.contains { token.horizons[$0.key] != nil && $0.value.entries == nil }
+            let lost = pages.count { token.horizons[$0.key] != nil && $0.value.entries == nil }
+            let isLost = lost >= roster.record.quorums.write
             if isLost { completion(.failure(.changesGone(.tooOld))) } else { read(ended) }
         }
     }
@@ -36,8 +43,7 @@ struct FeedHorizons {
             page.token.horizons = ends.filter { $0.value > cursors[$0.key]?.position ?? .max }
             completion(.success(page))
         }
-        let record = roster.record
-        guard !page.changes.isEmpty, record.quorums.replicas == 1, record.level >= .lossMarks else {
+        guard !page.changes.isEmpty, roster.record.level >= .lossMarks, mayLoseWrites else {
             return finish(page.token.horizons)
         }
         logs(after: [:], orElse: completion) { finish($0.mapValues(\.end)) }

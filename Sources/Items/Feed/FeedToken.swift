@@ -25,15 +25,16 @@ package struct FeedToken: Equatable, Sendable {
     var delivered: [UInt64] = []
     /// The key after which the first scan of the table goes on; empty at its start, and nil once it has ended.
     var scanned: [UInt8]?
-    /// By store: the end of the log when the reader last got rows, if that is beyond its cursor. Only for N = 1.
+    /// By store: the end of the log when the reader last got rows, if that is beyond its cursor.
     var horizons: [UInt64: UInt64] = [:]
 
-    init(feed: UInt64, epoch: UInt32) { (self.feed, self.epoch) = (feed, epoch) }}
+    init(feed: UInt64, epoch: UInt32) { (self.feed, self.epoch) = (feed, epoch) }
+}
 
 // The text is Base64 for URLs, without padding, of: format (1), feed (8), epoch (4), the number of cursors (2), each
 // with store (8), position (8) and runs, the number of changes (1), each (8), the length of the scanned key plus one
-// (2), that key, any horizons, each with store (8) and position (8), and a checksum (4). The runs (1 each) count trusted
-// and doubted partitions in turns.
+// (2), that key, any horizons, each with store (8) and position (8), and a checksum (4). The runs (1 each) count
+// trusted and doubted partitions in turns.
 extension FeedToken {
     package var text: [UInt8] {
         var bytes = [Self.format]

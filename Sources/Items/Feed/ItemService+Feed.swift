@@ -50,7 +50,9 @@ extension ItemService {
         query.table = table
         guard table.options.hasFeed else { return askForFeed(query, caller, completion) }
         guard case .token(let token) = query.start else { return firstToken(query, caller, completion) }
-        guard token.feed == feed(of: table) else { return host.enqueue { completion(.failure(.changesGone(.foreign))) } }
+        guard token.feed == feed(of: table) else {
+            return host.enqueue { completion(.failure(.changesGone(.foreign))) }
+        }
         guard token.epoch <= host.coordinator.services.roster.record.epoch else {
             let late = Unavailable(notBegun: .notReady("this node has not learned the new members yet"))
             return host.enqueue { completion(.failure(self.error(late, .read))) }

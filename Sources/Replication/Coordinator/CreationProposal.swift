@@ -1,6 +1,6 @@
 /// Lets a majority of the members choose one of the concurrent creations of a table, by single-decree Paxos (Lamport,
-/// "Paxos Made Simple", 2001). Each creator then writes the chosen table. [Otherwise: both succeed. Their options merge,
-/// or one table replaces the other with its items.]
+/// "Paxos Made Simple", 2001). Each creator then writes the chosen table. [Otherwise: both succeed. Their options
+/// merge, or one table replaces the other with its items.]
 ///
 /// Unlike a conditional write, it needs no more members than a creation itself, and works under `--sync interval`.
 final class CreationProposal {

@@ -31,7 +31,10 @@ final class KeyQueue {
 
     /// Starts the next group of changes of the item at `place`. The running group calls this method when it ends.
     func leave(_ place: RowPlace) {
-        guard let next = take(at: place, where: { _ in true }) else { return waiting[place] = nil }
+        guard let next = take(at: place, where: { _ in true }) else {
+            waiting[place] = nil
+            return
+        }
         (next.isLocal ? LocalChange(next) : FencedWrite(next)).begin()
     }
 }

@@ -82,7 +82,7 @@ package final class OperationScheduler {
     }
 
     /// Calls `work` after a delay. Operations use this to pause before they try again.
-    func resume(afterMilliseconds delay: UInt64, _ work: @escaping () -> Void) {
+    package func resume(afterMilliseconds delay: UInt64, _ work: @escaping () -> Void) {
         pauses.append((deadlineClock + delay, work))
     }
 

@@ -1,9 +1,9 @@
 /// The waits of one request, and the division of its time into phases.
 ///
 /// Waits overlap: a write calls three replicas, and needs two. Only those on the critical path count. It is found
-/// backwards: the wait that ended last let the request finish, the one that ended last before the start of that wait let
-/// it begin, and so on. For example, if the replicas answer after 1 ms, after 900 ms and never, the 900 ms belong to the
-/// second one.
+/// backwards: the wait that ended last let the request finish, the one that ended last before the start of that wait
+/// let it begin, and so on. For example, if the replicas answer after 1 ms, after 900 ms and never, the 900 ms belong
+/// to the second one.
 package struct RequestNotes: Sendable {
     /// The time that a request has spent in one phase at one node.
     package struct Share: Equatable, Sendable {
@@ -78,7 +78,8 @@ package struct RequestNotes: Sendable {
         var failures: [Wait] = []
         var others: [Wait] = []
         for wait in waits.filter({ !$0.isOpen }).sorted(by: { $0.period.nanoseconds > $1.period.nanoseconds }) {
-            let isNew = wait.result != .ok && !failures.contains { $0.result == wait.result && $0.member == wait.member }
+            let isNew =
+                wait.result != .ok && !failures.contains { $0.result == wait.result && $0.member == wait.member }
             if isNew { failures.append(wait) } else { others.append(wait) }
         }
         let kept = (failures + others).prefix(Self.keptWaits)

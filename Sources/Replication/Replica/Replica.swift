@@ -48,7 +48,8 @@ package final class Replica {
             if policy.knowsCatalog { catalog.read(name, completion: completion) } else { completion(.recovering) }
         case .writeTable(let state): catalog.adopt(state, completion: completion)
         case .vote(let table, let ballot):
-            guard policy.knowsCatalog else { return completion(.recovering) }
+            // After the loss of a disk, the proposals that had its promises must have timed out.
+            guard policy.grantsSettlingFences else { return completion(.recovering) }
             catalog.votes.answer(ballot, for: table, in: catalog.catalog, completion: completion)
         case .deleteSealed(let deletion): catalog.adoptIfSealed(deletion, completion: completion)
         case .page(let request): page(request, completion: completion)

@@ -59,6 +59,8 @@ extension ClusterTime {
         let allowed = max(2 * toleranceMicroseconds, Int64(TimeLimits.gapMilliseconds) * 1_000) + theirs.error
         guard !theirs.isWithin(allowed, of: offset) else {
             if gap != nil { addWitness(member()) }
+            // Agreement with a mere estimate does not count, because the estimate may be this member's claim.
+            if !checkedOffsets.isEmpty, isAgreed { checkedOffsets[member()] = nil }
             return
         }
         // A member that is behind may have been paused itself.

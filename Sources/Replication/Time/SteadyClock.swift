@@ -1,8 +1,8 @@
 /// The monotonic clock without its gaps. A gap is a long time between two readings, although the node reads the clock
 /// at every tick. The node was either stalled, or its clock has jumped, and alone it cannot tell which.
 ///
-/// A wait that must not end early uses this clock. [Otherwise: the clock of a recovering node jumps two hours ahead, and
-/// the node takes the operations of the last seconds for ended.]
+/// A wait that must not end early uses this clock. [Otherwise: the clock of a recovering node jumps two hours ahead,
+/// and the node takes the operations of the last seconds for ended.]
 package final class SteadyClock: TimeSource {
     private let clock: any TimeSource
     private let gapNanoseconds: UInt64

@@ -48,7 +48,9 @@ package struct BackupAdoption {
         let batch = WriteBatch()
         let meta = database.handle(.meta)
         batch.put(meta, key: MetaRow.store, value: MetaRow.storeID(StoreID(using: &random)))
-        for row in [ClusterRow.record, .nextRecord, .recovery, .time] { batch.delete(meta, key: MetaRow.key(row)) }
+        for row in [ClusterRow.record, .nextRecord, .recovery, .time, .creations] {
+            batch.delete(meta, key: MetaRow.key(row))
+        }
         for range in [MetaRow.members, MetaRow.purgeMarks, MetaRow.hintTotals, MetaRow.fences] {
             batch.deleteRange(meta, start: range.lower, end: range.upper)
         }

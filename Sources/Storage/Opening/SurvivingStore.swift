@@ -58,7 +58,7 @@ package final class SurvivingStore {
         rows.put(family, key: MetaRow.format, value: MetaRow.number(database.format))
         rows.put(family, key: MetaRow.store, value: MetaRow.storeID(own.storeID))
         rows.put(family, key: MetaRow.key(.record), value: rescue.stored)
-        for row in [ClusterRow.nextRecord, .recovery] { rows.delete(family, key: MetaRow.key(row)) }
+        for row in [ClusterRow.nextRecord, .recovery, .creations] { rows.delete(family, key: MetaRow.key(row)) }
         for range in [MetaRow.hintTotals, MetaRow.fences] {
             rows.deleteRange(family, start: range.lower, end: range.upper)
         }

@@ -81,7 +81,9 @@ struct ClusterWorkAttributes: SpanAttributeSource {
         body("hedgehog.quorum.required", .integer(work.required))
     }
 
-    private func visit(_ key: ItemKey, in table: TableState, _ body: (_ key: String, _ value: SpanAttribute.Value) -> Void) {
+    private func visit(
+        _ key: ItemKey, in table: TableState, _ body: (_ key: String, _ value: SpanAttribute.Value) -> Void
+    ) {
         guard showsKeys else { return }
         body("hedgehog.key", .bytes(table.text(of: key).prefix(ObservabilityLimits.spanKeyBytes)))
     }

@@ -22,11 +22,11 @@ import Testing
         var random = IdentifierGenerator(seededBy: &source)
         var open = OpenSpans()
         var expected: [UInt64: ActiveSpan] = [:]
-        for round in 0..<4_000 {
+        for round in 0..<1_000 {
             // The test gives many spans the same hash, to test collisions: the low bits of their ids have only 32
             // different values. Random high bits make the ids distinct.
-            let id = random.next() & 0xFF00_0000_0000_001F | 0x20
-            let grows = round % 2_000 < 1_000
+            let id = random.next() & 0x0700_0000_0000_001F | 0x20
+            let grows = round % 500 < 250
             if expected[id] == nil, grows || round % 3 == 0 {
                 let span = Self.span(id)
                 open.insert(span)

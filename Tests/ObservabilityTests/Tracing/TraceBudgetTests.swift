@@ -5,7 +5,9 @@ import Testing
 @Suite struct TraceBudgetTests {
     private func hash(_ name: String) -> UInt64 { xxh3(Array(name.utf8)) }
 
-    private func send(_ count: Int, by name: String, in second: UInt64, asked: Bool = false, _ budget: inout TraceBudget)
+    private func send(
+        _ count: Int, by name: String, in second: UInt64, asked: Bool = false, _ budget: inout TraceBudget
+    )
         -> Int
     {
         (0..<count).count { _ in
