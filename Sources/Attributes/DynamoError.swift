@@ -1,6 +1,6 @@
 /// An error of the DynamoDB API. Where DynamoDB has a message for the case, this has the same: programs match them.
 package struct DynamoError: Error, Equatable, Sendable {
-    package enum Kind: String, Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
         case validation = "ValidationException"
         case serialization = "SerializationException"
         case unknownOperation = "UnknownOperationException"

@@ -81,6 +81,18 @@ static const unsigned char attributes_js[] = {
 static const unsigned char dynamodb_js[] = {
 #embed "page/dynamodb.js"
 };
+static const unsigned char top_js[] = {
+#embed "page/top.js"
+};
+static const unsigned char operations_js[] = {
+#embed "page/operations.js"
+};
+static const unsigned char dynamodb_edit_js[] = {
+#embed "page/dynamodb-edit.js"
+};
+static const unsigned char dynamodb_query_js[] = {
+#embed "page/dynamodb-query.js"
+};
 static const unsigned char requests_js[] = {
 #embed "page/requests.js"
 };
@@ -119,6 +131,10 @@ static const hedgehog_console_file files[] = {
     FILE("dynamodb.js", dynamodb_js),
     FILE("requests.js", requests_js),
     FILE("feed.js", feed_js),
+    FILE("top.js", top_js),
+    FILE("operations.js", operations_js),
+    FILE("dynamodb-edit.js", dynamodb_edit_js),
+    FILE("dynamodb-query.js", dynamodb_query_js),
 };
 
 size_t hedgehog_console_file_count(void) { return sizeof files / sizeof *files; }

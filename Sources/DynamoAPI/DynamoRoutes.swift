@@ -56,13 +56,14 @@ package final class DynamoRoutes {
     }
 
     private func signature(of head: RequestHead) -> Result<RequestSignature, DynamoError>? {
-        guard let tokens = access.tokens else { return nil }
+        // The console cannot sign. It shows its bearer token, which has the same roles.
+        guard let tokens = access.tokens, access.bearer(of: head) == nil else { return nil }
         let now = obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
         return Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: now) }
     }
 
     private func run(_ call: DynamoCall, _ parsed: Parsed) {
-        call.exchange.context.client = try? parsed.client?.get()
+        call.exchange.context.client = (try? parsed.client?.get()) ?? access.bearer(of: call.exchange.head)
         do {
             try admit(call, try? parsed.request?.get())
         } catch {

@@ -38,6 +38,9 @@ package final class AccessControl {
         try authorize(exchange, context)
     }
 
+    /// Returns the client whose valid bearer token the request has.
+    package func bearer(of head: RequestHead) -> AccessToken? { tokens.flatMap { client(head, $0) } }
+
     package var isEnforced: Bool { tokens != nil && settings.isEnforced }
 
     /// Throws unless `context.client`, which is nil for an unknown one, may use the route.

@@ -14,6 +14,8 @@ package final class RequestContext {
     /// The table that the request's path names; nil if no such table was found. The metrics count the requests for all
     /// missing tables together.
     package var table: LiveTable?
+    /// The position of a valid native key in the request's path.
+    package var keySegment: Range<Int>?
     /// The error message with which this request was answered; nil if the answer is not an error.
     package var failure: String?
     /// The span of this request; nil if the request's trace is not recorded.

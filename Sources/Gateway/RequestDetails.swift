@@ -9,7 +9,11 @@ package final class RequestDetails {
     /// The key as its owner wrote it.
     package var key: [UInt8]?
     package var exception: String?
+    /// The item for which the request counts among the busiest keys. A batch picks one of its items at random.
+    package var item: (table: TableState, key: ItemKey)?
     var fault: ExplainedRequest.Fault?
+
+    var isThrottled: Bool { fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue }
 
     func subject(showsKeys: Bool) -> RequestSubject {
         let limit = ObservabilityLimits.spanKeyBytes

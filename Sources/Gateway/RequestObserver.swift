@@ -1,5 +1,6 @@
 /// Records each finished request: in the metrics, in its span and as a line of the access log. Loop thread only.
 package final class RequestObserver {
+    package let traffic: TrafficSamples = TrafficSamples()
     private let explainer: RequestExplainer
     private let metrics: HTTPMetrics
     private let log: NodeLog
@@ -48,6 +49,12 @@ package final class RequestObserver {
                 responseBytes: UInt64(exchange.outcome.responseBodyBytes)),
             table: context.table?.series ?? metrics.global,
             exemplar: spanID.flatMap { spans.exemplar(context.identity.trace.traceID, $0) })
+        if context.operation.isOfClients {
+            let isThrottled = context.givenDetails?.isThrottled ?? false
+            if isThrottled, status == 400 { metrics.countThrottled(context.operation) }
+            let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
+            traffic.note(exchange, bytes: bytes, isThrottled: isThrottled, chance: random.next(), at: now)
+        }
         if context.identity.refusedRequestID { metrics.countInvalidRequestID() }
         let outcome = AccessLog.Outcome(
             status: status, durationNanoseconds: duration, wasCut: exchange.outcome.wasCut)

@@ -4,7 +4,7 @@ package final class RequestSpans {
     private let settings: TracingSettings
     private let hasExemplars: Bool
     let nodeID: NodeID
-    let showsKeys: Bool
+    package let showsKeys: Bool
     private let address: () -> SocketAddress
     private lazy var place = ServingNode(nodeID: nodeID, address: address(), showsKeys: settings.showsKeys)
 

@@ -35,6 +35,7 @@ package struct TableLookup {
     @inline(never)
     private static func requireNeutral(_ exchange: Exchange, on table: LiveTable) throws(Failure) {
         let (operation, name) = (exchange.context.operation, table.state.name)
+        if operation == .indexes, exchange.head.method == .get { return }
         guard ![.getItem, .scanItems, .tableCount, .exportItems, .importItems, .deleteTable].contains(operation) else {
             return
         }

@@ -195,7 +195,7 @@ extension Node {
             services, handler: API(node: services, observer: observer, spans: spans, explainer: explainer),
             limits: limits.with(configuration))
         state = .serving(services, service)
-        observe(services, service.server)
+        observe(services, service.server, observer.traffic)
         log.started(services, store)
         log.opened(store, services.member)
         for warning in configuration.compatibility.warnings(at: services.member.record?.level) { log.warn(warning) }
@@ -458,7 +458,7 @@ extension Node {
         if let warning { log.warn(warning) }
     }
 
-    private func observe(_ services: NodeServices, _ server: Server) {
+    private func observe(_ services: NodeServices, _ server: Server, _ traffic: TrafficSamples) {
         let process = ProcessReader()
         // This callback adds samples to the metrics page. It refers to the node's services and HTTP server as `unowned`
         // to avoid a reference cycle: the services own the metric registry, which owns the callback. That is safe,
@@ -470,6 +470,9 @@ extension Node {
             samples.encryption(services.tls)
             samples.members(services)
             samples.store(services)
+            let requests = traffic.requests(at: EventLoop.monotonicNanoseconds())
+            samples.gauge(.recentRequests, value: Int64(requests.all))
+            samples.gauge(.busiestKeyRequests, value: Int64(requests.ofBusiestKey))
             samples.counter(.logLinesDropped, value: log.droppedLines)
             samples.process(process.reading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
         }

@@ -4,7 +4,7 @@ package protocol ItemHost: AnyObject {
     var members: [MemberStatus] { get }
     var tables: [TableState] { get }
     /// Counts the items of a table without asking a peer; nil unless this node has all partitions.
-    var localCount: ((TableID) -> Int)? { get }
+    var localCount: ((TableID) -> TableSize)? { get }
     var monotonicNanoseconds: UInt64 { get }
 
     /// Returns one sentence for each member that keeps the cluster below the level.

@@ -77,7 +77,7 @@ extension ItemService {
     }
 
     /// Like `countReplicas`, with a function that returns the total of a table if it is known.
-    package func countTables(for caller: any Caller, completion: @escaping Completion<(TableID) -> Int?>) {
+    package func countTables(for caller: any Caller, completion: @escaping Completion<(TableID) -> TableSize?>) {
         if let count = host.localCount { return completion(.success(count)) }
         countReplicas(for: caller) { completion($0.map { counts in { counts[$0]?.total } }) }
     }

@@ -1,3 +1,5 @@
+internal import Attributes
+
 extension BatchOperation {
     /// The most operations of one batch request.
     static let maximumCount = 1000
@@ -109,12 +111,17 @@ extension BatchOperation {
 extension ItemKey {
     /// The keys of a table of the DynamoDB API are given in hexadecimal.
     package init(ofRequest bytes: [UInt8], in table: TableState) throws(Failure) {
-        guard table.options.keySchema != nil else {
+        guard let schema = table.options.keySchema else {
             try self.init(ofRequest: bytes)
             return
         }
-        guard let key = Array(lowercaseHex: bytes[...]).flatMap(ItemKey.init(ofAnyForm:)), key.isComposite else {
-            throw Failure(.invalidKey, "a key of this table is hexadecimal, as a scan shows it")
+        let scanned = Array(lowercaseHex: bytes[...]).flatMap(ItemKey.init(ofAnyForm:))
+        guard let key = scanned?.isComposite == true ? scanned : schema.key(parsing: bytes) else {
+            let parts = schema.attributes.map { "\(String(decoding: $0.name, as: UTF8.self)) (\($0.kind.rawValue))" }
+            throw Failure(
+                .invalidKey,
+                "a key of this table is \(parts.joined(separator: ", a slash and ")); or DynamoDB's JSON for it; or "
+                    + "hexadecimal, as a scan shows it")
         }
         self = key
     }

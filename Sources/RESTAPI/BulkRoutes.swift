@@ -83,7 +83,10 @@ package struct BulkRoutes {
     package func batch(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
         let consistency = try exchange.consistency()
         let table = try tables.table(table, exchange)
-        let start = { (request: BatchRequest) throws(Failure) in try run(request, consistency, table, exchange) }
+        let start = { (request: BatchRequest) throws(Failure) in
+            exchange.context.details.item = request.operations.randomElement().map { (table, $0.key) }
+            try run(request, consistency, table, exchange)
+        }
         guard exchange.head.method == .post else {
             return try start(BatchRequest(try BatchOperation.reads(in: exchange.context.query)))
         }

@@ -10,7 +10,7 @@ package struct IndexRoutes {
 
     package func list(_ exchange: Exchange, table: Range<Int>) throws(Failure) {
         let table = try tables.table(table, exchange)
-        let indexes = table.options.indexes
+        let indexes = table.options.listedIndexes
         let answer = { (progress: [IndexProgress]) in
             guard exchange.isOpen else { return }
             exchange.answer {
@@ -98,13 +98,17 @@ package struct IndexRoutes {
 
 extension JSONWriter {
     mutating func definition(_ index: IndexDefinition) {
-        member("name", index.name)
-        array("fields", index.fields) { $0.text($1) }
+        member("name", index.attributes?.name ?? index.name)
+        guard let typed = index.attributes else { return array("fields", index.fields) { $0.text($1) } }
+        array("fields", typed.key.attributes) { $0.text(String(decoding: $1.name, as: UTF8.self)) }
+        member("kind", typed.kind == .local ? "local" : "global")
+        member("partition_fields", typed.key.partitionCount)
+        keySchema(typed.key)
     }
 
     fileprivate mutating func index(_ index: IndexDefinition, _ progress: IndexProgress) {
         definition(index)
-        member("state", progress.isActive ? "active" : "building")
+        member("state", progress.isActive ? "active" : progress.isBuilding ? "building" : "unknown")
         member("percent", progress.members.compactMap(\.state.percent).min() ?? 0)
         array("nodes", progress.members) { json, member in json.object { $0.node(member.nodeID, member.state) } }
     }
@@ -128,4 +132,9 @@ extension IndexProgress.State {
         case .unknown: nil
         }
     }
+}
+
+extension TableOptions {
+    /// The indexes without the one by which a DynamoDB table's TTL finds its items.
+    var listedIndexes: [IndexDefinition] { indexes.filter { $0.attributes?.kind != .expiry } }
 }

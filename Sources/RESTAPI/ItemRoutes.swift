@@ -14,7 +14,7 @@ package final class ItemRoutes {
     }
 
     package func handle(
-        _ exchange: Exchange, table: Range<Int>, key: Range<Int>, touches: Bool = false
+        _ exchange: Exchange, table: Range<Int>, key segment: Range<Int>, touches: Bool = false
     ) throws(Failure) {
         if exchange.head.method == .delete { try BodyMembers.atLeast([]).check(unread: exchange.body) }
         let (named, lifetime) = (try exchange.consistency(), try exchange.lifetime())
@@ -22,10 +22,11 @@ package final class ItemRoutes {
         let table = try tables.table(table, exchange, hasKeySchema: &hasKeySchema)
         let key =
             if hasKeySchema {
-                try ItemKey(ofRequest: try exchange.decode(key, "key", .invalidKey), in: table)
+                try ItemKey(ofRequest: try exchange.decode(segment, "key", .invalidKey), in: table)
             } else {
-                try exchange.head.method == .get ? readKey(key, exchange) : itemKey(key, exchange)
+                try exchange.head.method == .get ? readKey(segment, exchange) : itemKey(segment, exchange)
             }
+        if hasKeySchema { exchange.context.details.item = (table, key) } else { exchange.context.keySegment = segment }
         let request = ItemRequest(
             exchange: exchange, table: table, key: key, consistency: named ?? table.consistency, lifetime: lifetime)
         switch exchange.head.method {

@@ -47,6 +47,7 @@ extension Route {
             .query(table: any, index: any), .changes(table: any),
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
             .memberChanges, .changePlan, .clusterItems(any), .requests, .clusterRequests,
+            .findings, .clusterFindings, .top, .clusterTop,
             .replicaNodes, .replicationBacklog, .replayHints(node: any), .traces, .console, .consoleFile(any),
         ] + MemberView.allCases.map { .memberView(node: any, $0) }
     }()
@@ -77,7 +78,8 @@ extension Route {
             failures += [.preconditionFailed, .unprocessableContent, .notImplemented]
         }
         switch self {
-        case .metrics, .memberView, .requests, .clusterRequests: failures.append(.serviceUnavailable)
+        case .metrics, .memberView, .requests, .clusterRequests, .clusterFindings, .top, .clusterTop, .serviceDiscovery:
+            failures.append(.serviceUnavailable)
         default: break
         }
         return needsCluster ? failures + [.serviceUnavailable] : failures
@@ -158,6 +160,10 @@ extension Route {
         case .replayHints: ("Send the hints for a member at once", .object, nil)
         case .traces: ("Recent spans of this node", .object, nil)
         case .requests: ("The failed, slow or running requests of this node, with their causes", .requests, nil)
+        case .findings: ("The faults that this node sees", .diagnosis, nil)
+        case .clusterFindings: ("One verdict on the cluster, with the findings of all members", .diagnosis, nil)
+        case .top: ("The busiest keys, partition keys, tables and clients of this node", .top, nil)
+        case .clusterTop: ("The busiest keys, partition keys, tables and clients of all members", .top, nil)
         case .clusterRequests: ("The failed, slow or running requests of all members", .requests, nil)
         case .console: ("The console, a page for people", .page, nil)
         case .consoleFile: ("A file that the console loads", .script, nil)

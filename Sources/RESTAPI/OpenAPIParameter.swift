@@ -48,6 +48,10 @@ struct OpenAPIParameter {
         case "upsert": Self(description: "Creates the item if it is missing.", schema: flag)
         case "created": Self(description: "Adds the samples _created to OpenMetrics.", schema: flag)
         case "failed": Self(description: "Returns the requests that failed last.", schema: flag)
+        case "by":
+            Self(
+                description: "The measure by which the lists are sorted; by default requests.",
+                schema: #"{"type":"string","enum":["requests","bytes","throttled"]}"#)
         case "kind":
             Self(
                 description: "The requests to list; by default the failed and the slow ones.",

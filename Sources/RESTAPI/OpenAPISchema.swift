@@ -36,6 +36,9 @@ enum OpenAPISchema: String, CaseIterable {
     case replicas = "Replicas"
     case tableCounts = "TableCounts"
     case requests = "Requests"
+    case diagnosis = "Diagnosis"
+    case top = "Top"
+    case topRow = "TopRow"
     case readiness = "Readiness"
     case importBody = "ImportBody"
     case importLines = "ImportLines"
@@ -92,6 +95,9 @@ enum OpenAPISchema: String, CaseIterable {
         case .cluster: #"{"nodes":[{"id":"node-1","addr":"127.0.0.1:8081","state":"alive"}]}"#
         case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#
         case .tableCounts: #"{"users":{"node-1":2,"node-2":2,"node-3":-1}}"#
+        case .diagnosis: #"{"verdict":"healthy","findings":[]}"#
+        case .top: #"{"seconds":60,"by":"requests","requests":0,"keys":[],"partition_keys":[],"tables":[],"clients":[]}"#
+        case .topRow: #"{"table":"users","key":"ann","client":"10.0.0.7","requests":9,"bytes":1200,"throttled":0}"#
         case .requests: #"{"requests":[],"cut":false,"silent":[{"node_id":"node-3","reason":"timed out"}]}"#
         case .readiness: #"{"status":"ready","checks":{"storage":{"ok":true}}}"#
         case .importBody: #""{\"key\":\"ann\",\"item\":{\"age\":41}}\n""#
@@ -176,7 +182,8 @@ enum OpenAPISchema: String, CaseIterable {
         case .index:
             """
             {"type":"object","required":["name","fields"],"properties":{"name":{"type":"string"},\
-            "fields":{"type":"array","items":{"type":"string"}},"state":{"enum":["building","active"]},\
+            "fields":{"type":"array","items":{"type":"string"}},"state":{"enum":["building","active","unknown"]},\
+            "kind":{"enum":["global","local"]},"key_schema":{"type":"array","items":{"type":"object"}},\
             "percent":{"type":"integer"},"nodes":{"type":"array","items":{"type":"object","properties":{\
             "node":{"type":"string"},"state":{"enum":["building","active","unknown"]},\
             "rows_done":{"type":"integer"},"rows_total":{"type":"integer"}}}}}}
@@ -249,7 +256,7 @@ enum OpenAPISchema: String, CaseIterable {
             """
             {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
             "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
-            "tombstones":{"type":"integer"},"partitions":{"type":"integer"},\
+            "tombstones":{"type":"integer"},"partitions":{"type":"integer"},"ttl_attribute":{"type":"string"},\
             "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
             "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\
@@ -307,6 +314,31 @@ enum OpenAPISchema: String, CaseIterable {
             """
         case .tableCounts:
             #"{"type":"object","additionalProperties":{"type":"object","additionalProperties":{"type":"integer"}}}"#
+        case .diagnosis:
+            """
+            {"type":"object","required":["verdict","findings"],"properties":{\
+            "verdict":{"enum":["healthy","degraded","critical"]},"findings":{"type":"array","items":{"type":"object",\
+            "required":["code","severity","summary","impact","advice"],"properties":{"code":{"type":"string"},\
+            "severity":{"enum":["critical","warning","notice"]},"node_id":{"type":"string"},\
+            "summary":{"type":"string"},"impact":{"type":"string"},"advice":{"type":"string"}}}}}}
+            """
+        case .top:
+            """
+            {"type":"object","required":["seconds","by","requests","keys","partition_keys","tables","clients"],\
+            "properties":{"seconds":{"type":"integer"},"by":{"type":"string"},"requests":{"type":"integer"},\
+            "bytes":{"type":"integer"},"throttled":{"type":"integer"},\
+            "keys":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
+            "partition_keys":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
+            "tables":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
+            "clients":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
+            "silent":{"type":"array","items":{"type":"object"}}}}
+            """
+        case .topRow:
+            """
+            {"type":"object","required":["client","requests","bytes","throttled"],"properties":{\
+            "table":{"type":"string"},"index":{"type":"string"},"key":{"type":"string"},"client":{"type":"string"},\
+            "requests":{"type":"integer"},"bytes":{"type":"integer"},"throttled":{"type":"integer"}}}
+            """
         case .requests:
             """
             {"type":"object","required":["requests","cut","silent"],"properties":{"cut":{"type":"boolean"},\

@@ -37,7 +37,7 @@ extension Route {
             .item(let table, _), .increment(let table, _), .importItems(let table), .exportItems(let table),
             .touch(let table, _), .indexes(let table), .index(let table, _), .query(let table, _), .changes(let table):
             .named(table)
-        case .tables, .openAPI, .requests, .clusterRequests: .checkedByHandler
+        case .tables, .openAPI, .requests, .clusterRequests, .top, .clusterTop: .checkedByHandler
         default: .any
         }
     }

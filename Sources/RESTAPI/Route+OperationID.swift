@@ -6,6 +6,7 @@ extension Route {
         case .items, .clusterItems, .item, .increment, .touch, .batch, .importItems, .exportItems, .tableCount: "items"
         case .indexes, .index, .query: "indexes"
         case .replicaNodes, .replicationBacklog, .replayHints, .traces, .requests, .clusterRequests: "debug"
+        case .findings, .clusterFindings, .top, .clusterTop: "debug"
         default: operation(.get) == .cluster ? "cluster" : "node"
         }
     }
@@ -40,6 +41,10 @@ extension Route {
         case .replicationBacklog: "getHints"
         case .replayHints: "replayHints"
         case .traces: "getTraces"
+        case .findings: "getNodeFindings"
+        case .clusterFindings: "getClusterHealth"
+        case .top: "getTop"
+        case .clusterTop: "getClusterTop"
         case .requests: "listRequests"
         case .clusterRequests: "listClusterRequests"
         case .root: "getNode"

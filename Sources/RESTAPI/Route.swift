@@ -29,6 +29,10 @@ package enum Route {
     case traces
     /// The failed, slow or running requests of this node, and those of all members.
     case requests, clusterRequests
+    /// The faults that this node sees, and the verdict of all members.
+    case findings, clusterFindings
+    /// The busiest keys, tables and clients of this node, and those of all members.
+    case top, clusterTop
     case replayHints(node: Range<Int>)
     /// The routes to which other nodes send operations and heartbeats.
     case replicate, gossip
@@ -64,7 +68,8 @@ package enum Route {
         switch self {
         case .root, .console, .consoleFile, .health, .live, .ready, .metrics, .serviceDiscovery, .openAPI, .tableCount,
             .clusterItems, .exportItems, .clusterStatus, .clusterTableCounts, .memberView, .replicaNodes,
-            .replicationBacklog, .traces, .requests, .clusterRequests, .indexes, .changes, .unknown:
+            .replicationBacklog, .traces, .requests, .clusterRequests, .findings, .clusterFindings, .top, .clusterTop,
+            .indexes, .changes, .unknown:
             [.get, .head]
         case .tables, .clusterNodes, .batch: [.get, .head, .post]
         case .items: [.get, .head, .post, .delete]
@@ -109,6 +114,7 @@ package enum Route {
         case .replicationBacklog: ["limit"]
         case .traces: ["trace_id", "request_id", "limit", "failed"]
         case .requests, .clusterRequests: ["kind", "table", "limit"]
+        case .top, .clusterTop: ["by", "table", "limit"]
         case .metrics: ["created"]
         case .memberView(_, let view): view.route.parameters(of: method)
         default: []
@@ -141,7 +147,7 @@ package enum Route {
         case .replicate: .replicate
         case .gossip: .gossip
         case .console, .consoleFile, .replicaNodes, .replicationBacklog, .replayHints, .traces: .debug
-        case .requests, .clusterRequests: .debug
+        case .requests, .clusterRequests, .findings, .clusterFindings, .top, .clusterTop: .debug
         case .unknown: .unknown
         }
     }
@@ -185,6 +191,10 @@ package enum Route {
         case .replicaNodes: "/api/v1/debug/replica-nodes"
         case .replicationBacklog: "/api/v1/debug/replication-backlog"
         case .traces: "/api/v1/debug/traces"
+        case .findings: "/api/v1/debug/health"
+        case .clusterFindings: "/api/v1/cluster/health"
+        case .top: "/api/v1/debug/top"
+        case .clusterTop: "/api/v1/cluster/top"
         case .requests: "/api/v1/debug/requests"
         case .clusterRequests: "/api/v1/cluster/requests"
         case .replayHints: "/api/v1/debug/replay-hints/{node}"
@@ -313,6 +323,8 @@ private struct Path {
         case 4 where matches(3, "replication-backlog"): return .replicationBacklog
         case 4 where matches(3, "traces"): return .traces
         case 4 where matches(3, "requests"): return .requests
+        case 4 where matches(3, "health"): return .findings
+        case 4 where matches(3, "top"): return .top
         case 5 where matches(3, "replay-hints"): return .replayHints(node: segments[4])
         default: return nil
         }
@@ -350,6 +362,8 @@ private struct Path {
         switch count {
         case 4 where matches(3, "status"): return .clusterStatus
         case 4 where matches(3, "requests"): return .clusterRequests
+        case 4 where matches(3, "health"): return .clusterFindings
+        case 4 where matches(3, "top"): return .clusterTop
         case 4 where matches(3, "nodes"): return .clusterNodes
         case 5 where matches(3, "nodes"): return .clusterNode(node: segments[4])
         case 4 where matches(3, "changes"): return .memberChanges

@@ -66,6 +66,10 @@ extension JSONWriter {
         member("type", attribute.kind.rawValue)
     }
 
+    mutating func keySchema(_ schema: KeySchema) {
+        array("key_schema", schema.attributes) { json, attribute in json.object { $0.key(attribute) } }
+    }
+
     /// Writes the options that are set.
     mutating func options(_ options: TableOptions) {
         if let seconds = options.ttlSeconds { member("ttl", Int(seconds)) }
@@ -75,10 +79,11 @@ extension JSONWriter {
             if let number = options.feed(limit) { member(named: limit.rawValue) { $0.number(number) } }
         }
         if options.isProtected { member("deletion_protection", true) }
-        if let schema = options.keySchema {
-            return array("key_schema", schema.attributes) { json, attribute in json.object { $0.key(attribute) } }
+        if let schema = options.keySchema { keySchema(schema) }
+        if let attribute = options.expiryIndex?.attributes?.key.attributes.first {
+            member("ttl_attribute", String(decoding: attribute.name, as: UTF8.self))
         }
-        guard !options.indexes.isEmpty else { return }
-        array("indexes", options.indexes) { json, index in json.object { $0.definition(index) } }
+        guard !options.listedIndexes.isEmpty else { return }
+        array("indexes", options.listedIndexes) { json, index in json.object { $0.definition(index) } }
     }
 }

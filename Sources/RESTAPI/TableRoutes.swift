@@ -29,17 +29,21 @@ package struct TableRoutes {
     private func list(_ exchange: Exchange) throws(Failure) {
         try tables.requireCatalog()
         items.countTables(for: exchange) {
-            if let count = exchange.unwrap($0) { answerList(exchange, itemCount: count) }
+            if let count = exchange.unwrap($0) { answerList(exchange, sizeOf: count) }
         }
     }
 
     /// Lists the tables that the client may see: all of them, unless its token is limited to some tables.
-    private func answerList(_ exchange: Exchange, itemCount: @escaping (TableID) -> Int?) {
+    private func answerList(_ exchange: Exchange, sizeOf: @escaping (TableID) -> TableSize?) {
         TableListing(exchange, tables.live, loop, between: #"{"tables":["#, and: "]}\n") { json, table in
             guard exchange.context.client?.mayUse(table: Array(table.name.description.utf8)) ?? true else {
                 return
             }
-            json.object { $0.entry(table, itemCount: itemCount(table.id)) }
+            let size = sizeOf(table.id)
+            json.object {
+                $0.entry(table, itemCount: size?.items)
+                if let size { $0.member("bytes", size.bytes) }
+            }
         }.proceed()
     }
 

@@ -201,6 +201,7 @@ extension ClusterEventRecorder {
     private func missed(_ write: MissedWrite, _ fate: ClusterEvent.HintFate) {
         if case .lost(let loss) = fate { repairSeries(of: write.target)?.countHintLoss(loss) }
         let target = name(write.target)
+        guard write.result != .fenced else { return }
         writeLimited(.missed(write.target, write.result, fate.word), as: .warn, fate.sentence, [
             LogField("target_node", .text(target)), LogField("op", .text(write.isDelete ? "delete" : "put")),
             LogField("table", .text(write.table.name.description)), LogField("cause", .text(write.result.rawValue)),

@@ -46,7 +46,14 @@ struct ClusterStatusCommand: ShowingCommand {
 
     func call() throws -> Call { Call.clusterStatus.signed(with: try admin.secret()) }
 
-    func run() throws { try watching.run { try show() } }
+    func run() throws {
+        try watching.run {
+            try server.run { session in
+                let body = try session.answer(to: call()).body
+                try session.show(body) { (try Answer(decodingJSON: body).text + session.faultLines()).utf8 }
+            }
+        }
+    }
 }
 
 struct ClusterNodesCommand: ShowingCommand {

@@ -44,7 +44,9 @@ struct ControlCommand: ParsableCommand {
                     ResumeChangeCommand.self, SetCopyRateCommand.self, AcceptDataLossCommand.self,
                     AbortBootstrapCommand.self, AbandonFormationCommand.self,
                 ]),
-            CommandGroup(name: "Diagnosis", subcommands: [RequestsCommand.self, TraceCommand.self]),
+            CommandGroup(
+                name: "Diagnosis",
+                subcommands: [DoctorCommand.self, TopCommand.self, RequestsCommand.self, TraceCommand.self]),
             CommandGroup(
                 name: "Backup", subcommands: [BackupCommand.self, VerifyCommand.self, RestoreCommand.self]),
             CommandGroup(name: "Access", subcommands: [InitClusterCommand.self, TokenCommand.self]),

@@ -10,6 +10,8 @@ enum ControlFailure: Error, Equatable {
     case noNodeAnswers([String])
     /// A readiness check found members that cannot serve requests. Each string names one of these members.
     case membersNotReady([String])
+    /// `doctor` has found a fault, and given this verdict.
+    case unhealthy(String)
     /// The user passed several addresses with `--url` to a command that acts on exactly one node.
     case severalAddresses
     /// The user was asked to confirm a command that deletes data, and did not type the requested word.
@@ -72,6 +74,7 @@ extension ControlFailure: CustomStringConvertible {
             Self.describe(error, address, isWrite, addsUp)
         case .noNodeAnswers(let reasons):
             "no node answers; start one, or name others with --url:" + reasons.map { "\n  - " + $0 }.joined()
+        case .unhealthy(let verdict): "the cluster is \(printable(verdict))"
         case .membersNotReady(let nodes): "not ready: \(printable(nodes.joined(separator: ", ")))"
         case .severalAddresses: "this command is for one node; name only its address with --url"
         case .notConfirmed: "nothing was changed"

@@ -70,6 +70,7 @@ struct DescribeTableCommand: ShowingCommand {
         let keySchema: [Key]?
         let deletionProtection: Bool?
         let itemCount: Int
+        let ttlAttribute: String?
         let ttl: Int?
         let consistency: String?
         let changes: Bool?
@@ -83,10 +84,11 @@ struct DescribeTableCommand: ShowingCommand {
                 keySchema?.map { "key          \($0.name) (\($0.type))" } ?? [
                     "ttl          \(ttl.map { "\($0)s" } ?? "none")"
                 ]
+            if let ttlAttribute { lines.append("ttl          by the attribute \(ttlAttribute)") }
             lines.append("consistency  \(consistency ?? "eventual")")
             if keySchema == nil { lines.append("changes      \(feed)") }
             if deletionProtection == true { lines.append("protected    against deletion") }
-            let indexes = (indexes ?? []).map { "index        \($0.name): \($0.fields.joined(separator: " "))" }
+            let indexes = (indexes ?? []).map { "index        \($0.name): \($0.keyText)" }
             return (lines + indexes).map { printable($0) + "\n" }.joined()
         }
 

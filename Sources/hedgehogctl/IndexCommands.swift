@@ -15,6 +15,14 @@ struct IndexAnswer: ServerAnswer {
     let fields: [String]
     let state: String?
     let percent: Int?
+    /// Only the indexes of a DynamoDB table have these two.
+    let kind: String?
+    let keySchema: [DescribeTableCommand.Answer.Key]?
+
+    var keyText: String {
+        guard let kind, let keySchema else { return fields.joined(separator: " ") }
+        return keySchema.map { "\($0.name) (\($0.type))" }.joined(separator: " ") + ", \(kind)"
+    }
 
     var progress: String { state == "building" ? "building (\(percent ?? 0) %)" : state ?? "" }
     var text: String { printable("index \(name) is \(progress)") + "\n" }
@@ -35,7 +43,7 @@ struct CreateIndexCommand: CallingCommand {
         try server.run { session in
             var body = try session.answer(to: call()).body
             var shown: Int?
-            while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state == "building" {
+            while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state != "active" {
                 if answer.percent != shown { Output.complain(answer.progress) }
                 shown = answer.percent
                 Terminal.wait(seconds: 1)
@@ -53,7 +61,7 @@ struct ListIndexesCommand: ShowingCommand {
 
         var text: String {
             var grid = Grid([.init(title: "INDEX"), .init(title: "FIELDS"), .init(title: "STATE")])
-            for index in indexes { grid.add([index.name, index.fields.joined(separator: " "), index.progress]) }
+            for index in indexes { grid.add([index.name, index.keyText, index.progress]) }
             return grid.text
         }
     }

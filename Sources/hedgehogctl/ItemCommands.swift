@@ -12,7 +12,8 @@ extension ConsistencyOption: ExpressibleByArgument {
 /// The table and the key of one item.
 struct ItemPlace: ParsableArguments {
     @OptionGroup var place: TablePlace
-    @Argument(help: "The item's key: any text of up to 1024 bytes but . and .. alone.") var key: String
+    @Argument(help: "The item's key: up to 1024 bytes of text, but not . or ..; in a DynamoDB table, PARTITION/SORT.")
+    var key: String
 
     var table: String { place.table }
 

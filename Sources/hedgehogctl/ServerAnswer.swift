@@ -39,15 +39,21 @@ struct TableList: ServerAnswer {
         let name: String
         let createdAt: String
         let itemCount: Int
+        let bytes: Int?
     }
 
     static let list: String? = "tables"
     let tables: [Entry]
 
     var text: String {
-        var grid = Grid([.init(title: "TABLE"), .init(title: "ITEMS", alignment: .right), .init(title: "CREATED")])
+        // Scripts read the earlier columns by their positions.
+        var grid = Grid([
+            .init(title: "TABLE"), .init(title: "ITEMS", alignment: .right), .init(title: "CREATED"),
+            .init(title: "SIZE"),
+        ])
         for table in tables {
-            grid.add([table.name, table.itemCount < 0 ? "unknown" : "\(table.itemCount)", table.createdAt])
+            let items = table.itemCount < 0 ? "unknown" : "\(table.itemCount)"
+            grid.add([table.name, items, table.createdAt, table.bytes.map(sizeText) ?? "unknown"])
         }
         return grid.text
     }
@@ -105,6 +111,7 @@ struct NodeList: ServerAnswer {
         let clockOffsetMs: Int?
         let hintsPending: Int?
         let divergentKeys: Int?
+        let divergenceOutdated: Bool?
         let zone: String?
         let version: String?
 
@@ -122,6 +129,8 @@ struct NodeList: ServerAnswer {
 
         /// How far this member's clock is ahead of the clock of the node that hedgehogctl asked, as text such as `+12
         /// ms`, `-3 ms` or `unknown`.
+        var divergence: String { divergenceOutdated == true ? "unknown" : divergentKeys.map(String.init) ?? "-" }
+
         var clock: String {
             guard let clockOffsetMs else { return "unknown" }
             return clockOffsetMs < 0 ? "\(clockOffsetMs) ms" : "+\(clockOffsetMs) ms"
@@ -138,7 +147,7 @@ struct NodeList: ServerAnswer {
             ("ZONE", { $0.zone ?? "-" }, nodes.contains { $0.zone != nil }),
             ("CLOCK", \.clock, nodes.contains { $0.clockOffsetMs != nil }),
             ("HINTS", { Self.number($0.hintsPending) }, nodes.contains { $0.hintsPending != nil }),
-            ("DIVERGENT", { Self.number($0.divergentKeys) }, nodes.contains { $0.divergentKeys != nil }),
+            ("DIVERGENT", \.divergence, nodes.contains { $0.divergentKeys != nil }),
             ("VERSION", { $0.version ?? "-" }, nodes.contains { $0.version != nil }),
         ].filter(\.isShown)
         var grid = Grid((["NODE", "ADDRESS", "STATE", "LAST SEEN"] + more.map(\.title)).map { .init(title: $0) })

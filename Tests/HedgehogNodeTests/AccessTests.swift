@@ -102,7 +102,7 @@ import Testing
         for row in Self.rows {
             let isOpen = row.admits(.none)
             let listsTables = ["/api/v1/tables", "/openapi.json"].contains(row.route.template)
-                || row.name.hasSuffix("/requests")
+                || row.name.hasSuffix("/requests") || row.name.hasSuffix("/top")
             let admitted = [
                 "guessed": isOpen, "other": isOpen || listsTables,
                 "own": isOpen || listsTables || row.name.contains("{name}"),

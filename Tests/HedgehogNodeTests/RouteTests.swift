@@ -41,7 +41,7 @@ import Testing
             {"key":"alice","item":{"age":7}}
             GET /api/v1/tables
             200
-            {"tables":[{"name":"users","created_at":"TIME","item_count":1}]}
+            {"tables":[{"name":"users","created_at":"TIME","item_count":1,"bytes":14}]}
             GET /api/v1/tables/users
             200
             {"name":"users","created_at":"TIME","item_count":1,"bytes":14,"tombstones":0,"partitions":256}

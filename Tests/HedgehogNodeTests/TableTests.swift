@@ -67,9 +67,9 @@ import Testing
             GET /api/v1/tables
             200
             {"tables":[{"name":"...","created_at":"TIME","item_count":1},\#
-            {"name":"A-z_0.9","created_at":"TIME","item_count":0},\#
-            {"name":"Users","created_at":"TIME","item_count":0},\#
-            {"name":"users","created_at":"TIME","item_count":0}]}
+            {"name":"A-z_0.9","created_at":"TIME","item_count":0,"bytes":0},\#
+            {"name":"Users","created_at":"TIME","item_count":0,"bytes":0},\#
+            {"name":"users","created_at":"TIME","item_count":0,"bytes":0}]}
             """#)
     }
 

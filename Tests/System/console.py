@@ -175,7 +175,7 @@ def lose_nodes(test, user, cluster):
     for number in range(30):
         cluster.node(1).ask("PUT", f"/api/v1/tables/guests/items/guest-{number}", b'{"visits": 1}')
     user.open("")
-    user.see("node-3 is down")
+    user.see("Degraded: node-3 is down")
     user.see("Writes waiting for nodes that were away", "down")
     test.checks.expect(True, "the killed node and the writes that wait for it are shown")
     user.open("tables/guests/items/guest-7")
@@ -185,6 +185,8 @@ def lose_nodes(test, user, cluster):
     user.open("activity")
     user.see("No client has sent a request")
     cluster.node(2).ask("PUT", "/api/v1/tables/guests/items/ann", b'{"visits": 3}')
+    cluster.node(2).ask("POST", "/api/v1/tables/guests/indexes/none/query", b"{}")
+    user.see("Query")
     user.see("Save an item", "activity")
     cluster.node(3).start_and_wait()
     user.open("")

@@ -1,4 +1,4 @@
-"""The part of the console's test that reads a table of the DynamoDB API."""
+"""The part of the console's test that uses a table of the DynamoDB API."""
 
 import json
 
@@ -31,19 +31,24 @@ def use_table(test, user):
     """Requires that editing is on."""
     wait_for_api([user.node])
     caller = Caller(user.node)
-    caller.call("CreateTable", **definition("songs", artist="S", track="N"), DeletionProtectionEnabled=True)
+    table = definition("songs", artist="S", track="N")
+    table["AttributeDefinitions"].append({"AttributeName": "plays", "AttributeType": "N"})
+    caller.call("CreateTable", **table, DeletionProtectionEnabled=True,
+                GlobalSecondaryIndexes=[index("by-plays", "plays")])
+    caller.call("UpdateTimeToLive", TableName="songs", TimeToLiveSpecification={"AttributeName": "due", "Enabled": True})
     caller.call("PutItem", TableName="songs", Item=ITEM)
     for track in range(1, 52):
         caller.call("PutItem", TableName="songs",
                     Item={"artist": ITEM["artist"], "track": {"N": str(track)}, "plays": {"N": DIGITS}})
     list_items(test, user)
     open_item(test, user)
-    for view in ("new", "options", "indexes", "indexes/any"):
-        user.open("tables")
-        user.see("Created")
-        user.open(f"tables/songs/{view}")
-        user.see("Other attributes")
-        test.checks.expect(controls(user) == ["Next 50"], f"/{view} of a protected DynamoDB table offers no change")
+    query(test, user)
+    edit(test, user, caller)
+    user.open("top")
+    user.see("Partition keys", "top")
+    user.open("tables/songs")
+    user.see("TTL by the attribute due")
+    test.checks.expect("Delete table" not in controls(user), "a protected table offers no deletion")
     trace = caller.attempt("UpdateTable", {"TableName": "songs", "DeletionProtectionEnabled": False})
     user.open(f"traces/{trace.header('X-Trace-ID')}")
     user.see("POST DynamoDB.UpdateTable at")
@@ -75,5 +80,56 @@ def open_item(test, user):
     wanted = [[name, *value, text] for name, (value, text) in ATTRIBUTES.items()]
     test.checks.expect(sorted(rows_of(user, "[aria-label=Item] tbody")) == sorted(wanted), "all ten types are readable")
     typed = json.loads(user.browser.evaluate("document.querySelector('pre').textContent"))
-    test.checks.expect((text_of(user, "h1"), typed, controls(user)) == (f"{ARTIST} · 0", ITEM, []),
-                       "an item has its key as the heading, its typed JSON, and nothing that changes it")
+    test.checks.expect((text_of(user, "h1"), typed, controls(user)) == (f"{ARTIST} · 0", ITEM, ["Edit", "Delete"]),
+                       "an item has its key as the heading, and its typed JSON")
+
+
+def find(user, *values):
+    user.browser.wait_for("document.querySelector('[name=key0]') !== null", "the form of a Query")
+    for place, value in enumerate(values):
+        user.browser.fill(f"[name=key{place}]", value)
+    user.browser.click("Find")
+
+
+def query(test, user):
+    user.open("tables/songs/indexes")
+    user.see("plays (N)", "dynamodb-indexes")
+    user.browser.click("by-plays")
+    find(user, DIGITS)
+    user.browser.click("Next 50")
+    user.see("Previous page", "dynamodb-query")
+    test.checks.expect(len(rows_of(user, "main tbody")) == 1, "a Query of an index has 51 items on two pages")
+    user.open("tables/songs")
+    user.see("Last change")
+    find(user, ARTIST, "7")
+    user.browser.wait_for("document.querySelectorAll('main tbody tr').length === 1", "the item with this key")
+    user.browser.click("7")
+
+
+def edit(test, user, caller):
+    def set_elsewhere(name, number):
+        caller.call("UpdateItem", TableName="songs", Key=key, AttributeUpdates={name: {"Value": {"N": number}}})
+
+    def stored():
+        return caller.call("GetItem", TableName="songs", Key=key).get("Item")
+
+    key = {"artist": ITEM["artist"], "track": {"N": "7"}}
+    user.browser.click("Edit")
+    user.browser.fill("textarea", json.dumps({**key, "plays": {"N": "1"}}))
+    set_elsewhere("plays", "2")
+    user.browser.click("Save")
+    user.see("Somebody else has changed", "dynamodb-edit")
+    set_elsewhere("plays", DIGITS)
+    set_elsewhere("stars", "5")
+    user.browser.click("Save")
+    user.see("Saved.")
+    test.checks.expect(stored() == {**key, "plays": {"N": "1"}, "stars": {"N": "5"}}, "an edit keeps other changes")
+    user.browser.click("Delete")
+    user.browser.evaluate("document.querySelector('dialog .danger').click()")
+    user.see("Deleted.")
+    user.open("tables/songs/new")
+    user.see("Create")
+    user.browser.fill("textarea", json.dumps(key))
+    user.browser.click("Create")
+    user.see("DynamoDB JSON")
+    test.checks.expect(stored() == key, "an item is deleted and created")

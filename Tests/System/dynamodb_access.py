@@ -114,9 +114,9 @@ def signatures(db):
     for case, result, headers in before_body:
         db.equal(result_of(caller.send(encoded(headers | {"content-length": 10 << 20}, b""))), result,
                  f"{case}: refused before the body is sent")
-    db.equal(caller.send(encoded(plain | {"authorization": f"Bearer {BEARER}"}, body)).status, 400,
-             "a token is no signature")
     for token in db.credentials:
+        db.equal(caller.send(encoded(plain | {"authorization": f"Bearer {token}"}, body)).status, 400,
+                 "no part of a key replaces its signature")
         request = f"GET /api/v1/tables HTTP/1.1\r\nHost: hedgehog\r\nAuthorization: Bearer {token}\r\n\r\n"
         db.equal(caller.send(request.encode()).status, 401, "no part of a key is a token")
     db.expect(db.get("shop-a", p="a"), "no refused request has deleted the item")

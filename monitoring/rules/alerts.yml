@@ -99,7 +99,8 @@ groups:
     rules:
       - alert: HedgehogP99LatencyHigh
         expr: |
-          job_operation:hedgehog_http_request_latency_seconds:p99_rate5m{operation=~"(get|put|delete)_item"} > 0.25
+          job_operation:hedgehog_http_request_latency_seconds:p99_rate5m{
+            operation=~"get_item|put_item|delete_item|patch_item|increment_item|query_index"} > 0.25
           and job_operation:hedgehog_http_requests:rate5m > 0.1
         for: 10m
         labels: {severity: warning}

@@ -4,32 +4,33 @@
 # An error is a response with a 5xx status. A get of a missing key (404) is not an error. Each ratio divides one sum by
 # another: without the sums, PromQL would match labels and divide each error series by itself. `or 0 *` yields a ratio
 # of 0 while no error series exists yet, and clamp_min yields 0 instead of NaN while there are no requests. The matcher
-# on `operation` selects client requests: batches, and operations with "item", "table" or "index" in their name. It
-# excludes health probes and scrapes.
+# on `operation` selects client requests without streams; monitoring/tools/spread_operations.py writes it.
 groups:
   - name: hedgehog-requests
     rules:
       - record: job:hedgehog_http_requests:rate5m
         expr: |
-          sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m]))
+          sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
       - record: job_operation:hedgehog_http_requests:rate5m
         expr: |
-          sum by (job, operation) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m]))
+          sum by (job, operation) (
+            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
       - record: job_node_id:hedgehog_http_requests:rate5m
         expr: |
-          sum by (job, node_id) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m]))
+          sum by (job, node_id) (
+            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
       - record: job_operation:hedgehog_http_errors:ratio_rate5m
         expr: |
           (
               sum by (job, operation) (
-                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range).*|batch"}[5m]))
             or
               0 * sum by (job, operation) (
-                rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
           )
           / clamp_min(
               sum by (job, operation) (
-                rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m])),
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m])),
               1e-9)
       - record: job_operation:hedgehog_http_request_latency_seconds:p50_rate5m
         expr: |
@@ -47,12 +48,13 @@ groups:
         expr: |
           (
               sum by (job) (
-                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range).*|batch"}[5m]))
             or
-              0 * sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m]))
+              0 * sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
           )
           / clamp_min(
-              sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index).*|batch"}[5m])), 1e-9)
+              sum by (job) (
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m])), 1e-9)
 
   - name: hedgehog-replication
     rules:

@@ -8,6 +8,31 @@ groups:
   # The buckets are those of docs/reference/metrics.md.
   - name: hedgehog-slo-targets
     rules:
+      # The objectives in which each operation counts. monitoring/tools/spread_operations.py writes these rules.
+      - {record: "slo:hedgehog_operation:info", labels: {operation: get_item, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: get_item, slo: read-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: put_item, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: put_item, slo: write-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: delete_item, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: delete_item, slo: write-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: patch_item, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: patch_item, slo: write-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: increment_item, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: increment_item, slo: write-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: query_index, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: query_index, slo: query-latency}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: batch, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: scan_items, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: delete_range, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: import, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: export, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: changes, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: list_tables, slo: read-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: create_table, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: update_table, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: delete_table, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: indexes, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: table_count, slo: read-availability}, expr: "1"}
       - record: slo:hedgehog_error_budget:ratio
         labels: {slo: read-availability}
         expr: vector(0.001)
@@ -19,57 +44,51 @@ groups:
         expr: vector(0.01)
       - record: slo:hedgehog_error_budget:ratio
         labels: {slo: write-latency}
+        expr: vector(0.01)
+      - record: slo:hedgehog_error_budget:ratio
+        labels: {slo: query-latency}
         expr: vector(0.01)
       # One query subtracts the fast requests from all. [Two rules count them at different times. While traffic grows,
       # the difference looks like slow requests.]
       - record: job_slo:hedgehog_bad_requests:rate5m
         labels: {slo: read-latency}
         expr: |
-          clamp_min(
-            sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation="get_item"}[5m]))
-            - sum by (job) (rate(hedgehog_http_request_duration_seconds_bucket{operation="get_item",le="0.05"}[5m])), 0)
+          clamp_min(sum by (job) (
+            rate(hedgehog_http_request_latency_seconds_count[5m])
+            - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.05"}[5m])
+            and on (operation) slo:hedgehog_operation:info{slo="read-latency"}), 0)
       - record: job_slo:hedgehog_bad_requests:rate5m
         labels: {slo: write-latency}
         expr: |
-          clamp_min(
-            sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation=~"(put|delete)_item"}[5m]))
-            - sum by (job) (
-              rate(hedgehog_http_request_duration_seconds_bucket{operation=~"(put|delete)_item",le="0.1"}[5m])), 0)
+          clamp_min(sum by (job) (
+            rate(hedgehog_http_request_latency_seconds_count[5m])
+            - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.1"}[5m])
+            and on (operation) slo:hedgehog_operation:info{slo="write-latency"}), 0)
+      - record: job_slo:hedgehog_bad_requests:rate5m
+        labels: {slo: query-latency}
+        expr: |
+          clamp_min(sum by (job) (
+            rate(hedgehog_http_request_latency_seconds_count[5m])
+            - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.25"}[5m])
+            and on (operation) slo:hedgehog_operation:info{slo="query-latency"}), 0)
 
-  # Batches count as writes. A failed request has a 5xx status. A get of a missing key (404) has not failed.
+  # A failed request has a 5xx status, or was throttled. A get of a missing key (404) has not failed. These counters
+  # exist from the start of a node, so the first failures have a rate, too.
   - name: hedgehog-slo-requests
     rules:
       - record: job_slo:hedgehog_requests:rate5m
-        labels: {slo: read-availability}
         expr: |
-          sum by (job) (
-            rate(hedgehog_http_requests_total{
-              operation=~"get_item|scan_items|query_index|table_count|list_tables"}[5m]))
-      - record: job_slo:hedgehog_requests:rate5m
-        labels: {slo: write-availability}
-        expr: |
-          sum by (job) (
-            rate(hedgehog_http_requests_total{operation=~"(put|delete)_item|batch|(create|update|delete)_table"}[5m]))
-      - record: job_slo:hedgehog_requests:rate5m
-        labels: {slo: read-latency}
-        expr: |
-          sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation="get_item"}[5m]))
-      - record: job_slo:hedgehog_requests:rate5m
-        labels: {slo: write-latency}
-        expr: |
-          sum by (job) (rate(hedgehog_http_request_duration_seconds_count{operation=~"(put|delete)_item"}[5m]))
+          sum by (job, slo) (
+            rate(hedgehog_http_responses_total[5m])
+            * on (operation) group_left (slo) slo:hedgehog_operation:info{slo=~".*-availability"}
+            or
+            rate(hedgehog_http_request_latency_seconds_count[5m])
+            * on (operation) group_left (slo) slo:hedgehog_operation:info{slo=~".*-latency"})
       - record: job_slo:hedgehog_bad_requests:rate5m
-        labels: {slo: read-availability}
         expr: |
-          sum by (job) (
-            rate(hedgehog_http_requests_total{
-              status="5xx",operation=~"get_item|scan_items|query_index|table_count|list_tables"}[5m]))
-      - record: job_slo:hedgehog_bad_requests:rate5m
-        labels: {slo: write-availability}
-        expr: |
-          sum by (job) (
-            rate(hedgehog_http_requests_total{
-              status="5xx",operation=~"(put|delete)_item|batch|(create|update|delete)_table"}[5m]))
+          sum by (job, slo) (
+            (rate(hedgehog_http_responses_total{code=~"5.."}[5m]) or rate(hedgehog_http_throttled_total[5m]))
+            * on (operation) group_left (slo) slo:hedgehog_operation:info{slo=~".*-availability"})
       - record: job_slo:hedgehog_budgeted_requests:rate5m
         expr: |
           job_slo:hedgehog_requests:rate5m * on (slo) group_left () slo:hedgehog_error_budget:ratio

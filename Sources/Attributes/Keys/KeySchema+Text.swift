@@ -25,7 +25,30 @@ extension KeySchema {
     }
 }
 
+extension KeySchema {
+    /// Reads a key as `text(of:)` writes it, where the first slash ends the partition key, or in DynamoDB's typed JSON.
+    package func key(parsing text: [UInt8]) -> ItemKey? {
+        if (try? JSONObject.validate(text[...])) != nil, let key = try? key(AttributeMap(json: text[...])) { return key }
+        let parts = text.split(
+            separator: UInt8(ascii: "/"), maxSplits: attributes.count - 1, omittingEmptySubsequences: false)
+        let typed = JSONWriter.line { json in
+            for (attribute, part) in zip(attributes, parts) {
+                json.member(named: String(decoding: attribute.name, as: UTF8.self)) {
+                    $0.object { $0.member(named: attribute.kind.rawValue) { $0.text(part.span) } }
+                }
+            }
+        }
+        return try? key(AttributeMap(json: typed.dropLast()))
+    }
+}
+
 extension TableState {
+    /// The text of the partition key in a stored key; nil for a native table.
+    package func partitionText(of key: ItemKey) -> [UInt8]? {
+        guard key.isComposite, let schema = options.keySchema else { return nil }
+        return KeySchema([schema.attributes[0]]).text(ofKeyIn: schema.attributes(at: key.bytes, in: nil))
+    }
+
     /// The text of a stored key of this table.
     package func text(of key: ItemKey) -> [UInt8] {
         guard key.isComposite, let schema = options.keySchema else { return key.text }

@@ -3,7 +3,8 @@
 import {chart} from "./chart.js";
 import {element, show, table} from "./element.js";
 import {count, duration} from "./format.js";
-import {OPERATIONS, change, p99, reading, sum} from "./metrics.js";
+import {change, p99, reading, sum} from "./metrics.js";
+import {OPERATIONS} from "./operations.js";
 import {requestList} from "./requests.js";
 import {ofMember, read, repeat, send} from "./server.js";
 

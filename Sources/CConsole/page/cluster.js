@@ -1,22 +1,32 @@
-// The first view: which nodes work, and what those that were away still miss.
+// The first view: the verdict of `hedgehogctl doctor`, which nodes work, and what those that were away still miss.
 
 import {element, show, table} from "./element.js";
 import {count, duration, plural} from "./format.js";
 import {ofMember, read, repeat} from "./server.js";
 
 const HINTS = 20;
+const VERDICTS = {healthy: "Healthy", degraded: "Degraded", critical: "Critical"};
+
+const isFault = (finding) => finding.severity !== "notice";
+
+const faultNotice = ({severity, summary, impact, advice}) =>
+  element("div", {class: severity === "critical" ? "notice bad" : "notice"},
+    element("p", {}, element("b", {}, summary)), element("p", {}, impact, " ", advice));
 
 export async function showCluster(place, {until}) {
   const headline = element("div", {"aria-live": "polite"});
   const nodes = element("section", {"aria-label": "Nodes"});
   const notices = element("section", {});
   const backlog = element("section", {});
-  show(place, headline, nodes, notices, backlog);
+  const faults = element("section", {"aria-label": "Faults"});
+  show(place, headline, faults, nodes, backlog, notices);
   let spoken = "";
   until(repeat(2, async () => {
     const cluster = await survey();
     if (!cluster) return;
     const sentences = summary(cluster);
+    sentences[0] = `${VERDICTS[cluster.verdict] ?? "Health unknown"}: ${sentences[0]}`;
+    show(faults, cluster.findings.filter(isFault).map(faultNotice));
     if (sentences.join() !== spoken) {
       show(headline, element("h1", {}, sentences[0]), element("p", {class: "lead"}, sentences[1]));
       spoken = sentences.join();
@@ -24,7 +34,8 @@ export async function showCluster(place, {until}) {
     show(nodes, table([{name: "Node", kind: "name"}, {name: "State"}, {name: "Clock ahead", kind: "number"},
       {name: "Writes waiting for it", kind: "number"}, {name: "Keys that differ", kind: "number"}],
     cluster.nodes.map((node) => row(node, cluster))));
-    show(notices, notes(cluster).map((note) => element("p", {class: "notice"}, note)));
+    const remarks = notes(cluster).map((note) => element("li", {}, note));
+    show(notices, remarks.length > 0 && [element("h2", {}, "Notices"), element("ul", {}, remarks)]);
     showBacklog(backlog, cluster);
   }));
 }
@@ -37,6 +48,7 @@ async function survey() {
   } catch {
     return null;
   }
+  const health = read("api/v1/cluster/health", {isPolling: true}).catch(() => ({findings: []}));
   const views = await Promise.all(own.nodes.map(async (node) => {
     if (node.id === own.node_id) return own;
     if (node.state === "dead") return null;
@@ -48,10 +60,11 @@ async function survey() {
       const node = nodes.find((node) => node.id === seen.id);
       if (!node) continue;
       node.waiting += seen.hints_pending ?? 0;
+      node.isOutdated ||= seen.divergence_outdated;
       if (seen.divergent_keys !== undefined) node.differing = Math.max(node.differing ?? 0, seen.divergent_keys);
     }
   }
-  return {...own, nodes};
+  return {...own, ...await health, nodes};
 }
 
 /** Two sentences: which nodes do not work, and what that means for clients. */
@@ -63,6 +76,10 @@ function summary(cluster) {
   const {replication_n: replicas, read_quorum: reads, write_quorum: writes} = cluster;
   const away = cluster.nodes.filter((node) => node.state !== "alive");
   const total = cluster.nodes.length;
+  const refusing = cluster.nodes.filter((node) => refusesWrites(node, cluster)).map((node) => node.id);
+  if (away.length === 0 && refusing.length > 0) {
+    return [`${refusing.join(", ")} cannot store writes`, `A strong write needs ${writes} of ${replicas} copies.`];
+  }
   if (away.length === 0) {
     return [total === 1 ? `${cluster.node_id} is up` : `All ${total} nodes are up`,
       replicas === 1 ? "There is one copy of every item."
@@ -78,7 +95,11 @@ function summary(cluster) {
       + "fewer now. Eventual ones go on while one copy is left."];
 }
 
+const refusesWrites = (node, cluster) =>
+  cluster.findings.some((finding) => finding.code === "writes_refused" && finding.node_id === node.id);
+
 function row(node, cluster) {
+  const [state, words] = refusesWrites(node, cluster) ? ["dead", "refuses writes"] : [node.state, stateOf(node)];
   const isOwn = node.id === cluster.node_id;
   const page = `${location.protocol}//${node.addr}/console`;
   const name = node.addr && !isOwn ? element("a", {href: page}, node.id) : node.id;
@@ -87,10 +108,10 @@ function row(node, cluster) {
   return [
     [element("b", {}, name), element("small", {}, node.addr || "address unknown", isOwn && " · this page",
       node.version && ` · version ${node.version}`)],
-    [element("span", {class: `state ${node.state}`}, stateOf(node)), element("small", {}, detail(node))],
+    [element("span", {class: `state ${state}`}, words), element("small", {}, detail(node))],
     clock === undefined || isDown ? "–" : duration(clock),
     count(node.waiting),
-    node.differing === null || isDown ? "–" : count(node.differing),
+    node.isOutdated ? "unknown" : node.differing === null || isDown ? "–" : count(node.differing),
   ];
 }
 
@@ -103,20 +124,10 @@ function detail(node) {
   return `last answer ${duration(Date.now() - Date.parse(node.last_seen))} ago`;
 }
 
-/** Sentences about recoveries, damage and tombstones, from the nodes that answer. */
-function notes(cluster) {
-  return cluster.nodes.flatMap((node) => {
-    if (!node.view) return [];
-    const {recovery, damage, purge_blocked: purges} = node.view;
-    const waits = node.id === cluster.node_id ? cluster.feature_level_waits_for : [];
-    return [
-      waits?.length > 0 && `The cluster stays at feature level ${cluster.feature_level}: ${waits.join("; ")}`,
-      recovery?.explanation && `${node.id}: ${recovery.explanation}`,
-      damage?.length > 0 && `${node.id} has damaged data on its disk: ${damage[0].reason}`,
-      purges?.count > 0 && cluster.nodes.every((other) => other.state === "alive")
-        && `${node.id} keeps old deleted items: ${purges.reason}`,
-    ].filter(Boolean);
-  });
+/** Sentences about things that do no harm now. */
+function notes({findings, feature_level: level, feature_level_waits_for: waits}) {
+  const notices = findings.filter((finding) => !isFault(finding)).map((finding) => finding.summary);
+  return waits?.length > 0 ? [`The cluster stays at feature level ${level}: ${waits.join("; ")}`, ...notices] : notices;
 }
 
 function showBacklog(section, cluster) {

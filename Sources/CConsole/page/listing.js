@@ -14,15 +14,18 @@ export const PREVIEW_CHARACTERS = 160;
 /** Splits a list such as "/city, /age". */
 export const pointers = (text) => text.split(",").map((pointer) => pointer.trim()).filter(Boolean);
 
-/** Makes a form that puts its fields into the address. A filter and the choice of fields follow `content`. */
-export function searchForm(query, ...content) {
-  const form = element("form", {role: "search", class: "fields", onsubmit: (event) => {
-    event.preventDefault();
-    go(new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== "")), []);
-  }}, content,
+/** Makes the form of a scan or a query. A filter and the choice of fields follow `content`. */
+export const searchForm = (query, ...content) => addressForm(query, content,
   field("Filter", {name: "filter", class: "wide", placeholder: '/city eq "Rome" and /age ge 18'}),
   field("Show only", {name: "fields", placeholder: "/name, /age"}),
   element("button", {type: "submit"}, "Find"));
+
+/** Makes a form that puts its fields into the address. */
+export function addressForm(query, ...content) {
+  const form = element("form", {role: "search", class: "fields", onsubmit: (event) => {
+    event.preventDefault();
+    go(new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== "")), []);
+  }}, content);
   for (const input of form.querySelectorAll("[name]")) {
     if (query.has(input.name)) input.value = query.get(input.name);
   }

@@ -11,9 +11,10 @@ import {showIndexes} from "./indexes.js";
 import {showQuery} from "./query.js";
 import {showFeed} from "./feed.js";
 import {showOptions} from "./options.js";
-import {showDynamoItem, showDynamoTable} from "./dynamodb.js";
+import {showDynamoIndexes, showDynamoItem, showDynamoQuery, showDynamoTable, showNewDynamoItem} from "./dynamodb.js";
 import {showActivity} from "./activity.js";
 import {showRequests} from "./requests.js";
+import {showTop} from "./top.js";
 import {showTraces} from "./traces.js";
 
 /** Makes a view that reads its table first, and passes it as `entry` to the view for that kind of table. */
@@ -26,13 +27,14 @@ const views = [
   [/^$/, showCluster],
   [/^tables$/, showTables],
   [/^tables\/([^/]+)$/, ofTable(showTable)],
-  [/^tables\/([^/]+)\/new$/, ofTable(showNewItem)],
+  [/^tables\/([^/]+)\/new$/, ofTable(showNewItem, showNewDynamoItem)],
   [/^tables\/([^/]+)\/items\/([^/]+)$/, ofTable(showItem, showDynamoItem)],
-  [/^tables\/([^/]+)\/indexes$/, ofTable(showIndexes)],
-  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery)],
+  [/^tables\/([^/]+)\/indexes$/, ofTable(showIndexes, showDynamoIndexes)],
+  [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery, showDynamoQuery)],
   [/^tables\/([^/]+)\/changes$/, ofTable(showFeed)],
   [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
   [/^activity$/, showActivity],
+  [/^top(?:\/(requests|bytes|throttled))?$/, showTop],
   [/^requests(?:\/(failed|slow|running))?$/, showRequests],
   [/^traces(?:\/([^/]+))?$/, showTraces],
 ];

@@ -1,17 +1,10 @@
 // Rates, errors and p99 of client requests, from two readings of the metrics pages of all nodes.
 
-const RESPONSES = /^hedgehog_http_responses_total\{(.*)\} (\S+)$/;
+import {OPERATIONS} from "./operations.js";
+
+const RESPONSES = /^hedgehog_http_(?:responses|throttled)_total\{(.*)\} (\S+)$/;
 const LATENCY = /^hedgehog_http_request_latency_seconds_bucket\{(.*)\} (\S+)$/;
 const LABEL = /(\w+)="([^"]*)"/g;
-
-/** The operations of clients on data, with their names for people. This page's own requests are none of them. */
-export const OPERATIONS = {
-  get_item: "Read an item", put_item: "Save an item", delete_item: "Delete an item", patch_item: "Patch an item",
-  increment_item: "Increment", batch: "Batch", scan_items: "List items", delete_range: "Delete a range",
-  import: "Import", export: "Export",
-  list_tables: "List tables", create_table: "Create a table", delete_table: "Delete a table",
-  table_count: "Count items",
-};
 
 /** Reads the counters of one metrics page: for each operation its answers, its errors and its latency buckets. */
 export function reading(page) {
@@ -25,6 +18,8 @@ export function reading(page) {
     const value = Number(match[2]);
     if (labels.le !== undefined) {
       counters.buckets[labels.le] = value;
+    } else if (labels.code === undefined) {
+      counters.errors += value; // A throttled request of the DynamoDB API has the status 400.
     } else {
       counters.answers += value;
       if (labels.code >= "500" && labels.code !== "501") counters.errors += value;

@@ -9,9 +9,12 @@ const FEED_SECONDS = 86_400, FEED_BYTES = 2 ** 30;
 
 const ttlText = (seconds) => `${count(seconds)} s${seconds < 120 ? "" : ` (${duration(seconds * 1_000)})`}`;
 
+export const keyPhrase = (schema) => schema.map(({name, type}) => `${name} (${type})`).join(" and ");
+
 /** Returns a phrase for each option that is set. */
-export const optionPhrases = ({ttl, consistency, changes, indexes, key_schema, deletion_protection}) => [
-  key_schema && `DynamoDB table with the key ${key_schema.map(({name, type}) => `${name} (${type})`).join(" and ")}`,
+export const optionPhrases = ({ttl, ttl_attribute, consistency, changes, indexes, key_schema, deletion_protection}) => [
+  key_schema && `DynamoDB table with the key ${keyPhrase(key_schema)}`,
+  ttl_attribute && `TTL by the attribute ${ttl_attribute}`,
   deletion_protection && "protected from deletion",
   ttl && `TTL ${ttlText(ttl)}`, consistency && `${consistency} consistency`, changes && "changes feed",
   indexes && plural(indexes.length, "index", "indexes"),

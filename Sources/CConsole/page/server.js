@@ -7,8 +7,9 @@ let isSilent = false;
 /** An answer that is an error. `code` and `message` are those of the API. */
 export class Refusal extends Error {
   constructor(answer, body) {
-    super(body.error ?? `The node answered with status ${answer.status}.`);
-    Object.assign(this, {status: answer.status, code: body.code, outcome: body.outcome, trace: answer.trace});
+    super(body.error ?? body.message ?? body.Message ?? `The node answered with status ${answer.status}.`);
+    const code = body.code ?? body.__type;
+    Object.assign(this, {status: answer.status, code, outcome: body.outcome, trace: answer.trace});
   }
 }
 

@@ -1,7 +1,7 @@
 // The list of tables with their exact numbers of items, and the creation of a table.
 
 import {element, show, table} from "./element.js";
-import {count, moment} from "./format.js";
+import {bytes, count, moment} from "./format.js";
 import {optionPhrases} from "./options.js";
 import {path, read, send} from "./server.js";
 
@@ -15,9 +15,11 @@ export async function showTables(place) {
   if (tables.length === 0) return show(list, element("p", {class: "lead"}, "There are no tables yet."));
   const numbers = tables.map((entry) =>
     element("span", {}, entry.item_count < 0 ? "–" : `≈ ${count(entry.item_count)}`));
-  show(list, table([{name: "Name"}, {name: "Items", kind: "number"}, {name: "Options"}, {name: "Created"}],
+  const sizes = ["Items", "Size"].map((name) => ({name, kind: "number"}));
+  show(list, table([{name: "Name"}, ...sizes, {name: "Options"}, {name: "Created"}],
     tables.map((entry, index) => [
       element("a", {href: `#/tables/${path(entry.name)}`}, entry.name), numbers[index],
+      entry.bytes === undefined ? "unknown" : bytes(entry.bytes),
       optionPhrases(entry).join(", ") || null, moment(entry.created_at),
     ])));
   await Promise.all(tables.slice(0, COUNTED).map(async (entry, index) => {

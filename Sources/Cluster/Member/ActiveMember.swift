@@ -11,7 +11,7 @@ final class ActiveMember {
     let antiEntropy: AntiEntropy
     let purger: Purger
     let sweep: ExpirySweep
-    private let attributeExpiry: AttributeExpiry
+    let attributeExpiry: AttributeExpiry
     private let backfiller: Backfiller
     private let announcements: Announcements
     private let rowRepair: RowRepair

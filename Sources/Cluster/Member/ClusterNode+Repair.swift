@@ -23,6 +23,8 @@ extension ClusterNode {
         /// The age in milliseconds of the oldest row that differed between this node and the member in their last
         /// anti-entropy session. The age is measured by the median of the members' wall clocks.
         package let oldestMilliseconds: UInt64
+        /// False if the member is away or has missed writes since, or if the last comparison has failed.
+        package let isCurrent: Bool
     }
 
     package struct HintStatus: Equatable, Sendable {
@@ -56,7 +58,10 @@ extension ClusterNode {
         return active.antiEntropy.divergence.sorted { $0.key < $1.key }.map {
             DivergenceStatus(
                 nodeID: active.roster.nodeID(of: $0.key), keys: $0.value.keys,
-                oldestMilliseconds: $0.value.oldestMilliseconds)
+                oldestMilliseconds: $0.value.oldestMilliseconds,
+                isCurrent: !active.antiEntropy.uncompared.contains($0.key)
+                    && active.roster.liveness(of: $0.key) == .alive
+                    && dependencies.store.hintTotals[$0.key]?.pending ?? 0 == 0)
         }
     }
 

@@ -298,7 +298,11 @@ extension ClusterNode {
         record.map { dependencies.properties.obstacles(to: level, of: $0, in: membership) } ?? []
     }
 
-    package var expiryLagMilliseconds: UInt64 { active?.sweep.lagMilliseconds ?? 0 }
+    package var expiryLagMilliseconds: UInt64 {
+        max(active?.sweep.lagMilliseconds ?? 0, active?.attributeExpiry.lagMilliseconds ?? 0)
+    }
+
+    package var unreadFeedMilliseconds: UInt64 { active?.replica.unreadFeedMilliseconds ?? 0 }
 
     package var catalog: Catalog { dependencies.tables.catalog }
 

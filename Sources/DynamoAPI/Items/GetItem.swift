@@ -16,7 +16,9 @@ struct GetItem: DynamoRequest {
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { table throws(DynamoError) in
             call.details.key = table.schema.text(ofKeyIn: key)
-            call.items.get(try table.schema.key(key), in: table.state, .strong, trace: call.exchange.trace) { result in
+            let stored = try table.schema.key(key)
+            call.details.item = (table.state, stored)
+            call.items.get(stored, in: table.state, .strong, trace: call.exchange.trace) { result in
                 switch result {
                 case .success(let item): answer(item, of: table, call)
                 case .failure(.noItem): answer(nil, of: table, call)

@@ -16,6 +16,9 @@ final class TableBatch {
     /// Calls `proceed` only if some operations were done, and all others certainly were not. [Otherwise: a write that
     /// was reported as unprocessed appears later.]
     static func run(_ batches: [TableBatch], _ call: DynamoCall, _ proceed: @escaping () throws(DynamoError) -> Void) {
+        if let batch = batches.randomElement(), let operation = batch.operations.randomElement() {
+            call.details.item = (batch.table.state, operation.key)
+        }
         var bytes = 0
         let finish = call.then { (_: Void) throws(DynamoError) in try proceed() }
         let gathering = Gathering<Bool>(count: batches.count) { _ in finish(verdict(on: batches)) }

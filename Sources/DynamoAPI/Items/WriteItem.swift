@@ -49,7 +49,9 @@ final class WriteItem: DynamoRequest {
         try call.table(name) { [self] table throws(DynamoError) in
             call.details.key = table.schema.text(ofKeyIn: attributes)
             try collectionMetrics.check(table)
-            WriteRun(self, try key(in: table), table, call).start(identity: call.identity)
+            let key = try key(in: table)
+            call.details.item = (table.state, key)
+            WriteRun(self, key, table, call).start(identity: call.identity)
         }
     }
 

@@ -34,3 +34,15 @@ package struct RequestHistory {
         return (failed.newestFirst + slow.newestFirst).filter { matches($0) && seen.insert($0.spanID).inserted }
     }
 }
+
+extension RequestHistory {
+    /// Counts the kept failures that have ended since then, by their codes. A client that went away is no failure.
+    package func failureCodes(sinceWallNanoseconds start: UInt64) -> [String: Int] {
+        var counts: [String: Int] = [:]
+        for request in failed.newestFirst where request.record.wallNanoseconds >= start {
+            guard let code = request.fault?.code, code != "cut", request.record.operation.isOfClients else { continue }
+            counts[code, default: 0] += 1
+        }
+        return counts
+    }
+}

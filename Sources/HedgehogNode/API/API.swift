@@ -216,6 +216,8 @@ final class API: RequestHandler {
         }
     }
 
+    private var diagnosis: DiagnosisRoutes { DiagnosisRoutes(node: node, relay: relay) }
+
     private var requests: RequestRoutes {
         RequestRoutes(explainer: explainer, relay: relay, workers: node.workers) { [server] in server?.exchanges ?? [] }
     }
@@ -257,7 +259,10 @@ final class API: RequestHandler {
         case .changePlan: try changes.planChange(exchange)
         case .memberChange where method == .put: try changes.paceChange(exchange)
         case .memberChange: try changes.cancelChange(exchange)
-        case .serviceDiscovery: cluster.answerServiceDiscovery(exchange)
+        case .serviceDiscovery:
+            // Its list would be that of its last day as a member.
+            if node.member.hasLeft { try requireMembership() }
+            cluster.answerServiceDiscovery(exchange)
         case .clusterStatus: cluster.answerStatus(exchange)
         case .clusterNodes: cluster.answerNodes(exchange)
         case .clusterTableCounts: cluster.answerTableCounts(exchange)
@@ -272,6 +277,11 @@ final class API: RequestHandler {
             ).handle(exchange)
         case .requests: try requests.handle(exchange, asksMembers: false)
         case .clusterRequests: try requests.handle(exchange, asksMembers: true)
+        case .findings: try diagnosis.answerHealth(exchange, explainer.history, asksMembers: false)
+        case .clusterFindings: try diagnosis.answerHealth(exchange, explainer.history, asksMembers: true)
+        case .top: try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: false)
+        case .clusterTop:
+            try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: true)
         case .replicate: try internals.receive(exchange, over: .writes, isDraining: node.isDraining)
         case .gossip: try internals.receive(exchange, over: .gossip, isDraining: node.isDraining)
         case .abortBootstrap: try internals.abortBootstrap(exchange)

@@ -24,9 +24,9 @@ final class MemberRelay {
         }
     }
 
-    /// Requests `route` from all other members, with the query and the token of the client.
+    /// Requests `route` from all other members, with the token of the client, and by default with its query.
     func askOthers(
-        _ route: Route, for exchange: Exchange, completion: @escaping (MemberReports) -> Void
+        _ route: Route, query: String? = nil, for exchange: Exchange, completion: @escaping (MemberReports) -> Void
     ) throws(Failure) {
         guard runningViews < TransportLimits.views else { throw .tooBusy }
         runningViews += 1
@@ -38,8 +38,12 @@ final class MemberRelay {
             completion(reports)
         }
         for (index, member) in others.enumerated() {
+            guard member.state != .dead else {
+                gathering.set(.failure(.broken("it counts as dead")), at: index)
+                continue
+            }
             transport.get(
-                route.target(for: exchange.head), from: member.address ?? "unknown",
+                route.target(for: exchange.head, query: query), from: member.address ?? "unknown",
                 authorization: exchange.head.authorizationLine
             ) { gathering.set($0, at: index) }
         }
@@ -77,15 +81,17 @@ extension MemberReports {
         case .success(let response):
             let sentence = PeerFailure.sentence(in: response.body)
             silent.append((nodeID, sentence ?? "it answered with status \(response.status)"))
-        case .failure(let error): silent.append((nodeID, error.description))
+        case .failure(let error):
+            silent.append((nodeID, error.description))
+            unreachable.append(nodeID)
         }
     }
 }
 
 extension Route {
     /// The path and the query with which this node requests a report, such as the metrics, from another member.
-    fileprivate func target(for head: RequestHead) -> String {
-        let query = head.query.map { "?" + String(decoding: head.bytes[$0], as: UTF8.self) }
+    fileprivate func target(for head: RequestHead, query given: String? = nil) -> String {
+        let query = given ?? head.query.map { "?" + String(decoding: head.bytes[$0], as: UTF8.self) }
         return (template ?? "") + (query ?? "")
     }
 }

@@ -7,6 +7,8 @@ struct MemberReports: Sendable {
     var bodies: [[UInt8]] = []
     /// The members that gave no report.
     var silent: [(nodeID: NodeID, reason: String)] = []
+    /// Those of them that gave no answer at all.
+    var unreachable: [NodeID] = []
 
     func writeSilent(to json: inout JSONWriter) {
         json.array("silent", silent) { json, member in

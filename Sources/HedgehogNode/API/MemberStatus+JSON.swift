@@ -15,6 +15,7 @@ extension JSONWriter {
                     if let divergence = divergence[status.nodeID] {
                         $0.member("divergent_keys", divergence.keys)
                         $0.member("divergence_age_ms", divergence.oldestMilliseconds)
+                        if !divergence.isCurrent { $0.member("divergence_outdated", true) }
                     }
                     if status.isSelf, let recovery = node.recovery {
                         $0.member("recovery") { $0.object { $0.progress(recovery) } }

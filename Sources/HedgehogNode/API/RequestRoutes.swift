@@ -13,22 +13,14 @@ struct RequestRoutes {
         /// Nil for the failed and the slow ones.
         let kind: Kind?
         let limit: Int
-        private let table: [UInt8]?
-        private let client: AccessToken?
+        let tables: TableSelection
 
         init(_ context: RequestContext) throws(Failure) {
             let given = try context.query.single("kind")
             kind = given.flatMap { Kind(rawValue: String(decoding: $0, as: UTF8.self)) }
             if let given, kind == nil { throw .badParameter("kind", given: given, allowed: "failed, slow or running") }
             limit = try context.query.limit(default: 100, maximum: RequestHistory.capacity)
-            table = try context.query.single("table")
-            client = context.client
-        }
-
-        func includes(table name: String) -> Bool {
-            if let table, !table.elementsEqual(name.utf8) { return false }
-            guard let client, client.tablePrefix != nil else { return true }
-            return !name.isEmpty && client.mayUse(table: Array(name.utf8))
+            tables = TableSelection(table: try context.query.single("table"), client: context.client)
         }
     }
 
@@ -45,7 +37,7 @@ struct RequestRoutes {
     }
 
     private func requests(_ selection: Selection) -> [ExplainedRequest] {
-        let isIncluded = { (request: ExplainedRequest) in selection.includes(table: request.record.table) }
+        let isIncluded = { (request: ExplainedRequest) in selection.tables.includes(request.record.table) }
         switch selection.kind {
         case nil: return explainer.history.requests(where: isIncluded)
         case .failed: return explainer.history.failed.newestFirst.filter(isIncluded)
@@ -54,7 +46,7 @@ struct RequestRoutes {
             let exchanges = running().filter {
                 let context = $0.context
                 return !context.operation.isBetweenNodes && context.operation != .debug
-                    && selection.includes(table: context.tableName)
+                    && selection.tables.includes(context.tableName)
             }
             // One more than the limit shows that the list is cut.
             return exchanges.sorted { $0.receivedAtNanoseconds < $1.receivedAtNanoseconds }

@@ -20,7 +20,13 @@ final class NodeItemHost: ItemHost {
     var coordinator: Coordinator { member.coordinator }
     var members: [MemberStatus] { member.members }
     var tables: [TableState] { live.all.map(\.state) }
-    var localCount: ((TableID) -> Int)? { member.holdsAllPartitions ? { Int(self.store.total(of: $0).live) } : nil }
+    var localCount: ((TableID) -> TableSize)? {
+        guard member.holdsAllPartitions else { return nil }
+        return { [store] table in
+            let total = store.total(of: table)
+            return TableSize(items: Int(total.live), bytes: Int(total.bytes))
+        }
+    }
     var monotonicNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() }
 
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }

@@ -33,7 +33,7 @@ extension NodeServices {
 
     /// A warning about damaged data on this node's disk; nil if no damage is known. Damage does not fail the readiness
     /// check: the node refuses only requests for the damaged data, and is still a useful replica of all the rest.
-    private var damageWarning: String? {
+    var damageWarning: String? {
         if let advice = replacement.advice { return advice }
         let places = store.damagedPlaces
         guard let first = places.first else { return nil }
@@ -74,7 +74,7 @@ extension NodeServices {
         "the survivors of a rescue are copying their rows, so eventual reads, scans and counts may miss items; start "
         + "all of them, and see `hedgehogctl cluster-status`"
 
-    private var recoveryProblem: String? {
+    var recoveryProblem: String? {
         if let recovery = member.recovery { return "\(Self.recovering): \(recovery.explanation)" }
         if member.isRecovering { return Self.recovering }
         if member.record?.isRescue == true { return Self.rescuing }

@@ -103,7 +103,7 @@ extension MetricSamples {
         gauge(.feedReaders, value: Int64(services.feeds.readerCount))
         counter(.feedChanges, value: services.feeds.changesCount)
         counter(.feedGone, value: services.feeds.goneCount)
-        gauge(.feedLag, value: Int64(min(services.feeds.lagMicroseconds, 1 << 50)) * 1_000)
+        gauge(.feedLag, value: Int64(min(services.feedLagMilliseconds, 1 << 40)) * 1_000_000)
         gauge(.feedLogBytes, value: Int64(services.store.logBytes))
         gauge(.tables, value: Int64(services.tables.all.count))
         let labelled = services.tables.labelled
@@ -115,5 +115,9 @@ extension MetricSamples {
         tableGauges(.storageItems, of: totals) { Int64($0.live) }
         tableGauges(.storageTombstones, of: totals) { Int64($0.tombstones) }
         tableGauges(.storageBytes, of: totals) { Int64($0.bytes) }
+        var unlabelled = gauges.indexBytes
+        var indexes = labelled.map { (series: $0.series, source: unlabelled.removeValue(forKey: $0.id) ?? 0) }
+        if let other = totals.last?.series, other.isShared { indexes.append((other, unlabelled.values.reduce(0, +))) }
+        tableGauges(.storageIndexBytes, of: indexes) { Int64($0) }
     }
 }

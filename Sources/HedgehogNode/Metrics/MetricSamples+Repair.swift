@@ -53,6 +53,7 @@ extension MetricSamples {
         let known = Dictionary(uniqueKeysWithValues: member.divergence.map { ($0.nodeID, $0) })
         for node in member.hints.map(\.nodeID) {
             gauge(.divergentKeys, node.description, value: Int64(known[node]?.keys ?? 0))
+            gauge(.divergenceKnown, node.description, value: known[node]?.isCurrent == true ? 1 : 0)
             let age = min(known[node]?.oldestMilliseconds ?? 0, Self.maximumAgeMilliseconds)
             gauge(.divergenceAge, node.description, value: Int64(age) * 1_000_000)
         }

@@ -16,6 +16,8 @@ package final class AntiEntropy: BackgroundTask {
     private let observer: any ClusterObserver
     private let pacer: Pacer
     package private(set) var divergence: [MemberIndex: Divergence] = [:]
+    /// The peers whose last session has given no result.
+    package private(set) var uncompared: Set<MemberIndex> = []
     private var running: AntiEntropySession?
     private var nextAt: UInt64
     private var nextPeer: MemberIndex = 0
@@ -94,6 +96,7 @@ package final class AntiEntropy: BackgroundTask {
     private func ended(_ outcome: AntiEntropySession.Outcome, with peer: MemberIndex) {
         running = nil
         if !outcome.isPostponed { observer.noted(.compared(with: peer, outcome.observed)) }
+        if outcome.failure == nil, !outcome.isPostponed { uncompared.remove(peer) } else { uncompared.insert(peer) }
         if outcome.failure == nil {
             divergence[peer] = Divergence(keys: outcome.differing, oldestMilliseconds: outcome.oldestMilliseconds)
         }

@@ -17,12 +17,31 @@ package final class AttributeExpiry: BackgroundTask {
     private var turns: [PageRequest] = []
     private var isStepping: Bool = false
     private var resumesAt: UInt64 = 0
+    /// For each table with due items: since when it has had some, and the expiry of the first, in cluster time.
+    private var backlogs: [TableName: (since: UInt64, first: UInt64)] = [:]
 
     package init(replica: Replica, coordinator: Coordinator, dependencies: MemberDependencies, pacer: Pacer) {
         (self.replica, self.coordinator, self.dependencies, self.pacer) = (replica, coordinator, dependencies, pacer)
     }
 
     package var isPaused: Bool { !isStepping && !turns.isEmpty && replica.policy.votes }
+
+    /// How long the first due item has waited. One that is written with an expiry long ago has not waited since then.
+    package var lagMilliseconds: UInt64 {
+        let waiting = replica.catalog.expiringByAttribute.compactMap { backlogs[$0] }.map { max($0.since, $0.first) }
+        return waiting.min().map(dependencies.time.milliseconds.subtractingToZero) ?? 0
+    }
+
+    private func noteBacklog(_ page: Page, of name: TableName) {
+        var position = page.entries.first?.key.bytes[...] ?? []
+        guard case .number(let expiry)? = JSONScalar(takingOrdered: &position),
+            let milliseconds = Double("0.\(String(decoding: expiry.digits, as: UTF8.self))e\(expiry.exponent + 3)")
+        else {
+            backlogs[name] = nil
+            return
+        }
+        backlogs[name] = (backlogs[name]?.since ?? dependencies.time.milliseconds, UInt64(milliseconds))
+    }
 
     package func tick() {
         let start = dependencies.clock.monotonicMilliseconds
@@ -32,6 +51,7 @@ package final class AttributeExpiry: BackgroundTask {
         isStepping = true
         replica.store.page(range) { [self] result in
             let page = try? result.get()
+            if let page { noteBacklog(page, of: range.table.name) }
             let keys = page?.entries.compactMap { range.key(at: $0.key) }.filter { leads($0) } ?? []
             delete(keys, in: range) { [self] isDone in endStep(range, next: isDone ? page?.next : nil, begunAt: start) }
         }

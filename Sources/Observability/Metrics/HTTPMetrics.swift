@@ -20,6 +20,7 @@ package final class HTTPMetrics {
     private let operations: OperationSeries
     private let rejections: LabelTable<RejectionReason, Counter>
     private let shed: LabelTable<ShedReason, Counter>
+    private var throttled: [RequestOperation: Counter] = [:]
     private var tables: [String: TableSeries] = [:]
     private var other: TableSeries?
     private var retiredCount = 0
@@ -36,6 +37,7 @@ package final class HTTPMetrics {
         shed = LabelTable { registry.counter(.requestsShed, $0.rawValue) }
         global = TableSeries(label: "", registry: registry)
         for operation in RequestOperation.allCases where !operation.isBetweenNodes {
+            if operation.isOfClients { throttled[operation] = registry.counter(.httpThrottled, operation.rawValue) }
             for status in StatusClass.expected {
                 _ = global.request(operation.usualMethod, operation, status, registry)
             }
@@ -105,6 +107,10 @@ extension HTTPMetrics {
         registry.increment(rejections[reason])
     }
 
+    package func countThrottled(_ operation: RequestOperation) {
+        if let counter = throttled[operation] { registry.increment(counter) }
+    }
+
     package func countShed(_ reason: ShedReason) {
         registry.increment(shed[reason])
     }
@@ -135,7 +141,7 @@ extension HTTPMetrics {
 
     /// Shows the requests for items of a table of the DynamoDB API as 0, so that a rate sees the first error.
     package func expectPosts(to table: TableSeries) {
-        for operation in [RequestOperation.getItem, .putItem, .patchItem, .deleteItem] {
+        for operation in [RequestOperation.getItem, .putItem, .patchItem, .deleteItem, .scanItems] {
             for status in StatusClass.expected { table.expectPost(operation, status, registry) }
         }
     }
@@ -179,7 +185,10 @@ extension HTTPMetrics {
 
     private func makeTable(label: String) -> TableSeries {
         let series = TableSeries(label: label, registry: registry)
-        for operation in [RequestOperation.getItem, .putItem, .deleteItem] {
+        let expected: [RequestOperation] = [
+            .getItem, .putItem, .deleteItem, .patchItem, .incrementItem, .batch, .scanItems, .queryIndex,
+        ]
+        for operation in expected {
             for status in StatusClass.expected { series.expect(operation, status, registry) }
         }
         return series

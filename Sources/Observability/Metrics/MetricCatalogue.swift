@@ -10,7 +10,7 @@ extension MetricFamily {
 
     private static let requests = [
         httpRequests, httpRequestDuration, itemOperations, itemNotFound, httpResponses, httpRequestLatency,
-        slowRequests, requestPhases, requestCauses,
+        slowRequests, requestPhases, requestCauses, httpThrottled, recentRequests, busiestKeyRequests,
         httpRejections, accessRefused, accessTolerated, requestsShed, httpRequestBytes,
         httpResponseBytes, httpInvalidRequestIDs, metricsSeriesLimited,
     ]
@@ -27,7 +27,8 @@ extension MetricFamily {
         hintReplayOps, hintReplayDuration,
     ]
     private static let repair = [
-        readRepairs, antiEntropyComparisons, antiEntropyKeys, divergentKeys, divergenceAge, tombstonesPurged,
+        readRepairs, antiEntropyComparisons, antiEntropyKeys, divergentKeys,
+        divergenceKnown, divergenceAge, tombstonesPurged,
         purgeBlockedPartitions, recovering, recoveryPartitionsWhole, recoveryPartitions,
     ]
     private static let coordinator = [
@@ -50,7 +51,8 @@ extension MetricFamily {
         storageCommitDuration, storageFsyncDuration, storageCommitQueueBytes, storageReads, storageReadDuration,
         storageScanPages, storageScanRows, storageOpen, storageWritable, storageReopens, storageDamageFound,
         storageDamagedPlaces, storageDamagedRows, storageRestoredRows, storageScrubBytes, storageScrubPasses,
-        storageScrubAge, storageItems, storageTombstones, storageBytes, storageItemCacheBytes, diskFreeBytes,
+        storageScrubAge, storageItems, storageTombstones, storageBytes,
+        storageIndexBytes, storageItemCacheBytes, diskFreeBytes,
         diskTotalBytes,
     ]
     private static let rocksDB = [
@@ -158,7 +160,8 @@ extension MetricFamily {
     package static let replicationSend = counter(
         "hedgehog_replication_send_total",
         "Puts and deletes for another member: success when the member acknowledged the operation or has a newer "
-            + "version; failure when it refused or timed out; node_down when it was dead and nothing was sent.",
+            + "version; failure when it refused or timed out; node_down when it was dead and nothing was sent; fenced "
+            + "when a later conditional write of the key came first.",
         labels: ["op", "target_node", "result"])
     package static let replicationSendDuration = histogram(
         "hedgehog_replication_send_duration_seconds",

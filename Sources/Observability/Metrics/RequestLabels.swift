@@ -42,6 +42,14 @@ package enum RequestOperation: String, LabelValue {
     /// the reads and writes that they carry instead.
     package var isBetweenNodes: Bool { self == .replicate || self == .gossip }
 
+    /// Whether the operation reads or changes data, unlike those of probes, operators and members.
+    package var isOfClients: Bool {
+        switch self {
+        case .health, .metrics, .cluster, .debug, .replicate, .gossip, .preflight, .unknown, .invalid: false
+        default: true
+        }
+    }
+
     /// Whether the operation is an import, an export or a feed. Its requests have no size limit, so one that takes long
     /// does not count as slow.
     package var lastsAsLongAsItsData: Bool { self == .importItems || self == .exportItems || self == .changes }

@@ -142,7 +142,7 @@ extension BulkWrite {
             MemberAnswer(
                 member: member, storeID: context.roster.storeID(of: member), result: result, missing: missing))
         count(writes.count - missing.count, .success, at: member)
-        count(missing.count, result == nil ? .nodeDown : .failure, at: member)
+        count(missing.count, SendResult(missing: result), at: member)
     }
 
     private func count(_ count: Int, _ result: SendResult, at member: MemberIndex) {
@@ -238,7 +238,7 @@ extension BulkWrite {
     /// Called when all replicas have answered.
     private func keepHints() {
         for answer in answers where answer.member != context.roster.selfIndex && !answer.missing.isEmpty {
-            let result: SendResult = answer.result == nil ? .nodeDown : .failure
+            let result = SendResult(missing: answer.result)
             for index in answer.missing.sorted() {
                 // A replica that knows the table to be deleted has missed nothing.
                 if case .success(let answers)? = answer.result, answers[index] == .tableDeleted { continue }
@@ -342,5 +342,13 @@ extension Coordinator {
             groups[replicas.members.sorted() + replicas.learners, default: []].append(index)
         }
         return groups.values.sorted { $0[0] < $1[0] }
+    }
+}
+
+extension SendResult {
+    /// The reason why a member lacks some of the writes; `result` is nil if none was sent.
+    fileprivate init(missing result: Result<[PeerAnswer], PeerFailure>?) {
+        let isFenced = try? result?.get().allSatisfy { if case .fenced = $0 { true } else { $0.holdsPut } }
+        self = result == nil ? .nodeDown : isFenced == true ? .fenced : .failure
     }
 }

@@ -163,7 +163,7 @@ final class WriteRound {
         case .success(.fenced(by: let version)):
             refusals = (refusals.members + [member], max(refusals.by, version))
             undecided -= 1
-            result = .failure
+            result = .fenced
         case .success(.tableDeleted):
             undecided -= 1
             if !isFinished { finish(.tableDeleted) }
@@ -177,7 +177,7 @@ final class WriteRound {
             result = .failure
         }
         context.count(item, of: replicas.table, to: member, result, sentAt: sentAt)
-        if result == .failure, !isOwn { missed.append((member, result)) }
+        if result != .success, !isOwn { missed.append((member, result)) }
         if !missed.isEmpty { decideHints() }
         guard !isFinished else { return }
         finishIfAcknowledged()

@@ -20,6 +20,8 @@ package enum SendResult: String, CaseIterable, Sendable {
     case success
     case failure
     case nodeDown = "node_down"
+    /// The replica works, but a later conditional write of the key has come first.
+    case fenced
 }
 
 package struct SentWrite: Sendable {

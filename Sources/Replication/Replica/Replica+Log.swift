@@ -8,6 +8,7 @@ extension Replica {
                 return completion(adoption == .stored ? .refused("the feed of the table is off there") : adoption)
             }
             if request.after == 0 { return completion(.log(LogPage(entries: nil, end: end))) }
+            logReads[table.id] = (store.uptimeMilliseconds, end)
             if request.after == end, !request.wantsDigests { return completion(.log(LogPage(entries: [], end: end))) }
             let digests = request.wantsDigests ? digests(of: table.id) : []
             store.log(of: table.id, request) {
@@ -19,6 +20,15 @@ extension Replica {
                 }
             }
         }
+    }
+
+    /// The longest time for which no reader has asked a log that has grown since. Readers at all nodes ask every
+    /// replica, so this shows a reader that has stopped. After an hour it counts as gone for good.
+    package var unreadFeedMilliseconds: UInt64 {
+        let now = store.uptimeMilliseconds
+        logReads = logReads.filter { now < $0.value.at + 3_600_000 }
+        let unread = logReads.filter { store.logEnd(of: $0.key) ?? 0 > $0.value.end }
+        return unread.values.map { now.subtractingToZero($0.at) }.max() ?? 0
     }
 
     private func digests(of table: TableID) -> [UInt64] {

@@ -19,12 +19,12 @@ extension Coordinator {
     package struct LiveCounts: Equatable, Sendable {
         /// The number of live items in the whole cluster, each counted once; nil if no replica of some partition
         /// answered.
-        package let total: Int?
+        package let total: TableSize?
         /// The number of the table's items on each member, without tombstones, in the order of the cluster's member
         /// list; nil for a member that does not answer or has deleted the table.
         package let members: [Int?]
 
-        package init(total: Int?, members: [Int?]) {
+        package init(total: TableSize?, members: [Int?]) {
             self.total = total
             self.members = members
         }
@@ -64,7 +64,8 @@ extension Coordinator {
                 let members = roster.record.members.count
                 return completion(LiveCounts(total: nil, members: Array(repeating: nil, count: members)))
             }
-            completion(LiveCounts(total: TableCount(sums, in: roster)?.live, members: sums.map { $0.map(Self.live) }))
+            let total = TableCount(sums, in: roster).map { TableSize(items: $0.live, bytes: $0.bytes) }
+            completion(LiveCounts(total: total, members: sums.map { $0.map(Self.live) }))
         }
     }
 

@@ -9,6 +9,9 @@ package struct IndexProgress: Sendable {
     package let members: [(nodeID: NodeID, state: State)]
     /// Whether all members that answer have finished, and are enough for a query.
     package let isActive: Bool
+
+    /// False also while too few members answer to call the index active.
+    package var isBuilding: Bool { members.contains { $0.state != .active && $0.state != .unknown } }
 }
 
 extension Coordinator {

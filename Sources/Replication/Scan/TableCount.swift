@@ -38,3 +38,14 @@ extension TableCount {
             isExact: isExact)
     }
 }
+
+/// The figures of a table that lists show.
+package struct TableSize: Equatable, Sendable {
+    package let items: Int
+    package let bytes: Int
+
+    package init(items: Int, bytes: Int) {
+        self.items = items
+        self.bytes = bytes
+    }
+}

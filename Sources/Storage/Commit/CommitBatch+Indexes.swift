@@ -42,6 +42,7 @@ extension CommitBatch {
         if let old { rows.delete(database.handle(.secondary), key: SecondaryRow.key(place, old)) }
         if let new { rows.put(database.handle(.secondary), key: SecondaryRow.key(place, new), value: []) }
         report.bytes += new?.count ?? 0
+        if let new, place.index != .expiry { indexSizes.add(SecondaryRow.prefixBytes + new.count, to: place) }
     }
 
     /// Begins the indexes that `table` gains, and removes those that it loses.

@@ -23,6 +23,7 @@ struct CommitBatch {
     /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
     var versions = VersionTable()
     var ceilings = KeyCeilings()
+    var indexSizes: IndexSizes = IndexSizes()
     /// A buffer for the RocksDB key, in the column family `items`, of the item that is being read or written. It is
     /// reused for every item to save allocations.
     var itemKey: [UInt8] = []

@@ -18,6 +18,7 @@ extension Committer {
         if health.fault == nil, let database = engine.commitThreadDatabase {
             examineDamage(in: database)
             checkBackgroundErrors(of: database)
+            batch.indexSizes.refresh(state.indexes, in: database)
             outcome.restoredLogs = restoreLogs(of: database)
         }
         // Deleted bytes are counted to trigger a compaction on a full disk. The count is reset only when the disk has
@@ -152,6 +153,7 @@ extension Committer {
         now.diskReserveBytes = health.disk.reserveBytes
         now.blockCacheBytes = engine.blockCacheUsedBytes
         now.reopens = reopens
+        now.indexBytes = batch.indexSizes.byTable
         now.isBeyondRepair = cannotReopen || damagedFamilies.isBeyondRepair
         now.isReadable = !cannotReopen || engine.commitThreadDatabase != nil
         engine.commitThreadDatabase?.fill(&now)

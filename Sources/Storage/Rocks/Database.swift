@@ -330,6 +330,22 @@ final class Database {
     /// The size of the table files of one column family, to find out whether the disk has room for a copy of them.
     func tableFileBytes(of family: Family) -> UInt64 { property("rocksdb.total-sst-files-size", of: family) }
 
+    func unflushedRows(of family: Family) -> UInt64 { property("rocksdb.num-entries-active-mem-table", of: family) }
+
+    /// Estimates how much of the table files belongs to a range of keys; 0 if that fails.
+    func fileBytes(from start: [UInt8], to end: [UInt8], in family: Family) -> UInt64 {
+        var bytes: UInt64 = 0
+        var error: UnsafeMutablePointer<CChar>?
+        start.withCharacters { start, startCount in
+            end.withCharacters { end, endCount in
+                rocksdb_approximate_sizes_cf(
+                    pointer, handle(family), 1, [start], [startCount], [end], [endCount], &bytes, &error)
+            }
+        }
+        rocksdb_free(error)
+        return bytes
+    }
+
     /// The sum of a RocksDB property, such as the size of the table files, over all column families.
     func sum(_ name: String) -> UInt64 { families.reduce(0) { $0 + property(name, of: $1) } }
 }

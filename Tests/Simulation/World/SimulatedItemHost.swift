@@ -14,7 +14,7 @@ final class SimulatedItemHost: ItemHost {
     var coordinator: Coordinator { member.coordinator }
     var members: [MemberStatus] { member.members }
     var tables: [TableState] { member.catalog.liveTables }
-    var localCount: ((TableID) -> Int)? { nil }
+    var localCount: ((TableID) -> TableSize)? { nil }
     var monotonicNanoseconds: UInt64 { world.now * 1_000 }
 
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }

@@ -6,6 +6,7 @@ import subprocess
 import time
 import urllib.request
 
+from harness.checks import wait_until
 from harness.node import free_port
 from prometheus_api import ask
 
@@ -61,6 +62,10 @@ class PrometheusServer:
                 return answer.status == 200
         except OSError:
             return False
+
+    def wait_for(self, query):
+        """Returns the value of a PromQL expression as soon as it has one."""
+        return float(wait_until(lambda: self.ask("query", query=query)["result"], query)[0]["value"][1])
 
     def ask(self, path, **parameters):
         return ask(self.url, path, **parameters)

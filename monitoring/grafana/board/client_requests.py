@@ -1,14 +1,15 @@
 """Expressions about the requests of clients, which several dashboards use."""
 
+from board.operations import CLIENTS_PATTERN, timed_pattern
 from board.queries import Target, legend_of, per, share
 
-# The part of a Prometheus query that selects the requests with which clients read and write data: batches, and
-# operations with "item", "table" or "index" in their names.
-CLIENTS = 'operation=~".*(item|table|index).*|batch"'
+# The part of a Prometheus query that selects the requests with which clients read and write data.
+CLIENTS = f'operation=~"{CLIENTS_PATTERN}"'
 REQUESTS = "hedgehog_http_requests_total{@table," + CLIENTS
 LATENCY = "hedgehog_http_request_latency_seconds"
 DURATION = "hedgehog_http_request_duration_seconds"
-READS, WRITES = 'operation="get_item"', 'operation=~"(put|delete)_item"'
+READS, WRITES = (f'operation=~"{timed_pattern(objective)}"' for objective in ("read", "write"))
+TIMED = f'{{@,operation=~"{timed_pattern("read", "write", "query")}"}}'
 # The error rate at which the 30-day error budget (0.1 % of requests) is used up in two days.
 FAST_BURN = 0.0144
 

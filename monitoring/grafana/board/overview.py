@@ -6,6 +6,7 @@ from board.client_requests import (
     FAST_BURN,
     LATENCY,
     READS,
+    TIMED,
     WRITES,
     ratio,
     ratio_per,
@@ -77,7 +78,7 @@ def health(board):
             decimals=2,
         ),
         latency_stat("Read latency p99", "99 % of the gets of items complete within this time.", READS),
-        latency_stat("Write latency p99", "99 % of the puts and deletes of items complete within this time.", WRITES),
+        latency_stat("Write latency p99", "99 % of the writes of single items complete within this time.", WRITES),
         stat(
             "Error budget left",
             "Error budget that is left over the selected time range, for the worst objective. A negative value means "
@@ -315,9 +316,9 @@ def by_node(board):
         ),
         series(
             "p99 latency by node",
-            "Gets, puts and deletes of items. One node above the others has a slow disk, a slow link or too much load.",
+            "Single items and queries. One node above the others has a slow disk, a slow link or too much load.",
             "s",
-            quantile_per("node_id", 0.99, LATENCY, matchers='{@,operation=~"(get|put|delete)_item"}'),
+            quantile_per("node_id", 0.99, LATENCY, matchers=TIMED),
         ),
         series(
             "Error rate (5xx) by node",

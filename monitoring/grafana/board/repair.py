@@ -1,12 +1,14 @@
 """Do replicas that missed writes catch up? Hinted handoff, read repair, anti-entropy, recovery and tombstone purge."""
 
+from board.client_requests import TIMED
 from board.dashboard import Board, variables
 from board.panels import GREEN, HINT_STEPS, ORANGE, RED, YELLOW, bars, series, stat, steps
 from board.queries import Target, per, quantile, rate, total
 
 PENDING_HINTS = "hedgehog_replication_hinted_handoff_pending{@}"
 OLDEST_HINT = "hedgehog_replication_hint_oldest_timestamp_seconds{@}"
-ITEM_REQUESTS = '{@,operation=~"(get|put|delete)_item"}'
+# A zero that is not current becomes 0 / 0, which panels show as NaN or a gap.
+KNOWN_DIVERGENCE = "hedgehog_divergent_keys{@} > 0 or 0 / hedgehog_divergence_known{@}"
 
 
 def summary(board):
@@ -26,7 +28,7 @@ def summary(board):
             "Out-of-sync keys",
             "Keys that differed between two nodes in their last sync session.",
             "short",
-            "sum(hedgehog_divergent_keys{@})",
+            f"sum({KNOWN_DIVERGENCE})",
             steps(GREEN, (1, YELLOW)),
         ),
         stat(
@@ -134,7 +136,7 @@ def repair(board):
             "Out-of-sync keys by node pair",
             "Keys that differed in the last session of two nodes, without those written just before it.",
             "short",
-            per("node_id, target_node", "hedgehog_divergent_keys{@}", pair, "max"),
+            per("node_id, target_node", KNOWN_DIVERGENCE, pair, "max"),
         ),
         series(
             "Age of the oldest out-of-sync key by node pair",
@@ -281,7 +283,7 @@ def copying(board):
             "p99 latency of item requests",
             "If it rises with the copy rate, copying slows clients down: lower --copy-rate.",
             "s",
-            Target(quantile(0.99, "hedgehog_http_request_latency_seconds", matchers=ITEM_REQUESTS), "all nodes"),
+            Target(quantile(0.99, "hedgehog_http_request_latency_seconds", matchers=TIMED), "all nodes"),
         ),
         series(
             "Rows to remove",

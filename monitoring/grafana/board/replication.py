@@ -5,7 +5,7 @@ from board.panels import GREEN, HINT_STEPS, ORANGE, RED, YELLOW, heatmap, remote
 from board.queries import Target, per, quantile, quantile_per, rate, share, total
 
 SEND = "hedgehog_replication_send_total"
-SENDS, FAILED_SENDS = rate(SEND), rate(SEND, '{@,result!="success"}')
+SENDS, FAILED_SENDS = rate(SEND), rate(SEND, '{@,result=~"failure|node_down"}')
 RECEIVED = "hedgehog_replication_received"
 COORDINATED = "hedgehog_coordinator_requests_total"
 FAILED = rate(COORDINATED, '{@,result!="ok"}')

@@ -58,8 +58,14 @@ def traffic(board):
 def operations(board):
     board.row("Operations on items", leads_to="overview")
     board.add(
+        6,
         8,
-        8,
+        series(
+            "Share of the busiest key",
+            "Part of a node's requests of the last minute that went to one key. `hedgehogctl top` names it.",
+            "percentunit",
+            per_node("hedgehog_top_key_requests{@} / clamp_min(hedgehog_top_requests{@}, 1)"),
+        ),
         series(
             "Request rate by table and operation",
             "Client requests per second.",
@@ -94,9 +100,9 @@ def contents(board):
         ),
         series(
             "Size by table",
-            "Bytes of the live items on all replicas, without the overhead of RocksDB.",
+            "Bytes of the live items on all replicas, and the estimated bytes of their indexes.",
             "bytes",
-            per("table", "hedgehog_storage_bytes{@table}"),
+            per("table", "hedgehog_storage_bytes{@table} + hedgehog_storage_index_bytes{@table}"),
         ),
         series(
             "Tombstones by table",
@@ -183,7 +189,7 @@ def feed(board: Board) -> None:
         ),
         series(
             "Feed lag",
-            "How far the slowest reader of the last 30 to 60 seconds was behind, over all tables.",
+            "How far the slowest reader of the last 30 to 60 seconds was behind, or how long ago readers stopped.",
             "s",
             per_node("hedgehog_feed_lag_seconds{@}"),
             limit=300,
@@ -218,7 +224,10 @@ def dynamodb(board: Board) -> None:
             "DynamoDB requests by operation and result",
             "Requests per second, over all tables. ThrottlingException is a 400, so no 5xx rate includes it.",
             "reqps",
-            per("operation, result", rate("hedgehog_dynamodb_requests_total")),
+            [
+                per("operation, result", rate("hedgehog_dynamodb_requests_total") + " > 0"),
+                total(rate("hedgehog_http_throttled_total"), "all throttled"),
+            ],
         ),
         series(
             "DynamoDB re-executions and TTL deletes",

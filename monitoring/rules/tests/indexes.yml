@@ -59,9 +59,9 @@ tests:
   # The objectives count a query as a read, and a change of table options as a write.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="query_index",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="query_index",code="503"}'
         values: '0+120x10'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="update_table",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="update_table",code="503"}'
         values: '0+60x10'
     promql_expr_test:
       - expr: sum by (slo) (job_slo:hedgehog_requests:rate5m)

@@ -5,13 +5,13 @@ tests:
   # HedgehogErrorBudgetFastBurn fires for writes only: 3 % of the puts fail.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="put_item",code="200"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="put_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="put_item",code="503"}'
         values: '0+2x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0x90'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetFastBurn",alertstate="firing"})
@@ -20,11 +20,11 @@ tests:
   # HedgehogErrorBudgetFastBurn stays quiet: gets of missing keys (4xx) have not failed.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="4xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="404"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0x90'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetFastBurn",alertstate="firing"})
@@ -33,9 +33,9 @@ tests:
   # HedgehogErrorBudgetFastBurn stays quiet: the failures ended 20 minutes ago.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0+6x60 360x30'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetFastBurn",alertstate="firing"})
@@ -44,9 +44,9 @@ tests:
   # HedgehogErrorBudgetMediumBurn fires.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x500'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0+0.5x500'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetMediumBurn",alertstate="firing"})
@@ -55,9 +55,9 @@ tests:
   # HedgehogErrorBudgetMediumBurn stays quiet: the errors lasted 30 minutes and ended hours ago.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x500'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0x100 0+0.5x30 15x400'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetMediumBurn",alertstate="firing"})
@@ -66,13 +66,13 @@ tests:
   # HedgehogLatencyBudgetFastBurn fires for reads only: half of the gets take longer than 50 ms.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_request_duration_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx",le="0.05"}'
+      - series: 'hedgehog_http_request_latency_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="get_item",le="0.05"}'
         values: '0+30x90'
-      - series: 'hedgehog_http_request_duration_seconds_count{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_request_latency_seconds_count{job="hedgehogdb",node_id="node-1",operation="get_item"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_request_duration_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx",le="0.1"}'
+      - series: 'hedgehog_http_request_latency_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",le="0.1"}'
         values: '0+60x90'
-      - series: 'hedgehog_http_request_duration_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx"}'
+      - series: 'hedgehog_http_request_latency_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item"}'
         values: '0+60x90'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogLatencyBudgetFastBurn",alertstate="firing"})
@@ -81,9 +81,9 @@ tests:
   # HedgehogLatencyBudgetFastBurn stays quiet: 0.2 % of the gets are slow.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_request_duration_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx",le="0.05"}'
+      - series: 'hedgehog_http_request_latency_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="get_item",le="0.05"}'
         values: '0+59.9x90'
-      - series: 'hedgehog_http_request_duration_seconds_count{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_request_latency_seconds_count{job="hedgehogdb",node_id="node-1",operation="get_item"}'
         values: '0+60x90'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogLatencyBudgetFastBurn",alertstate="firing"})

@@ -8,9 +8,9 @@ tests:
   # HedgehogErrorBudgetSlowBurn fires.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+60x4500'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0+0.12x4500'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetSlowBurn",alertstate="firing"})
@@ -19,9 +19,9 @@ tests:
   # HedgehogErrorBudgetSlowBurn stays quiet: with one request per minute, traffic is below the minimum.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="2xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="200"}'
         values: '0+1x4500'
-      - series: 'hedgehog_http_requests_total{job="hedgehogdb",node_id="node-1",operation="get_item",status="5xx"}'
+      - series: 'hedgehog_http_responses_total{job="hedgehogdb",node_id="node-1",operation="get_item",code="503"}'
         values: '0+0.01x4500'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogErrorBudgetSlowBurn",alertstate="firing"})
@@ -30,9 +30,9 @@ tests:
   # HedgehogLatencyBudgetSlowBurn fires: 2 % of the puts take longer than 100 ms, for days.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_request_duration_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx",le="0.1"}'
+      - series: 'hedgehog_http_request_latency_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",le="0.1"}'
         values: '0+58.8x4500'
-      - series: 'hedgehog_http_request_duration_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx"}'
+      - series: 'hedgehog_http_request_latency_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item"}'
         values: '0+60x4500'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogLatencyBudgetSlowBurn",alertstate="firing"})
@@ -41,9 +41,9 @@ tests:
   # HedgehogLatencyBudgetSlowBurn stays quiet: 0.5 % of the puts are slow.
   - interval: 1m
     input_series:
-      - series: 'hedgehog_http_request_duration_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx",le="0.1"}'
+      - series: 'hedgehog_http_request_latency_seconds_bucket{job="hedgehogdb",node_id="node-1",operation="put_item",le="0.1"}'
         values: '0+59.7x4500'
-      - series: 'hedgehog_http_request_duration_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item",status="2xx"}'
+      - series: 'hedgehog_http_request_latency_seconds_count{job="hedgehogdb",node_id="node-1",operation="put_item"}'
         values: '0+60x4500'
     promql_expr_test:
       - expr: count by (alertname, slo) (ALERTS{alertname="HedgehogLatencyBudgetSlowBurn",alertstate="firing"})

@@ -1,0 +1,42 @@
+// The busiest keys, partition keys, tables and clients of the last minute, on all nodes.
+
+import {element, problem, show, table} from "./element.js";
+import {bytes, count, plural} from "./format.js";
+import {shortened, withoutDirections} from "./json.js";
+import {PREVIEW_CHARACTERS} from "./listing.js";
+import {silentNotice} from "./requests.js";
+import {read, repeat} from "./server.js";
+
+const MEASURES = {requests: "By requests", bytes: "By bytes", throttled: "By throttling"};
+const LISTS = {keys: "Key", partition_keys: "Partition key", tables: "Table", clients: "Client"};
+
+export async function showTop(place, {names: [measure = "requests"], until}) {
+  const lists = element("section", {"aria-label": "Busiest"});
+  const tabs = Object.entries(MEASURES).map(([name, label]) =>
+    element("a", {href: `#/top/${name}`, "aria-current": name === measure && "page"}, label));
+  show(place, element("h1", {}, "Top"), element("nav", {class: "tabs", "aria-label": "Measure"}, tabs), lists);
+  until(repeat(2, async () => show(lists,
+    await read(`api/v1/cluster/top?by=${measure}&limit=5`, {isPolling: true}).then(content, problem))));
+}
+
+const content = (top) => [
+  element("p", {class: "lead"}, `${plural(top.requests, "request")} with ${bytes(top.bytes)} in the last minute; `
+    + `${count(top.throttled)} throttled. Under load these are estimates, in which shares below 1 % mean little.`),
+  silentNotice(top.silent),
+  Object.keys(LISTS).filter((name) => top[name].length > 0).map((name) => list(top, name)),
+];
+
+function list(top, name) {
+  const numbers = ["Share", "Requests", "Bytes", "Throttled"].map((name) => ({name, kind: "number"}));
+  return [element("h2", {}, `${LISTS[name]}s`), table([{name: LISTS[name], kind: "value"}, ...numbers],
+    top[name].map((row) => [
+      subject(row), `${(100 * row[top.by] / top[top.by]).toFixed(1)} %`, count(row.requests), bytes(row.bytes),
+      count(row.throttled),
+    ]))];
+}
+
+function subject({table: name, index, key, client}) {
+  const facts = [key && `in ${name}`, index && `index ${index}`, name && `most by ${client}`].filter(Boolean);
+  return [element("bdi", {class: "text"}, withoutDirections(shortened(key ?? name ?? client, PREVIEW_CHARACTERS))),
+    element("small", {}, withoutDirections(facts.join(", ")))];
+}

@@ -1,0 +1,84 @@
+internal import Attributes
+internal import Base
+
+/// One request that `TrafficSamples` has chosen. Its texts are made only when somebody asks.
+package struct TrafficSample: Sendable {
+    private static let agentBytes: Int = 15
+
+    let takenAt: UInt64
+    let load: TrafficLoad
+    package let table: TableState?
+    let key: ItemKey?
+    /// The index and the partition key of a DynamoDB Query.
+    private var query: (index: String?, partition: [UInt8])?
+    private let token: String?
+    private let peer: String
+    private var agent: String = ""
+
+    init(_ exchange: Exchange, _ load: TrafficLoad, at now: UInt64) {
+        let context = exchange.context
+        let details = context.givenDetails
+        takenAt = now
+        self.load = load
+        table = details?.item?.table ?? context.table?.state
+        key = details?.item?.key ?? context.keySegment.flatMap { Self.key(at: $0, of: exchange) }
+        token = context.client?.name
+        peer = exchange.peer
+        if context.operation == .queryIndex, let partition = details?.key {
+            query = (details?.index, Array(partition.prefix(KeySchema.maximumPartitionBytes)))
+        }
+        if case .single(let range) = exchange.head.values(of: .userAgent) {
+            let product = exchange.head.bytes[range].prefix(Self.agentBytes).prefix { $0 != UInt8(ascii: " ") }
+            agent = String(decoding: product, as: UTF8.self)
+        }
+    }
+
+    private static func key(at segment: Range<Int>, of exchange: Exchange) -> ItemKey? {
+        (try? exchange.decode(segment, "key", .invalidKey)).map(ItemKey.init(stored:))
+    }
+
+    /// Such as `shop at 10.0.0.7 (Boto3/1.45.8)`: the token's name, the host, and the start of the User-Agent.
+    var client: String {
+        let host = peer[..<(peer.lastIndex(of: ":") ?? peer.endIndex)]
+        return (token.map { "\($0) at " } ?? "") + host + (agent.isEmpty ? "" : " (\(agent))")
+    }
+
+    /// Returns nil if the request does not belong in that list.
+    func subject(in list: TrafficReport.List) -> TrafficReport.Subject? {
+        if list == .clients { return TrafficReport.Subject(client: client) }
+        guard let table else { return nil }
+        var subject = TrafficReport.Subject(table: table.name.description)
+        if list == .tables { return subject }
+        let text = list == .keys ? key.map(table.text) : key.flatMap(table.partitionText) ?? query?.partition
+        guard let text else { return nil }
+        subject.key = String(decoding: text, as: UTF8.self)
+        subject.index = query?.index
+        return subject
+    }
+}
+
+/// The estimated amount of some traffic.
+package struct TrafficLoad: Sendable {
+    package enum Measure: String, CaseIterable, Sendable {
+        case requests, bytes, throttled
+    }
+
+    var requests: Double = 0
+    /// The bytes of the requests, and of the bodies of their answers.
+    var bytes: Double = 0
+    var throttled: Double = 0
+
+    subscript(measure: Measure) -> Double {
+        switch measure {
+        case .requests: requests
+        case .bytes: bytes
+        case .throttled: throttled
+        }
+    }
+
+    mutating func add(_ other: TrafficLoad) {
+        requests += other.requests
+        bytes += other.bytes
+        throttled += other.throttled
+    }
+}

@@ -1,0 +1,61 @@
+internal import Gateway
+internal import RESTAPI
+
+/// The routes of `hedgehogctl doctor` and `top`. Each has a form for this node, with which members ask each other.
+struct DiagnosisRoutes {
+    let node: NodeServices
+    let relay: MemberRelay
+
+    func answerHealth(_ exchange: Exchange, _ history: RequestHistory, asksMembers: Bool) throws(Failure) {
+        let answer = { (others: MemberReports) in
+            let diagnosis = Diagnosis(own: Examination(of: node, history: history).findings, others: others)
+            exchange.answer(members: diagnosis.writeMembers)
+        }
+        guard asksMembers, node.member.isBootstrapped else { return answer(MemberReports()) }
+        try relay.askOthers(.findings, for: exchange, completion: answer)
+    }
+
+    func answerTop(_ exchange: Exchange, _ traffic: TrafficSamples, showsKeys: Bool, asksMembers: Bool) throws(Failure) {
+        let query = exchange.context.query
+        let given = try query.single("by") ?? Array("requests".utf8)
+        guard let measure = TrafficLoad.Measure(rawValue: String(decoding: given, as: UTF8.self)) else {
+            throw .badParameter("by", given: given, allowed: "requests, bytes or throttled")
+        }
+        let limit = try query.limit(default: 10, maximum: TrafficReport.maximumRows)
+        let table = try query.single("table")
+        let visible = TableSelection(table: table, client: exchange.context.client)
+        let samples = traffic.recent(at: EventLoop.monotonicNanoseconds())
+        let answer = { (others: MemberReports) in
+            exchange.answer(on: node.workers) {
+                let selected = samples.filter { visible.includes($0.table?.name.description ?? "") }
+                var report = TrafficReport(selected, by: measure, showsKeys: showsKeys)
+                for body in others.bodies { report.add(report: body) }
+                return JSONWriter.line {
+                    report.write(rows: limit, to: &$0)
+                    others.writeSilent(to: &$0)
+                }
+            }
+        }
+        guard asksMembers else { return answer(MemberReports()) }
+        // A key can lead the cluster's list without leading any member's.
+        var question = "?limit=\(TrafficReport.maximumRows)&by=\(measure.rawValue)"
+        if let table {
+            guard let name = TableName(stored: table) else { throw .badParameter("table", given: table, allowed: "a name") }
+            question += "&table=\(name)"
+        }
+        try relay.askOthers(.top, query: question, for: exchange, completion: answer)
+    }
+}
+
+/// The tables whose requests a client asks for and may see.
+struct TableSelection: Sendable {
+    let table: [UInt8]?
+    let client: AccessToken?
+
+    /// The name is empty for a request without a table.
+    func includes(_ name: String) -> Bool {
+        if let table, !table.elementsEqual(name.utf8) { return false }
+        guard let client, client.tablePrefix != nil else { return true }
+        return !name.isEmpty && client.mayUse(table: Array(name.utf8))
+    }
+}

@@ -1,0 +1,93 @@
+internal import ArgumentParser
+
+struct TopCommand: CallingCommand {
+    enum Measure: String, CaseIterable, Decodable, ExpressibleByArgument {
+        case requests, bytes, throttled
+    }
+
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "top", abstract: "Show the busiest keys, partition keys, tables and clients of the last minute.",
+        discussion: "Under load the numbers are estimates from a sample, in which shares below 1 % mean little.")
+
+    @Option(help: "The measure by which the lists are sorted.") var by: Measure = .requests
+    @Option(help: "Only requests for this table.") var table: String?
+    @Option(help: "The most rows of each list, up to 100.") var limit: Int = 5
+    @OptionGroup var watching: WatchOptions
+    @OptionGroup var server: ServerOptions
+
+    func call() -> Call {
+        var call = Call(.get, ["api", "v1", "cluster", "top"])
+        call.addParameter("by", by.rawValue)
+        call.addParameter("table", table)
+        call.addParameter("limit", "\(limit)")
+        return call
+    }
+
+    func run() throws {
+        try watching.run {
+            try server.run { session in
+                let body = try session.answer(to: call()).body
+                let answer = try TopAnswer(decodingJSON: body)
+                try session.show(body) { answer.text.utf8 }
+                for member in answer.silent { Output.complain(member.text) }
+            }
+        }
+    }
+}
+
+struct TopAnswer: Decodable {
+    struct Row: Decodable {
+        let table: String?
+        let index: String?
+        let key: String?
+        let client: String
+        let requests: Int
+        let bytes: Int
+        let throttled: Int
+
+        var subject: String {
+            guard let table else { return client }
+            return [table, index.map { "index " + $0 }, key].compactMap(\.self).joined(separator: " ")
+        }
+    }
+
+    let seconds: Int
+    let by: TopCommand.Measure
+    let requests: Int
+    let bytes: Int
+    let throttled: Int
+    let keys: [Row]
+    let partitionKeys: [Row]
+    let tables: [Row]
+    let clients: [Row]
+    let silent: [SilentMember]
+
+    var text: String {
+        let lists = [("KEY", keys), ("PARTITION KEY", partitionKeys), ("TABLE", tables), ("CLIENT", clients)]
+        return "last \(seconds) s: \(requests) requests, \(sizeText(bytes)), \(throttled) throttled\n"
+            + lists.filter { !$1.isEmpty }.map { "\n" + grid($0, $1).text }.joined()
+    }
+
+    private func grid(_ title: String, _ rows: [Row]) -> Grid {
+        let hasClients = rows[0].table != nil
+        var columns = [Grid.Column(title: title)]
+        columns += ["SHARE", "REQUESTS", "BYTES", "THROTTLED"].map { Grid.Column(title: $0, alignment: .right) }
+        if hasClients { columns.append(Grid.Column(title: "BUSIEST CLIENT")) }
+        var grid = Grid(columns)
+        for row in rows {
+            let cells = [row.subject, share(of: row), "\(row.requests)", sizeText(row.bytes), "\(row.throttled)"]
+            grid.add(hasClients ? cells + [row.client] : cells)
+        }
+        return grid
+    }
+
+    private func share(of row: Row) -> String {
+        let (part, whole) =
+            switch by {
+            case .requests: (row.requests, requests)
+            case .bytes: (row.bytes, bytes)
+            case .throttled: (row.throttled, throttled)
+            }
+        return "\((1_000 * Double(part) / Double(max(whole, 1))).rounded() / 10) %"
+    }
+}
