@@ -13,7 +13,9 @@ package final class RequestDetails {
     package var item: (table: TableState, key: ItemKey)?
     var fault: ExplainedRequest.Fault?
 
-    var isThrottled: Bool { fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue }
+    var isThrottled: Bool {
+        fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue
+    }
 
     func subject(showsKeys: Bool) -> RequestSubject {
         let limit = ObservabilityLimits.spanKeyBytes

@@ -1,3 +1,5 @@
+package import Model
+
 /// Measurements of a store for the metrics page. Those of the disk and of RocksDB are at most about a second old.
 package struct StoreGauges: Equatable, Sendable {
     package var freeDiskBytes: UInt64 = 0

@@ -66,7 +66,7 @@ import Testing
             {"key":"...","message":"item saved"}
             GET /api/v1/tables
             200
-            {"tables":[{"name":"...","created_at":"TIME","item_count":1},\#
+            {"tables":[{"name":"...","created_at":"TIME","item_count":1,"bytes":5},\#
             {"name":"A-z_0.9","created_at":"TIME","item_count":0,"bytes":0},\#
             {"name":"Users","created_at":"TIME","item_count":0,"bytes":0},\#
             {"name":"users","created_at":"TIME","item_count":0,"bytes":0}]}

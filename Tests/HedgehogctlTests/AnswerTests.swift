@@ -10,17 +10,17 @@ private func text<Answer: ServerAnswer>(_ json: String, as type: Answer.Type) th
     @Test("Tables are printed in columns, and an unknown count is printed as unknown")
     func tables() throws {
         let json = """
-            {"tables":[{"name":"orders","created_at":"2026-11-24T15:57:27.834Z","item_count":1234},
+            {"tables":[{"name":"orders","created_at":"2026-11-24T15:57:27.834Z","item_count":1234,"bytes":2048},
             {"name":"a","created_at":"2026-11-24T15:57:28.000Z","item_count":-1}]}
             """
         #expect(
             try text(json, as: TableList.self) == """
-                TABLE     ITEMS  CREATED
-                orders     1234  2026-11-24T15:57:27.834Z
-                a       unknown  2026-11-24T15:57:28.000Z
+                TABLE     ITEMS  CREATED                   SIZE
+                orders     1234  2026-11-24T15:57:27.834Z  \(sizeText(2_048))
+                a       unknown  2026-11-24T15:57:28.000Z  unknown
 
                 """)
-        #expect(try text(#"{"tables":[]}"#, as: TableList.self) == "TABLE  ITEMS  CREATED\n")
+        #expect(try text(#"{"tables":[]}"#, as: TableList.self) == "TABLE  ITEMS  CREATED  SIZE\n")
     }
 
     @Test("An inexact count is marked as not exact", arguments: [

@@ -4,6 +4,7 @@ import json
 
 from console_tables import text_of
 from harness.dynamo import Caller, definition, wait_for_api
+from harness.dynamo_cluster import index
 
 ARTIST, DIGITS = "<i>Nina</i>", "1234567890123456789012345678901234567"
 # Each attribute with its typed value and its text in the console.
@@ -35,7 +36,8 @@ def use_table(test, user):
     table["AttributeDefinitions"].append({"AttributeName": "plays", "AttributeType": "N"})
     caller.call("CreateTable", **table, DeletionProtectionEnabled=True,
                 GlobalSecondaryIndexes=[index("by-plays", "plays")])
-    caller.call("UpdateTimeToLive", TableName="songs", TimeToLiveSpecification={"AttributeName": "due", "Enabled": True})
+    caller.call("UpdateTimeToLive", TableName="songs",
+                TimeToLiveSpecification={"AttributeName": "due", "Enabled": True})
     caller.call("PutItem", TableName="songs", Item=ITEM)
     for track in range(1, 52):
         caller.call("PutItem", TableName="songs",

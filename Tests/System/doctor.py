@@ -11,6 +11,7 @@ from pathlib import Path
 from faults.monitoring_faults import Disk
 from faults.network import Network
 from faults.slow_parts import frozen
+from faults.wall_clock import library
 from harness.certificates import Certificates, write_secret
 from harness.checks import wait_until
 from harness.cluster import Cluster
@@ -85,7 +86,8 @@ class Failures:
         put_all(self.first, "t", {"missed": {}})
         self.expect_finding("replica_behind", self.second, 'hedgehog_divergence_known{target_node="node-2"} == 0')
         status = control(self.first, "cluster-status").out
-        self.expect("critical: node-2 refuses writes" in status and " unknown " in status, f"the status says:\n{status}")
+        self.expect("critical: node-2 refuses writes" in status and " unknown " in status,
+                    f"the status says:\n{status}")
         filler.unlink()
         self.expect_health()
 
@@ -141,8 +143,10 @@ class Failures:
         self.prometheus.wait_for("sum(up) == 0")
 
     def old_certificate(self):
-        certificates = Certificates(f"{self.test.folder}/tls", ["node-1,127.0.0.1"], {"DAYS": "3"})
-        cluster = Cluster(f"{self.test.folder}/old", count=1, flags=[*certificates.flags("node-1"), "--sync", "interval"])
+        long_ago = {"LD_PRELOAD": library(), "FAKETIME": "-3647d"}
+        certificates = Certificates(f"{self.test.folder}/tls", ["node-1,127.0.0.1"], long_ago)
+        cluster = Cluster(f"{self.test.folder}/old", count=1,
+                          flags=[*certificates.flags("node-1"), "--sync", "interval"])
         self.test.at_end(cluster.end)
         cluster.node(1).start()
         options = "--url", f"https://{cluster.node(1).host_port}", "--ca-file", certificates.path("authority.pem")

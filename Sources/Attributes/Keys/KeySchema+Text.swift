@@ -28,7 +28,9 @@ extension KeySchema {
 extension KeySchema {
     /// Reads a key as `text(of:)` writes it, where the first slash ends the partition key, or in DynamoDB's typed JSON.
     package func key(parsing text: [UInt8]) -> ItemKey? {
-        if (try? JSONObject.validate(text[...])) != nil, let key = try? key(AttributeMap(json: text[...])) { return key }
+        if (try? JSONObject.validate(text[...])) != nil, let key = try? key(AttributeMap(json: text[...])) {
+            return key
+        }
         let parts = text.split(
             separator: UInt8(ascii: "/"), maxSplits: attributes.count - 1, omittingEmptySubsequences: false)
         let typed = JSONWriter.line { json in

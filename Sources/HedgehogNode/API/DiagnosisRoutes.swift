@@ -15,7 +15,8 @@ struct DiagnosisRoutes {
         try relay.askOthers(.findings, for: exchange, completion: answer)
     }
 
-    func answerTop(_ exchange: Exchange, _ traffic: TrafficSamples, showsKeys: Bool, asksMembers: Bool) throws(Failure) {
+    func answerTop(_ exchange: Exchange, _ traffic: TrafficSamples, showsKeys: Bool, asksMembers: Bool) throws(Failure)
+    {
         let query = exchange.context.query
         let given = try query.single("by") ?? Array("requests".utf8)
         guard let measure = TrafficLoad.Measure(rawValue: String(decoding: given, as: UTF8.self)) else {
@@ -40,7 +41,9 @@ struct DiagnosisRoutes {
         // A key can lead the cluster's list without leading any member's.
         var question = "?limit=\(TrafficReport.maximumRows)&by=\(measure.rawValue)"
         if let table {
-            guard let name = TableName(stored: table) else { throw .badParameter("table", given: table, allowed: "a name") }
+            guard let name = TableName(stored: table) else {
+                throw .badParameter("table", given: table, allowed: "a name")
+            }
             question += "&table=\(name)"
         }
         try relay.askOthers(.top, query: question, for: exchange, completion: answer)

@@ -46,7 +46,8 @@ struct Examination {
         if let count = member.partitionStates[.unavailable] {
             add(
                 .critical, "no_quorum", "\(own) reaches no quorum for \(count) of \(node.partitions) partitions",
-                impact: "Strong and DynamoDB requests for their keys fail there, as do queries, strong scans and feeds.",
+                impact:
+                    "Strong and DynamoDB requests for their keys fail there, as do queries, strong scans and feeds.",
                 advice: "Bring members back. If several are lost for good, follow \"Two machines are gone\" in "
                     + "docs/operations/disasters.md.")
         }

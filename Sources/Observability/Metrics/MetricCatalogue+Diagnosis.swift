@@ -4,7 +4,8 @@ extension MetricFamily {
         "Requests of the DynamoDB API that were throttled. Their status is 400, so no count of 5xx includes them.",
         labels: ["operation"])
     package static let recentRequests: MetricFamily = gauge(
-        "hedgehog_top_requests", "Requests of clients in the last minute, estimated from the samples of hedgehogctl top.")
+        "hedgehog_top_requests",
+        "Requests of clients in the last minute, estimated from the samples of hedgehogctl top.")
     package static let busiestKeyRequests: MetricFamily = gauge(
         "hedgehog_top_key_requests", "The part of hedgehog_top_requests that went to the busiest key.")
     package static let divergenceKnown: MetricFamily = gauge(
