@@ -56,14 +56,20 @@ package final class DynamoRoutes {
     }
 
     private func signature(of head: RequestHead) -> Result<RequestSignature, DynamoError>? {
-        // The console cannot sign. It shows its bearer token, which has the same roles.
-        guard let tokens = access.tokens, access.bearer(of: head) == nil else { return nil }
+        guard let tokens = access.tokens, bearer(of: head) == nil else { return nil }
         let now = obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
         return Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: now) }
     }
 
+    /// The console cannot sign, so it shows its token. That opens only operations on items, which the token can also
+    /// read and import through the native API. [Otherwise: it could turn the protection of a table off.]
+    private func bearer(of head: RequestHead) -> AccessToken? {
+        guard let client = access.bearer(of: head), let operation = DynamoHead(head)?.operation else { return nil }
+        return [.query, .putItem, .updateItem, .deleteItem].contains(operation) ? client : nil
+    }
+
     private func run(_ call: DynamoCall, _ parsed: Parsed) {
-        call.exchange.context.client = (try? parsed.client?.get()) ?? access.bearer(of: call.exchange.head)
+        call.exchange.context.client = (try? parsed.client?.get()) ?? bearer(of: call.exchange.head)
         do {
             try admit(call, try? parsed.request?.get())
         } catch {

@@ -35,7 +35,7 @@ package struct TableLookup {
     @inline(never)
     private static func requireNeutral(_ exchange: Exchange, on table: LiveTable) throws(Failure) {
         let (operation, name) = (exchange.context.operation, table.state.name)
-        if operation == .indexes, exchange.head.method == .get { return }
+        if operation == .indexes, [.get, .head].contains(exchange.head.method) { return }
         guard ![.getItem, .scanItems, .tableCount, .exportItems, .importItems, .deleteTable].contains(operation) else {
             return
         }

@@ -108,7 +108,7 @@ extension JSONWriter {
 
     fileprivate mutating func index(_ index: IndexDefinition, _ progress: IndexProgress) {
         definition(index)
-        member("state", progress.isActive ? "active" : progress.isBuilding ? "building" : "unknown")
+        member("state", progress.isActive ? "active" : "building")
         member("percent", progress.members.compactMap(\.state.percent).min() ?? 0)
         array("nodes", progress.members) { json, member in json.object { $0.node(member.nodeID, member.state) } }
     }

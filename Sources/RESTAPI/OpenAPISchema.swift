@@ -96,7 +96,8 @@ enum OpenAPISchema: String, CaseIterable {
         case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#
         case .tableCounts: #"{"users":{"node-1":2,"node-2":2,"node-3":-1}}"#
         case .diagnosis: #"{"verdict":"healthy","findings":[]}"#
-        case .top: #"{"seconds":60,"by":"requests","requests":0,"keys":[],"partition_keys":[],"tables":[],"clients":[]}"#
+        case .top:
+            #"{"seconds":60,"by":"requests","requests":0,"keys":[],"partition_keys":[],"tables":[],"clients":[]}"#
         case .topRow: #"{"table":"users","key":"ann","client":"10.0.0.7","requests":9,"bytes":1200,"throttled":0}"#
         case .requests: #"{"requests":[],"cut":false,"silent":[{"node_id":"node-3","reason":"timed out"}]}"#
         case .readiness: #"{"status":"ready","checks":{"storage":{"ok":true}}}"#
@@ -182,7 +183,7 @@ enum OpenAPISchema: String, CaseIterable {
         case .index:
             """
             {"type":"object","required":["name","fields"],"properties":{"name":{"type":"string"},\
-            "fields":{"type":"array","items":{"type":"string"}},"state":{"enum":["building","active","unknown"]},\
+            "fields":{"type":"array","items":{"type":"string"}},"state":{"enum":["building","active"]},\
             "kind":{"enum":["global","local"]},"key_schema":{"type":"array","items":{"type":"object"}},\
             "percent":{"type":"integer"},"nodes":{"type":"array","items":{"type":"object","properties":{\
             "node":{"type":"string"},"state":{"enum":["building","active","unknown"]},\

@@ -43,7 +43,7 @@ struct CreateIndexCommand: CallingCommand {
         try server.run { session in
             var body = try session.answer(to: call()).body
             var shown: Int?
-            while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state != "active" {
+            while !noWait, case let answer = try IndexAnswer(decodingJSON: body), answer.state == "building" {
                 if answer.percent != shown { Output.complain(answer.progress) }
                 shown = answer.percent
                 Terminal.wait(seconds: 1)

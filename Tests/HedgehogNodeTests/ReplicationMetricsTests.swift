@@ -15,7 +15,7 @@ import Testing
     func memberStartsAtZero() {
         _ = ReplicationMetrics(registry: registry).member("node-2")
         let expected = ["put", "delete"].flatMap { op in
-            ["success", "failure", "node_down"].map {
+            ["success", "failure", "node_down", "fenced"].map {
                 #"hedgehog_replication_send_total{op="\#(op)",target_node="node-2",result="\#($0)"} 0"#
             }
         }

@@ -32,13 +32,13 @@ private final class ScriptedCounts {
     func read(_ client: Int) throws {
         try counter.read(isWanted: { [unowned self] in !closed.contains(client) }) { [unowned self] counts in
             precondition(answers[client] == nil, "a client was answered twice")
-            answers[client] = counts.values.count { $0.total == 7 }
+            answers[client] = counts.values.count { $0.total?.items == 7 }
         }
     }
 
     /// Completes every pending request for a table's item count with a fixed result, so that the test needs no cluster.
     func answerAll() {
-        while !asked.isEmpty { asked.removeFirst().1(.init(total: 7, members: [7])) }
+        while !asked.isEmpty { asked.removeFirst().1(.init(total: .init(items: 7, bytes: 0), members: [7])) }
     }
 }
 

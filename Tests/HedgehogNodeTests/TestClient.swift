@@ -113,7 +113,10 @@ final class TestClient {
     /// Creates a table, unless a test that runs at the same time has created it already.
     func makeTable(_ name: String) {
         let body = Array("{\"name\":\"\(name)\"}".utf8)
-        while let answer = ask("POST", "/api/v1/tables", [], body), answer.status == 409 {
+        let deadline = ContinuousClock.now + .seconds(30)
+        // A creation needs three syncs, which can time out beside the other tests.
+        while let answer = ask("POST", "/api/v1/tables", [], body), answer.status == 409 || answer.status == 503 {
+            guard ContinuousClock.now < deadline else { return }
             if answer.text.contains("already exists") { return }
         }
     }

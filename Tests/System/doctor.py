@@ -17,6 +17,7 @@ from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.control import control, put_all
 from harness.http_client import request
+from harness.node_queries import metric
 from harness.prometheus_server import PrometheusServer
 from harness.tables import attempt, build_index, call
 
@@ -73,6 +74,7 @@ class Failures:
     def split(self):
         self.network.cut_only({(2, 3), (3, 2)})
         self.expect_finding("link_broken", self.third, 'hedgehog_cluster_node_up{node_id="node-2"} == 0')
+        self.expect_finding("link_broken", self.third, None, "--url", self.second.url)
         self.network.cut_only({(2, 3), (3, 2), (1, 3), (3, 1)})
         self.expect_finding("no_quorum", self.third, None, "--url", self.third.url)
         self.network.cut_only(set())
@@ -161,8 +163,9 @@ class Failures:
         build_index(cluster.nodes, "t", "by-n", ["/n"])
         for number in 4, 5:
             cluster.kill(number)
+        wait_until(lambda: metric(cluster.node(1), "hedgehog_cluster_node_up") == 2, "the two are missed")
         state = call(cluster.node(1), "GET", "t/indexes/by-n").json()["state"]
-        self.expect(state != "building", f"with two of five members dead, an index that was built is {state}")
+        self.expect(state == "active", f"with two of five members dead, an index that was built is {state}")
 
 
 def run(test):

@@ -114,7 +114,7 @@ TESTS = [
           count("FACTOR", 10, "size of the data, in budgets"), count("SECONDS", 30, "how long the load lasts"), SEED)),
     Test("tls-test", "tls", "nodes change to TLS one by one under load, and refuse all that is not encrypted",
          (count("HANDSHAKES", 1000, "connections that are opened and kept"),
-          Parameter("TIMED", flag, True, "0: print long loop iterations and do not judge them, on a busy machine")),
+          Parameter("TIMED", flag, True, "0: do not print the number of long loop iterations")),
          setup=("faults", "cluster")),
     Test("guesses", "guesses", "guessed tokens and signatures are refused, and timing tells nothing about right ones",
          (count("COUNT", 100000, "guesses", minimum=100), count("SAMPLES", 10000, "measured answers of each kind"))),

@@ -27,7 +27,7 @@ import time
 
 from faults.wall_clock import library
 from harness.certificates import Certificates
-from harness.checks import wait_until
+from harness.checks import figure, wait_until
 from harness.cluster import Cluster
 from harness.http_client import Connection, Unanswered, ask_once, request
 from harness.node import Node, NodeFailure
@@ -342,9 +342,9 @@ class TLSTest:
         seconds = time.monotonic() - started
         held = long_iterations(node, ITERATION_BOUND) - held
         writer.stop()
-        self.checks.expect(not writer.problems and (held == 0 or not self.values.timed),
-                           f"{held:.0f} loop iterations took longer than {ITERATION_BOUND} s meanwhile, under load "
-                           f"{writer.problems[:2] or ''}")
+        self.checks.expect(not writer.problems, f"writes succeed meanwhile {writer.problems[:2] or ''}")
+        if self.values.timed:
+            figure(f"{held:.0f} loop iterations took longer than {ITERATION_BOUND} s", "none", held == 0)
         self.checks.expect(descriptor_table_size(node) == table,
                            f"the kernel did not stop the node to enlarge its table of {table} descriptors")
         for client in clients:

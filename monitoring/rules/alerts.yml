@@ -507,7 +507,7 @@ groups:
         annotations:
           summary: "Expiry on {{ $labels.node_id }} is {{ $value | humanizeDuration }} behind"
           description: >-
-            Clients do not receive expired items, but their space does not return. Check the clocks and the disk.
+            Expired items keep their space, and DynamoDB tables still return theirs. Check the clocks and the disk.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogexpirybehind"
       - alert: HedgehogFeedBehind
         # A reader may move between the nodes.

@@ -72,8 +72,8 @@ groups:
             - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.25"}[5m])
             and on (operation) slo:hedgehog_operation:info{slo="query-latency"}), 0)
 
-  # A failed request has a 5xx status, or was throttled. A get of a missing key (404) has not failed. These counters
-  # exist from the start of a node, so the first failures have a rate, too.
+  # A failed request has a 5xx status other than 501, or was throttled. A get of a missing key has not failed. These
+  # counters exist from the start of a node, so the first failures have a rate, too.
   - name: hedgehog-slo-requests
     rules:
       - record: job_slo:hedgehog_requests:rate5m
@@ -87,7 +87,8 @@ groups:
       - record: job_slo:hedgehog_bad_requests:rate5m
         expr: |
           sum by (job, slo) (
-            (rate(hedgehog_http_responses_total{code=~"5.."}[5m]) or rate(hedgehog_http_throttled_total[5m]))
+            (rate(hedgehog_http_responses_total{code=~"5..",code!="501"}[5m])
+              or rate(hedgehog_http_throttled_total[5m]))
             * on (operation) group_left (slo) slo:hedgehog_operation:info{slo=~".*-availability"})
       - record: job_slo:hedgehog_budgeted_requests:rate5m
         expr: |

@@ -42,7 +42,7 @@ function indexTable(name, indexes, onRemove) {
 function progress({state, percent, nodes}) {
   return [
     state === "active" ? element("span", {class: "state alive"}, "active")
-      : element("span", {class: "state recovering"}, state === "building" ? `building, ${percent} %` : state),
+      : element("span", {class: "state recovering"}, `building, ${percent} %`),
     nodes.filter((node) => node.state !== "active").map((node) => element("small", {}, `${node.node}: `,
       node.state === "building" ? `${count(node.rows_done)} of ${count(node.rows_total)} rows` : "progress unknown")),
   ];

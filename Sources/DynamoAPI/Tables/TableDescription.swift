@@ -9,7 +9,7 @@ struct TableDescription {
     static func gather(_ table: DynamoTable, _ call: DynamoCall, completion: @escaping (TableDescription) -> Void) {
         let indexes = table.indexes.filter { $0.kind == .global }
         let gathering = Gathering<IndexProgress>(count: indexes.count) { progress in
-            let building = zip(indexes, progress).filter { $1.isBuilding }.map(\.0.name)
+            let building = zip(indexes, progress).filter { !$1.isActive }.map(\.0.name)
             call.items.count(table.state, trace: call.exchange.trace) {
                 completion(TableDescription(table: table, call: call, count: try? $0.get(), building: building))
             }

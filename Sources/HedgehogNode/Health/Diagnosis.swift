@@ -6,13 +6,21 @@ struct Diagnosis {
     private var findings: [Finding] = []
 
     init(own: [Finding], others: MemberReports) {
-        let reported = others.bodies.flatMap { JSONMembers($0[...])["findings"].flatMap { jsonElements(of: $0) } ?? [] }
-        let silence = others.silent.map { member in
-            others.unreachable.contains(member.nodeID) ? Self.down(member) : Self.unexamined(member)
+        let reports = others.bodies.map { body in
+            (JSONMembers(body[...])["findings"].flatMap { jsonElements(of: $0) } ?? []).map(Finding.init(json:))
         }
-        let down = Set(others.unreachable.map(\.description))
+        var silence: [Finding] = []
+        for member in others.silent {
+            let reaches = { (report: [Finding]) in
+                !report.contains { $0.code == "link_broken" && $0.node == member.nodeID.description }
+            }
+            // If this node counts it as dead and another does not, only their link is broken.
+            let isDown = others.unreachable.contains(member.nodeID) && (reaches(own) || !reports.contains(where: reaches))
+            silence.append(isDown ? Self.down(member) : Self.unexamined(member))
+        }
+        let down = silence.filter { $0.code == "member_down" }.compactMap(\.node)
         var seen: Set<[String]> = []
-        for finding in silence + own + reported.map(Finding.init(json:)) {
+        for finding in silence + own + reports.joined() {
             if finding.code == "link_broken", down.contains(finding.node ?? "") { continue }
             // Several members report the same fault in their own words. Each unsafe setting is a finding of its own.
             let name = [finding.code, finding.node ?? "", finding.code == "unsafe_setting" ? finding.summary : ""]
@@ -47,6 +55,6 @@ struct Diagnosis {
             .warning, "member_unknown", at: member.nodeID,
             "the health of \(member.nodeID) is unknown: \(member.reason)",
             impact: "This verdict may miss a fault of that node.",
-            advice: "Ask it with `hedgehogctl ready`. Give all members the same version and the same tokens.")
+            advice: "Ask it with `hedgehogctl ready`. Check the link to it, its version and its tokens.")
     }
 }

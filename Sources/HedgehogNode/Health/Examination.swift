@@ -9,6 +9,7 @@ struct Examination {
         static let stuckMilliseconds: UInt64 = 30_000
         static let changeMilliseconds: UInt64 = 6 * 3_600_000
         static let certificateSeconds: Int64 = 14 * 86_400
+        static let failures: Int = 5
         static let failuresNanoseconds: UInt64 = 30_000_000_000
     }
 
@@ -170,9 +171,10 @@ struct Examination {
     }
 
     private mutating func examineRequests(_ history: RequestHistory) {
-        let codes = history.failureCodes(sinceWallNanoseconds: EventLoop.wallNanoseconds() - Limits.failuresNanoseconds)
-        guard let code = codes.max(by: { $0.value < $1.value })?.key else { return }
+        var codes = history.failureCodes(sinceWallNanoseconds: EventLoop.wallNanoseconds() - Limits.failuresNanoseconds)
+        codes[ErrorCode.indexBuilding.rawValue] = nil
         let count = codes.values.reduce(0, +)
+        guard count >= Limits.failures, let code = codes.max(by: { $0.value < $1.value })?.key else { return }
         let number = count < RequestHistory.capacity ? "\(count)" : "at least \(count)"
         let isOverload = code == "overloaded" || code == "contended"
         add(

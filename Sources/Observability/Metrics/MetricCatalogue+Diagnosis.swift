@@ -15,6 +15,6 @@ extension MetricFamily {
         labels: ["target_node"])
     package static let storageIndexBytes: MetricFamily = gauge(
         "hedgehog_storage_index_bytes",
-        "Estimated bytes of the secondary indexes on this node: compressed on the disk, and uncompressed until a flush.",
+        "Estimated bytes of the secondary indexes on this node: compressed on disk, and uncompressed until a flush.",
         labels: ["table"])
 }

@@ -11,7 +11,7 @@ extension MetricFamily {
         "hedgehog_feed_gone_total", "Readers that were told to begin again (410).")
     package static let feedLag: MetricFamily = gauge(
         "hedgehog_feed_lag_seconds",
-        "How far the slowest reader of the last 30 to 60 seconds was behind; or, for up to an hour, how long ago the "
+        "How far the slowest reader of the last 30 to 60 seconds was behind; or, for up to a day, how long ago the "
             + "readers of a table with new changes stopped.",
         unit: .seconds)
     package static let feedLogBytes: MetricFamily = gauge(

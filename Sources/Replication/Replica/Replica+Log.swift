@@ -8,7 +8,8 @@ extension Replica {
                 return completion(adoption == .stored ? .refused("the feed of the table is off there") : adoption)
             }
             if request.after == 0 { return completion(.log(LogPage(entries: nil, end: end))) }
-            logReads[table.id] = (store.uptimeMilliseconds, end)
+            let now = store.uptimeMilliseconds
+            logReads[table.id] = (logReads[table.id]?.since ?? now, now, end)
             if request.after == end, !request.wantsDigests { return completion(.log(LogPage(entries: [], end: end))) }
             let digests = request.wantsDigests ? digests(of: table.id) : []
             store.log(of: table.id, request) {
@@ -23,10 +24,11 @@ extension Replica {
     }
 
     /// The longest time for which no reader has asked a log that has grown since. Readers at all nodes ask every
-    /// replica, so this shows a reader that has stopped. After an hour it counts as gone for good.
+    /// replica, so this shows a reader that has stopped. It is missed for as long as it had been reading, from ten
+    /// minutes to a day. [Otherwise: a short look at a feed raises an alert.]
     package var unreadFeedMilliseconds: UInt64 {
         let now = store.uptimeMilliseconds
-        logReads = logReads.filter { now < $0.value.at + 3_600_000 }
+        logReads = logReads.filter { now < $0.value.at + min(max($0.value.at - $0.value.since, 600_000), 86_400_000) }
         let unread = logReads.filter { store.logEnd(of: $0.key) ?? 0 > $0.value.end }
         return unread.values.map { now.subtractingToZero($0.at) }.max() ?? 0
     }

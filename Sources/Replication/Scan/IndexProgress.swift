@@ -9,9 +9,6 @@ package struct IndexProgress: Sendable {
     package let members: [(nodeID: NodeID, state: State)]
     /// Whether all members that answer have finished, and are enough for a query.
     package let isActive: Bool
-
-    /// False also while too few members answer to call the index active.
-    package var isBuilding: Bool { members.contains { $0.state != .active && $0.state != .unknown } }
 }
 
 extension Coordinator {
@@ -27,7 +24,10 @@ extension Coordinator {
         let gathering = Gathering<IndexProgress.State>(count: members.count) { states in
             let finished = zip(members, states).filter { $1 == .active }.map(\.0)
             let isEnough = roster.firstPartition(lacking: .fence, among: finished.contains) == nil
-            let isActive = isEnough && states.allSatisfy { $0 == .active || $0 == .unknown }
+            // While too many members are away, a query fails for that reason, and nobody is building.
+            let isAtAllLive = zip(members, states).allSatisfy { $1 == .active || roster.liveness(of: $0) != .alive }
+            let isBuilt = isEnough || isAtAllLive && !finished.isEmpty
+            let isActive = isBuilt && states.allSatisfy { $0 == .active || $0 == .unknown }
             completion(IndexProgress(members: Array(zip(names, states)), isActive: isActive))
         }
         for (place, member) in members.enumerated() {

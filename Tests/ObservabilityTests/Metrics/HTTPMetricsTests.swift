@@ -22,7 +22,7 @@ import Testing
     func tableStartsAtZero() {
         let http = HTTPMetrics(registry: registry)
         _ = http.table("users")
-        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 9)
+        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 24)
         #expect(lines(registry, with: "hedgehog_item_operations_total{", and: #"table="users""#) == [
             #"hedgehog_item_operations_total{operation="get",result="success",table="users"} 0"#,
             #"hedgehog_item_operations_total{operation="get",result="failure",table="users"} 0"#,
@@ -39,12 +39,12 @@ import Testing
         let users = http.table("users")
         let counts = "hedgehog_http_request_duration_seconds_count{"
         #expect(lines(registry, with: counts, and: #"table="users""#).isEmpty)
-        #expect(lines(registry, with: "hedgehog_", and: #"table="users""#).count <= 20)
+        #expect(lines(registry, with: "hedgehog_", and: #"table="users""#).count <= 35)
         http.record(request(.getItem, status: 200), table: users)
         #expect(lines(registry, with: counts, and: #"table="users""#) == [
             #"\#(counts)method="GET",operation="get_item",status="2xx",table="users"} 1"#
         ])
-        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 9)
+        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 24)
     }
 
     @Test("The status label is a class, and a code out of range is a server error", arguments: [

@@ -2,7 +2,7 @@ import json
 
 import pytest
 from harness.dynamo import result_of
-from harness.dynamo_cluster import index, item
+from harness.dynamo_cluster import index, item, where
 from harness.http_client import token
 from harness.loaded_cluster import SHOP_TOKEN
 
@@ -46,9 +46,11 @@ def test_bearer_token_has_only_its_rights(cluster, works):
         fields = [f"X-Amz-Target: DynamoDB_20120810.{operation}"]
         return result_of(cluster.first.connect().ask("POST", "/", json.dumps(body).encode(), fields))
 
+    query = where("title = :t", t="Engine") | {"IndexName": "by-title"}
+    assert result("UpdateTable", TableName=works, DeletionProtectionEnabled=False) == "IncompleteSignatureException"
     with token(SHOP_TOKEN):
-        assert result("Scan", TableName=works) == "ok"
-        assert result("Scan", TableName="other") == "AccessDeniedException"
+        assert result("Query", **query, TableName=works) == "ok"
+        assert result("Query", **query, TableName="other") == "AccessDeniedException"
         assert result("PutItem", TableName=works, Item=ENGINE) == "AccessDeniedException"
     with token("unknown"):
-        assert result("Scan", TableName=works) == "IncompleteSignatureException"
+        assert result("Query", **query, TableName=works) == "IncompleteSignatureException"

@@ -46,8 +46,9 @@ def native_view(db):
     listed = {table["name"]: table for table in call(node, "GET", "").json()["tables"]}
     db.equal(sorted(listed), db.caller().call("ListTables")["TableNames"], "the native list has no reserved table")
     for shown in listed["viewed"], call(node, "GET", "viewed").json():
-        db.equal((shown.get("key_schema"), shown.get("indexes")),
-                 ([{"name": "p", "type": "S"}, {"name": "r", "type": "N"}], None), "it shows the schema and no index")
+        db.equal((shown.get("key_schema"), sorted(one["name"] for one in shown["indexes"])),
+                 ([{"name": "p", "type": "S"}, {"name": "r", "type": "N"}], ["cheap", "place"]),
+                 "it shows the schema and the indexes")
     rows = paged(lambda cursor: call(
         node, "GET", "viewed/items?consistency=strong&limit=1" + (f"&after={cursor}" if cursor else "")))
     db.expect(same_items([row["item"] for row in rows], ITEMS)

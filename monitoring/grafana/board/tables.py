@@ -102,7 +102,11 @@ def contents(board):
             "Size by table",
             "Bytes of the live items on all replicas, and the estimated bytes of their indexes.",
             "bytes",
-            per("table", "hedgehog_storage_bytes{@table} + hedgehog_storage_index_bytes{@table}"),
+            per(
+                "table",
+                "hedgehog_storage_bytes{@table} + hedgehog_storage_index_bytes{@table}"
+                " or hedgehog_storage_bytes{@table}",
+            ),
         ),
         series(
             "Tombstones by table",
