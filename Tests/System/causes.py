@@ -109,7 +109,7 @@ class Drills:
         self.expect((entry.get("index"), entry.get("key")) == ("by-year", "1843"), "a Query names its index and key")
 
     def delayed_link(self):
-        with frozen(self.third), self.links[self.second].delayed(FAULT_SECONDS / 2):
+        with frozen(self.third), self.links[self.second].delayed(0.2):
             self.send_during(contextlib.nullcontext(), [named("link")], lambda: None)
         self.expect_cause("link", "network", self.second)
 

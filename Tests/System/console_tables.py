@@ -164,6 +164,7 @@ def use_limited_token(test, user):
     user.see("Does not expire.")
     user.open("activity")
     user.see("Created", "limited")
-    test.checks.expect((text_of(user, "header nav"), text_of(user, "td a")) == ("Tables", "shop-carts"),
-                       "a token for some tables works with them, and is offered no other view")
+    views = text_of(user, "header nav").split()
+    test.checks.expect((views, text_of(user, "td a")) == (["Tables", "Top", "Requests"], "shop-carts"),
+                       "a token for some tables works with them, and is offered only views of them")
     test.checks.expect(not browser.complaints, f"the browser reports no error: {browser.complaints}")

@@ -12,6 +12,7 @@ from faults.monitoring_faults import Disk
 from faults.network import Network
 from faults.slow_parts import frozen
 from faults.wall_clock import library
+from harness.browser import Browser
 from harness.certificates import Certificates, write_secret
 from harness.checks import wait_until
 from harness.cluster import Cluster
@@ -90,6 +91,12 @@ class Failures:
         status = control(self.first, "cluster-status").out
         self.expect("critical: node-2 refuses writes" in status and " unknown " in status,
                     f"the status says:\n{status}")
+        browser = Browser(self.test.folder)
+        self.test.at_end(browser.end)
+        browser.open(f"{self.first.url}/console")
+        for text in "Critical: node-2 cannot store writes", "unknown":
+            browser.wait_for_text(text)
+        browser.open("about:blank")
         filler.unlink()
         self.expect_health()
 

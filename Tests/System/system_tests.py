@@ -177,7 +177,7 @@ TESTS = [
     Test("api-rules", "api_rules", "rules of both APIs on a used cluster with tokens and TLS, beside wrk (pytest)",
          setup=("load", "cluster"), needs_packages=True),
     Test("doctor", "doctor", "hedgehogctl doctor and Prometheus name each failure of the manual's table",
-         setup=("faults", "monitoring"), cuts_links=True, needs_packages=True),
+         setup=("faults", "monitoring", "pictures"), cuts_links=True, needs_packages=True),
     Test("true-views", "true_views", "with the manual's Prometheus block, objectives, lags and sizes show the truth",
          setup=("load", "cluster", "monitoring"), needs_packages=True),
     Test("causes", "causes", "beside wrk, a slow request names the disk, link, key, queue or loop that held it up",

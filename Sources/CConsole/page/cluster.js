@@ -9,9 +9,12 @@ const VERDICTS = {healthy: "Healthy", degraded: "Degraded", critical: "Critical"
 
 const isFault = (finding) => finding.severity !== "notice";
 
+/** Findings put commands between backticks. */
+const withCommands = (text) => text.split("`").map((part, place) => place % 2 ? element("code", {}, part) : part);
+
 const faultNotice = ({severity, summary, impact, advice}) =>
   element("div", {class: severity === "critical" ? "notice bad" : "notice"},
-    element("p", {}, element("b", {}, summary)), element("p", {}, impact, " ", advice));
+    element("p", {}, element("b", {}, summary)), element("p", {}, impact, " ", withCommands(advice)));
 
 export async function showCluster(place, {until}) {
   const headline = element("div", {"aria-live": "polite"});

@@ -57,13 +57,15 @@ package struct TrafficReport {
         lists[list]?[subject]?.byClient[client, default: 0] += load[measure]
     }
 
-    package func write(rows limit: Int, to json: inout JSONWriter) {
+    /// A member's report also has rows without any of the measure, because these add to the other numbers of a row.
+    package func write(rows limit: Int, isOfMember: Bool, to json: inout JSONWriter) {
         json.member("seconds", TrafficSamples.windowSeconds)
         json.member("by", measure.rawValue)
         total.write(to: &json)
+        let rank = { (load: TrafficLoad) in (load[measure], load.requests) }
         for list in List.allCases {
-            let rows = (lists[list] ?? [:]).filter { $0.value.load[measure] > 0 }
-                .sorted { $0.value.load[measure] > $1.value.load[measure] }
+            let rows = (lists[list] ?? [:]).filter { isOfMember || $0.value.load[measure] > 0 }
+                .sorted { rank($0.value.load) > rank($1.value.load) }
             json.member(named: list.rawValue) {
                 $0.array { json in
                     for (subject, tally) in rows.prefix(limit) { json.object { Self.write(subject, tally, to: &$0) } }

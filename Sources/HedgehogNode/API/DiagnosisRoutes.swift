@@ -32,7 +32,7 @@ struct DiagnosisRoutes {
                 var report = TrafficReport(selected, by: measure, showsKeys: showsKeys)
                 for body in others.bodies { report.add(report: body) }
                 return JSONWriter.line {
-                    report.write(rows: limit, to: &$0)
+                    report.write(rows: limit, isOfMember: !asksMembers, to: &$0)
                     others.writeSilent(to: &$0)
                 }
             }

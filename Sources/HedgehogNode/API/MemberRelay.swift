@@ -39,7 +39,7 @@ final class MemberRelay {
         }
         for (index, member) in others.enumerated() {
             guard member.state != .dead else {
-                gathering.set(.failure(.broken("its heartbeats have stopped")), at: index)
+                gathering.set(.failure(.unreachable("its heartbeats have stopped")), at: index)
                 continue
             }
             transport.get(

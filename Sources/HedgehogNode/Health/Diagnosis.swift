@@ -15,13 +15,15 @@ struct Diagnosis {
                 !report.contains { $0.code == "link_broken" && $0.node == member.nodeID.description }
             }
             // If this node counts it as dead and another does not, only their link is broken.
-            let isDown = others.unreachable.contains(member.nodeID) && (reaches(own) || !reports.contains(where: reaches))
+            let isDown =
+                others.unreachable.contains(member.nodeID) && (reaches(own) || !reports.contains(where: reaches))
             silence.append(isDown ? Self.down(member) : Self.unexamined(member))
         }
         let down = silence.filter { $0.code == "member_down" }.compactMap(\.node)
         var seen: Set<[String]> = []
         for finding in silence + own + reports.joined() {
-            if finding.code == "link_broken", down.contains(finding.node ?? "") { continue }
+            let isImplied = finding.code == "link_broken" || finding.code == "replica_behind"
+            if isImplied, down.contains(finding.node ?? "") { continue }
             // Several members report the same fault in their own words. Each unsafe setting is a finding of its own.
             let name = [finding.code, finding.node ?? "", finding.code == "unsafe_setting" ? finding.summary : ""]
             if seen.insert(name).inserted { findings.append(finding) }

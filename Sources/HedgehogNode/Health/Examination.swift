@@ -76,7 +76,7 @@ struct Examination {
         for hints in member.hints where hints.totals.pending > 0 {
             let age = member.clusterMilliseconds.subtractingToZero(hints.totals.waitingSinceMilliseconds)
             guard age >= Limits.behindMilliseconds else { continue }
-            addBehind(hints.nodeID, "\(hints.totals.pending) writes wait for it on \(own), since \(age / 1_000) s")
+            addBehind(hints.nodeID, "\(own) has kept writes for it for \(age / 1_000) s, now \(hints.totals.pending)")
         }
         for peer in member.divergence where peer.keys > 0 && peer.oldestMilliseconds >= Limits.stuckMilliseconds {
             addBehind(peer.nodeID, "\(peer.keys) keys differed from those of \(own) at their last comparison")
@@ -161,7 +161,7 @@ struct Examination {
         }
         guard let status = member.changeStatus else { return }
         let isStuck = status.pace.isPaused || status.ageMilliseconds >= Limits.changeMilliseconds
-        let summary = "\(status.change.summary), since \(status.ageMilliseconds / 1_000) s"
+        let summary = "\(status.change.summary), for \(status.ageMilliseconds / 1_000) s"
         findings.append(
             Finding(
                 isStuck ? .warning : .notice, "members_changing", at: nil,

@@ -13,6 +13,9 @@ package final class WriteAdmission {
     private let store: any ReplicaStore
     private let clock: any TimeSource
     fileprivate let notebook: Notebook
+    /// The member that has held the queue up at most of the last ticks, by a majority vote (Boyer and Moore).
+    fileprivate private(set) var culprit: (member: MemberIndex?, lead: Int) = (nil, 0)
+    private static let longestLead: Int = 400
     private let limits: WriteLimits
     /// The longest time that a write may wait for busy replicas before it is sent. This is the client operation's
     /// timeout minus the timeout of a request to a replica, so the replicas still have time to answer. A write sent
@@ -71,7 +74,14 @@ package final class WriteAdmission {
     /// Starts the queued client writes that now fit within their replicas' limits on bytes in flight, and refuses those
     /// that have waited too long. Must be called every few milliseconds while the node is serving requests.
     package func tick() {
-        if !waiting.isEmpty { grantWaiting() }
+        guard let first = waiting.first else {
+            culprit.lead = 0
+            return
+        }
+        let member = fullPeer(of: first, clock.monotonicNanoseconds)
+        if culprit.lead == 0 { culprit.member = member }
+        culprit.lead = min(culprit.lead + (culprit.member == member ? 1 : -1), Self.longestLead)
+        grantWaiting()
     }
 
     /// The bytes of client writes that were sent to one replica and not answered yet, and the present limit of that
@@ -210,6 +220,7 @@ final class WriteRoom {
     /// begins if `isGranted` is true, and is refused otherwise. No effect if the write was cancelled meanwhile.
     fileprivate func decide(isGranted: Bool) {
         let completion = completion.take()
+        if admission.culprit.lead > 0 { admission.notebook.blame(admission.culprit.member, for: mark) }
         admission.notebook.end(mark, isGranted ? .ok : .overloaded)
         completion?(isGranted)
     }

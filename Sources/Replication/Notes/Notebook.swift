@@ -118,6 +118,11 @@ extension Notebook {
         end(mark, result, after: Flight(period, times: times, rest: kind.storePhase))
     }
 
+    /// Corrects the member for which an open wait waits.
+    func blame(_ member: MemberIndex?, for mark: Mark) {
+        if let slot = slot(mark.ticket) { slots[slot].notes.blame(member, for: mark.number) }
+    }
+
     /// Notes a wait that is over.
     package func add(_ phase: RequestPhase, _ period: Period, to ticket: NotesTicket) {
         add(Wait(.phase(phase), since: period.start), until: period.end, .ok, to: ticket)

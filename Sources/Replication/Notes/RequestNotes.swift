@@ -64,6 +64,10 @@ package struct RequestNotes: Sendable {
         endedCount += 1
     }
 
+    mutating func blame(_ member: MemberIndex?, for number: UInt32) {
+        if let index = waits.lastIndex(where: { $0.number == number }) { waits[index].member = member }
+    }
+
     var isFull: Bool { endedCount >= Self.endedWaits }
     var isNearLimit: Bool { waits.count >= Self.maximumWaits * 3 / 4 }
 

@@ -8,7 +8,7 @@ package struct Wait: Sendable {
 
     package let reason: Reason
     /// The other member for which the request waits; nil for this node.
-    package let member: MemberIndex?
+    package internal(set) var member: MemberIndex?
     /// Its end is `UInt64.max` while the wait goes on.
     package var period: Period
     package var result: WaitResult = .pending

@@ -16,7 +16,8 @@ package final class Replica {
     package weak var agreement: (any ChangeAcceptor)?
     /// Copies this node's rows to the other replicas before the node gives up a damaged store; usually nil.
     package weak var handover: (any WriteWatcher)?
-    /// For each table whose feed has readers: the store's uptime at the first and the last read, and the log's end then.
+    /// For each table whose feed has readers: the store's uptime at the first and the last read, and the log's end
+    /// then.
     var logReads: [TableID: (since: UInt64, at: UInt64, end: UInt64)] = [:]
     /// Called when this replica refuses a request because a newer conditional write of the key is under way.
     package var onFenced: (FenceEvent.Refused) -> Void = { _ in }

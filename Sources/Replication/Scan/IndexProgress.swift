@@ -7,7 +7,7 @@ package struct IndexProgress: Sendable {
     }
 
     package let members: [(nodeID: NodeID, state: State)]
-    /// Whether all members that answer have finished, and are enough for a query.
+    /// Whether all members that answer have finished, and either are enough for a query or all that are alive.
     package let isActive: Bool
 }
 

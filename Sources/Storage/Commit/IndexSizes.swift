@@ -13,6 +13,11 @@ struct IndexSizes {
 
     /// Asks for the size of an index only when the files have changed.
     mutating func refresh(_ indexes: [TableID: [IndexDefinition]], in database: Database) {
+        // A store that has never had an index lacks their column family.
+        guard indexes.values.contains(where: { !$0.isEmpty }) else {
+            self = IndexSizes()
+            return
+        }
         let (bytes, rows) = (database.tableFileBytes(of: .secondary), database.unflushedRows(of: .secondary))
         if rows < unflushedRows { unflushed = [:] }
         if bytes != fileBytes { inFiles = [:] }
