@@ -209,15 +209,15 @@ class Moments:
             self.cluster.start_all()
             return wait_until(lambda: {attempt(nodes[0], "GET", copy.path()).status} - {503}, "the feed answers")
 
-        put_all(nodes[0], "t", {"b": {}, "c": {}})
-        copy = Copy("t", since=poll(nodes[0], "t", since=0)["next"], limit=1)
+        put_all(nodes[0], "t", {"a": {}, "c": {}, "d": {}})
+        copy = Copy("t", since=poll(nodes[0], "t", since=0, limit=1)["next"], limit=1)
         with frozen(*nodes):
             for node in nodes:
                 subprocess.run(["cp", "-a", "--sparse=always", node.store, f"{node.store}-synced"], check=True)
-        call(nodes[0], "PUT", "t/items/a?consistency=strong", {})
+        call(nodes[0], "PUT", "t/items/b?consistency=strong", {})
         time.sleep(0.5)
         copy.apply_page(call(nodes[0], "GET", copy.path()).json())
-        require(list(copy.live()) == ["a"], "the first scan has a write that is not synced")
+        require(list(copy.live()) == ["b"], "the first scan has a write that is not synced")
         self.cluster.end()
         self.expect(status_after_restart() == {200}, "the token outlasts a crash without a loss")
         self.cluster.end()
