@@ -25,7 +25,9 @@ package struct BrowserPolicy: Equatable, Sendable {
 
     /// Throws if a page in a browser has perhaps sent the request without its user's knowledge.
     package func check(_ head: RequestHead) throws(Failure) {
-        if case .single(let host) = head.values(of: .host), !allows(host: head.bytes[host]) {
+        if case .single(let host) = head.values(of: .host), hasLetter(at: host, of: head),
+            !allows(host: head.bytes[host])
+        {
             throw .hostNotAllowed(head.bytes[host])
         }
         guard ![.get, .head, .options].contains(head.method) else { return }
@@ -73,6 +75,15 @@ package struct BrowserPolicy: Equatable, Sendable {
         return text == "http://" + own || text == "https://" + own
     }
 
+    /// False for an IPv4 address with its port, which many requests have.
+    @inline(__always)
+    private func hasLetter(at range: Range<Int>, of head: RequestHead) -> Bool {
+        let bytes = head.bytes
+        let text = bytes.span.extracting(range)
+        for index in text.indices where text[index] > UInt8(ascii: ":") { return true }
+        return false
+    }
+
     private func allows(host: ArraySlice<UInt8>) -> Bool {
         guard let name = host.publicName else { return true }
         return !hosts.isEmpty && (hosts.contains(Self.any) || hosts.contains(name))
@@ -80,18 +91,11 @@ package struct BrowserPolicy: Equatable, Sendable {
 }
 
 extension ArraySlice<UInt8> {
-    /// False for an IPv4 address with its port, which most requests have.
-    private var hasLetter: Bool {
-        let bytes = span
-        for index in bytes.indices where bytes[index] > UInt8(ascii: ":") { return true }
-        return false
-    }
-
     /// The name in a Host field, in lower case and without the port, if somebody could register it in the public DNS.
     /// Nil for an address, for a name without a dot, such as `localhost` or a service of Compose, and for a name under
     /// `localhost`, `local` or `internal`, which only the machine or the network itself resolves.
     fileprivate var publicName: String? {
-        guard first != UInt8(ascii: "["), hasLetter else { return nil }
+        guard first != UInt8(ascii: "[") else { return nil }
         var name = self[..<(lastIndex(of: UInt8(ascii: ":")) ?? endIndex)]
         if name.last == UInt8(ascii: ".") { name = name.dropLast() }
         guard let dot = name.lastIndex(of: UInt8(ascii: ".")) else { return nil }

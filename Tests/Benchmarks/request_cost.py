@@ -4,6 +4,7 @@ The node runs under callgrind, which counts the instructions outside the kernel,
 system calls. A strong PUT is counted on its coordinator, one of three nodes. 16 connections send their requests while
 the node is paused, so that it handles all of them in one iteration of its event loop. Periodic work is left out, and
 traces and the log of slow requests are off, because their amount follows the time and not the number of requests.
+Before each count, reads of a large item make the node sample for `top` as it does at about 2,000 requests a second.
 
 The numbers are compared with those in request_cost.json. WRITE=1 stores the new ones there: an improvement updates the
 file in the same commit.
@@ -26,6 +27,7 @@ from load_items import document, put_items
 KNOWN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "request_cost.json")
 CONNECTIONS = 16
 ITEMS = 1008
+LARGE_ITEM = "/api/v1/tables/load/items/large"
 # The threads of a node share their work a little differently each time, so the least of several counts is taken.
 COUNTS = 3
 ALLOCATIONS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
@@ -52,6 +54,10 @@ class Clients:
         self.node = node
         self.connections = [node.connect() for _ in range(CONNECTIONS)]
         self.number = 0
+
+    def seem_busy(self):
+        for _ in range(100):
+            self.connections[0].ask("GET", LARGE_ITEM)
 
     def perform(self, method, query, count):
         for _ in range(count // CONNECTIONS):
@@ -110,6 +116,7 @@ def count_instructions(test, count):
         "valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={profile}",
         *(f"--toggle-collect={pattern}" for pattern in PERIODIC), "--collect-atstart=yes"])
     node = cluster.nodes[0]
+    node.ask("PUT", LARGE_ITEM, json.dumps({"text": "x" * 900_000}).encode())
     clients = Clients(node)
 
     def control(*arguments):
@@ -117,6 +124,7 @@ def count_instructions(test, count):
 
     def profiled(method, query):
         before = set(glob.glob(f"{profile}.*"))
+        clients.seem_busy()
         control("-z")
         clients.perform(method, query, test.values.requests)
         control("-d")

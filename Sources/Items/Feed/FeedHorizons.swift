@@ -31,7 +31,9 @@ struct FeedHorizons {
         guard !token.horizons.isEmpty else { return read(ended) }
         logs(after: token.horizons, orElse: completion) { pages in
             let lost = pages.count { token.horizons[$0.key] != nil && $0.value.entries == nil }
-            let isLost = lost >= roster.record.quorums.write
+            // A store that does not answer may have lost its horizon, too.
+            let silent = token.horizons.keys.count { pages[$0] == nil }
+            let isLost = lost > 0 && lost + silent >= roster.record.quorums.write
             if isLost { completion(.failure(.changesGone(.tooOld))) } else { read(ended) }
         }
     }

@@ -419,7 +419,8 @@ extension Scenario {
             timing.operationMilliseconds = 10_000
             shortOperationMilliseconds = 500
             faults.losesDisks = true
-        case .tableUnknownToReachableMembers: (members, faults.losesDisks) = (9, true)
+        // At later levels, the vote on a creation would hide a fault in the recovery of the catalog.
+        case .tableUnknownToReachableMembers: (members, faults.losesDisks, allowedLevel) = (9, true, .keySchemas)
         case .writeDuringDropOfEmptyTable, .coordinatorFrozenPastDeadline, .proposerFailsAfterDecision,
             .proposerRestartsDuringVote:
             networkConditions.delayMicroseconds = 5_000...8_000
