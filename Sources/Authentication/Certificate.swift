@@ -57,6 +57,14 @@ package final class Certificate {
             [(NID_subject_alt_name, all.joined(separator: ",")), (NID_ext_key_usage, "serverAuth,clientAuth")])
     }
 
+    /// Signs a certificate that only serves, so that its owner cannot call the nodes as their peer.
+    package func issueForBalancer(names: [String], addresses: [String]) throws(CredentialError) -> Certificate {
+        let all = names.map { "DNS:\($0)" } + addresses.map { "IP:\($0)" }
+        return try Certificate(
+            "HedgehogDB balancer", signedBy: self,
+            [(NID_subject_alt_name, all.joined(separator: ",")), (NID_ext_key_usage, "serverAuth")])
+    }
+
     package var text: String { Self.written { PEM_write_bio_X509($0, certificate) } }
     package var keyText: String { Self.written { PEM_write_bio_PrivateKey($0, key, nil, nil, 0, nil, nil) } }
 

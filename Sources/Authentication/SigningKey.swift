@@ -46,3 +46,8 @@ package final class SigningKey: Sendable {
         }
     }
 }
+
+extension SigningKey {
+    /// The key as two lines of a file with environment variables.
+    package var variables: String { "AWS_ACCESS_KEY_ID=\(id)\nAWS_SECRET_ACCESS_KEY=\(secret)" }
+}

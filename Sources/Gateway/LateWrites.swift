@@ -6,21 +6,49 @@ package final class LateWrites {
     private static let lateMilliseconds: UInt64 = 1_000
     /// The time after a stall within which the node has read the requests that were waiting.
     private static let backlogMilliseconds: UInt64 = 10_000
+    /// Within so many iterations, the loop accepts a waiting connection and reads its first bytes.
+    private static let backlogIterations: Int = 3
     /// A request of this size fits the receive window of a new connection.
     private static let windowBytes: Int = 16_384
 
+    private let loop: EventLoop
+    /// When the loop had begun to read all that arrived during the stall; nil until then.
+    private var caughtUpAt: UInt64?
     private var tickedAt: UInt64 = EventLoop.monotonicNanoseconds() / 1_000_000
     private var resumedAt: UInt64?
 
-    package init() {}
+    package init(loop: EventLoop) { self.loop = loop }
 
     /// Must be called several times a second.
     package func tick() {
         // The loop's cached time would hide a stall within the present iteration.
         let now = EventLoop.monotonicNanoseconds() / 1_000_000
-        if now - tickedAt >= Self.lateMilliseconds { resumedAt = now }
+        if now - tickedAt >= Self.lateMilliseconds {
+            resumedAt = now
+            caughtUpAt = nil
+            awaitBacklog(ofStallUntil: now, iterations: Self.backlogIterations)
+        }
         if let resumed = resumedAt, now - resumed > Self.backlogMilliseconds { resumedAt = nil }
         tickedAt = now
+    }
+
+    private func awaitBacklog(ofStallUntil end: UInt64, iterations: Int) {
+        guard resumedAt == end else { return }
+        guard iterations > 0 else {
+            caughtUpAt = EventLoop.monotonicNanoseconds() / 1_000_000
+            return
+        }
+        let left = exchange(&loop.hasAcceptBacklog, with: false) ? Self.backlogIterations : iterations - 1
+        loop.enqueue { self.awaitBacklog(ofStallUntil: end, iterations: left) }
+    }
+
+    /// A proxy can hold a request back until the handshake of TLS has ended, so the first request of a connection is as
+    /// old as the connection.
+    private func mayHaveWaited(_ exchange: Exchange, resumedAt: UInt64) -> Bool {
+        let received = exchange.receivedAtNanoseconds / 1_000_000
+        guard received < resumedAt + Self.lateMilliseconds else { return false }
+        guard let caughtUpAt, !exchange.hasClientClosed else { return true }
+        return exchange.newConnectionAcceptedAt ?? received <= caughtUpAt
     }
 
     /// `isRepeated` is for clients that repeat a request unasked, perhaps behind a proxy that keeps the connection.
@@ -29,7 +57,7 @@ package final class LateWrites {
         guard let resumedAt, exchange.head.method != .head, isRepeated || exchange.hasClientClosed else { return }
         // The kernel knows only the age of the last bytes: the rest of a large body, or the closing alert of TLS.
         let hidesAge = exchange.isEncrypted || exchange.outcome.requestBytes > Self.windowBytes
-        let wasWaiting = exchange.receivedAtNanoseconds / 1_000_000 < resumedAt + Self.lateMilliseconds
+        let wasWaiting = mayHaveWaited(exchange, resumedAt: resumedAt)
         guard hidesAge && wasWaiting || exchange.millisecondsUnread >= Self.lateMilliseconds else { return }
         let sign = isRepeated ? "may have repeated it" : "has closed its connection"
         var failure = Failure(.notReady, "the write is not applied: this node was stalled, and the client \(sign)")

@@ -13,6 +13,22 @@ final class Connection {
     typealias Event = ConnectionState.Event
     typealias Actions = ConnectionState.Actions
 
+    /// What happens to a connection while too many are open.
+    enum Standing {
+        /// It is closed for a new one if it is idle.
+        case client
+        /// It belongs to a peer, and stays.
+        case protected
+        /// It was accepted beyond the limit, and serves only vital requests until there is room.
+        case surplus
+        /// It was surplus, and has got its 503.
+        case refused
+    }
+
+    var standing: Standing = .client
+    /// The loop's time in milliseconds; nil once a request is answered.
+    private(set) var acceptedAt: UInt64?
+    private var isCountedAsClosing: Bool = false
     let server: Server
     let stream: TCPStream
     /// The index of this connection in the server's array of open connections. It lets the server remove a closed
@@ -39,6 +55,7 @@ final class Connection {
     init(server: Server, stream: TCPStream) {
         self.server = server
         self.stream = stream
+        acceptedAt = server.loop.nowMilliseconds
         reader = RequestReader(limits: server.parserLimits)
         watch = ConnectionWatch(nowMilliseconds: server.loop.nowMilliseconds)
     }
@@ -58,6 +75,26 @@ final class Connection {
     /// Whether the connection is idle: no part of a request has been received, and no response waits to be sent. A
     /// draining server closes idle connections.
     var isIdle: Bool { state.isIdle(buffers) }
+
+    var restingSince: UInt64 { watch.restingSinceMilliseconds }
+
+    var canMakeWay: Bool { standing == .client && hasLongBeenIdle }
+
+    private var hasLongBeenIdle: Bool {
+        stream.isOpen && isIdle && restingSince + server.limits.crowdedIdleMilliseconds <= server.loop.nowMilliseconds
+    }
+
+    /// Makes a surplus connection that of a client, and returns false if there is still no room.
+    private func findRoom() -> Bool {
+        if server.makeRoom() { standing = .client }
+        return standing == .client
+    }
+
+    private func refuseAsSurplus() {
+        standing = .refused
+        server.tally.refusedConnections += 1
+        reject(.overloaded(limitConnections: server.limits.maximumConnections))
+    }
 
     private var buffers: ConnectionState.Buffers {
         ConnectionState.Buffers(
@@ -102,6 +139,7 @@ extension Connection {
 
     private func end(_ actions: Actions) {
         output = []
+        if !Swift.exchange(&isCountedAsClosing, with: true) { server.closingCount += 1 }
         if actions.contains(.reset) { stream.reset() } else { stream.close() }
         guard actions.contains(.abandonExchange), let cut = exchange else { return }
         exchange = nil
@@ -137,6 +175,9 @@ extension Connection {
 
     func tick(nowMilliseconds now: UInt64) {
         guard stream.isOpen else { return }
+        if standing == .surplus, hasLongBeenIdle, stream.isReady {
+            return acceptedAt == nil ? drop(.close) : refuseAsSurplus()
+        }
         let limits = server.limits
         var expired: ConnectionState.Expired = server.closesIdle ? .drain : []
         if watch.isStalled(stream, limitMilliseconds: limits.writeStallMilliseconds, nowMilliseconds: now) {
@@ -185,6 +226,7 @@ extension Connection: TCPStreamDelegate {
         // Dropping the connection cancels that request.
         drop(.close)
         countBody(0)
+        if isCountedAsClosing { server.closingCount -= 1 }
         server.remove(self)
     }
 }
@@ -222,6 +264,10 @@ extension Connection {
             case .request where state.isStreaming: endBody(.end)
             case .refused(let refusal) where state.isStreaming: endBody(.failed(.malformed(refusal)))
             case .stream, .request:
+                if standing == .surplus, !server.handler.isVital(reader.head), !findRoom() {
+                    refuseAsSurplus()
+                    continue
+                }
                 served += 1
                 server.tally.requests += 1
                 server.handler.handle(makeExchange(isLast: false, streamsBody: event == .stream))
@@ -329,6 +375,7 @@ extension Connection {
 
     func didFinish(_ finished: Exchange, keepsAlive: Bool) {
         let actions = apply(.responseFinished(keepsAlive: keepsAlive))
+        acceptedAt = nil
         exchange = nil
         server.didFinish(finished)
         perform(actions)

@@ -3,7 +3,7 @@ internal import Reactor
 /// Records since when a connection has had no activity, and since when its client has taken no response byte. The
 /// server compares both times with its limits at every tick, so a connection needs no timer of its own.
 struct ConnectionWatch {
-    private var restingSinceMilliseconds: UInt64
+    private(set) var restingSinceMilliseconds: UInt64
     private var lingeringSinceMilliseconds: UInt64
     private var progressAtMilliseconds: UInt64
     private var writtenBytes: UInt64 = 0

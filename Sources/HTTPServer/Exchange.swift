@@ -91,6 +91,12 @@ package final class Exchange {
     /// request waits there while the process is stopped; its client has perhaps sent it to another node meanwhile.
     package var millisecondsUnread: UInt64 { connection?.stream.millisecondsSinceInput ?? 0 }
 
+    /// For the first request of a connection, the loop's time in milliseconds at which the server accepted that.
+    package var newConnectionAcceptedAt: UInt64? { connection?.acceptedAt }
+
+    /// Keeps the connection open however many clients want one. This is for the connections of other nodes.
+    package func protectConnection() { connection?.standing = .protected }
+
     /// Whether the client has closed its sending side, even if the server has not read that far. Costs a system call.
     package var hasClientClosed: Bool { hasInputEnded || connection?.stream.hasPeerClosed == true }
 

@@ -1,11 +1,14 @@
 /// The limits of one HTTP server on connections, times and memory. `HTTPLimits` has the limits on the size of a single
 /// request.
 package struct HTTPServerLimits: Sendable {
-    /// The maximum number of open connections. A connection beyond this limit is accepted only to be answered with 503.
+    /// The maximum number of open connections. Beyond it, an idle client makes way, or the new one gets 503.
     package var maximumConnections = 10_000
-    /// The most connections beyond the limit `maximumConnections` that are answered with 503 at the same time. Further
-    /// ones are reset.
+    /// The most connections beyond the limit `maximumConnections`. They serve peers and probes, and answer others
+    /// with 503. For a further one, the oldest of them is reset.
     package var rejectingConnections = 64
+    /// How long a client must have been idle to make way for another. A busier one might be sending a request. A
+    /// connection beyond the limit has the same time to send its request.
+    package var crowdedIdleMilliseconds: UInt64 = 1_000
 
     /// The most bytes of memory for request bodies that are still arriving, on all connections together. The request
     /// that exceeds it is answered with 503.

@@ -12,6 +12,9 @@ package protocol RequestHandler: AnyObject {
     /// length in pieces (`Exchange.onBody`). The limit `maximumBodyBytes` does not apply to such a request.
     func streamsBody(of head: RequestHead) -> Bool
 
+    /// Returns whether a request is served even if too many connections are open, as those of peers and probes are.
+    func isVital(_ head: RequestHead) -> Bool
+
     /// Handles a request that has arrived completely, or the head of one whose body is streamed. It must be answered
     /// exactly once, from inside this call or later on the loop.
     func handle(_ exchange: Exchange)
@@ -27,6 +30,7 @@ package protocol RequestHandler: AnyObject {
 
 extension RequestHandler {
     package func streamsBody(of head: RequestHead) -> Bool { false }
+    package func isVital(_ head: RequestHead) -> Bool { false }
 }
 
 /// The reason why the server does not accept a request. The server passes it to the request handler, which only writes

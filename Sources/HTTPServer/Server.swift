@@ -25,6 +25,12 @@ package final class Server {
     private var life = Life.serving
     private var listeners: [TCPListener] = []
     private var connections: [Connection] = []
+    /// The open connections that were accepted beyond the limit and are not protected, oldest first.
+    private var surplus: [Connection] = []
+    /// The clients that can make way, the longest idle last; nil if they were not looked for since the last tick.
+    private var idleClients: [Connection]?
+    /// The connections that are closed, and leave `connections` in a later callback.
+    var closingCount: Int = 0
     private var completion: (() -> Void)?
     private let ticker: Timer
     /// Connections whose output is sent at the end of this loop iteration.
@@ -91,21 +97,42 @@ package final class Server {
 extension Server {
     private func accept(_ stream: TCPStream) {
         tally.acceptedConnections += 1
-        let excess = connections.count - limits.maximumConnections
-        guard excess < limits.rejectingConnections else {
-            tally.refusedConnections += 1
-            return stream.reset()
+        let hasRoom = makeRoom()
+        if !hasRoom, connections.count - closingCount >= limits.maximumConnections + limits.rejectingConnections {
+            guard let oldest = surplus.first else {
+                tally.refusedConnections += 1
+                return stream.reset()
+            }
+            if oldest.standing == .surplus { tally.refusedConnections += 1 }
+            oldest.drop(.reset)
         }
         let connection = Connection(server: self, stream: stream)
         connection.slot = connections.count
         connections.append(connection)
+        if !hasRoom {
+            connection.standing = .surplus
+            surplus.append(connection)
+        }
         connection.start()
-        guard excess >= 0 else { return }
-        tally.refusedConnections += 1
-        connection.reject(.overloaded(limitConnections: limits.maximumConnections))
+    }
+
+    /// Returns whether one more client is within the limit, if need be after closing those that are idle the longest.
+    func makeRoom() -> Bool {
+        surplus.removeAll { !$0.stream.isOpen || $0.standing == .client || $0.standing == .protected }
+        while connections.count - closingCount - surplus.count >= limits.maximumConnections {
+            if idleClients == nil {
+                idleClients = connections.filter(\.canMakeWay).sorted { $0.restingSince > $1.restingSince }
+            }
+            guard let idlest = idleClients?.popLast() else { return false }
+            guard idlest.canMakeWay else { continue }
+            tally.evictedConnections += 1
+            idlest.drop(.close)
+        }
+        return true
     }
 
     func remove(_ connection: Connection) {
+        surplus.removeAll { $0 === connection }
         let last = connections.removeLast()
         if last !== connection {
             precondition(connections[connection.slot] === connection, "a connection is not at its slot of the table")
@@ -136,6 +163,7 @@ extension Server {
 
     private func tick() {
         let now = loop.nowMilliseconds
+        idleClients = nil
         // The server visits its connections by index, because a request handler that is called during a visit may add
         // connections to the list. No connection leaves the list then: closed ones are removed in a later callback.
         for index in connections.indices { connections[index].tick(nowMilliseconds: now) }
@@ -178,6 +206,7 @@ extension Server {
     private func finishDrainIfDone() {
         guard isDraining, life != .drained, connections.isEmpty else { return }
         life = .drained
+        idleClients = nil
         ticker.close()
         let drained = completion
         completion = nil

@@ -20,6 +20,8 @@ package struct ServerCounters: Sendable {
     package var cutExchanges: UInt64 = 0
     /// The number of connections that the server closed because they were idle between requests.
     package var idleTimeouts: UInt64 = 0
+    /// The number of idle connections that the server closed to make room for new ones.
+    package var evictedConnections: UInt64 = 0
     /// The number of connections that the server reset because the client stopped reading its response.
     package var writeStalls: UInt64 = 0
     /// The number of failed attempts to accept a connection, because the process had no descriptor or memory left. The

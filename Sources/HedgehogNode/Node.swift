@@ -186,7 +186,7 @@ extension Node {
         let spans = RequestSpans(services.tracing, nodeID: configuration.nodeID) { address }
         let explainer = RequestExplainer(
             services.notebook, services.tracing, spans, registry: metrics.registry,
-            slowMilliseconds: configuration.slowMilliseconds
+            pacer: services.member.pacer, slowMilliseconds: configuration.slowMilliseconds
         ) { [names = services.clusterSpans] in names.members }
         let observer = RequestObserver(
             metrics: metrics.http, log: log, spans: spans, policy: configuration.accessLog,
@@ -419,6 +419,7 @@ extension Node {
     private func tick(nowNanoseconds: UInt64) {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
         services?.lateWrites.tick()
+        if let services { store.paceCompactions(pauseFactor: services.member.pacer.pauseFactor) }
         if case .serving(let services, let service) = state {
             let damage = store.takeNewDamage()
             for place in damage { log.damaged(place, advice: services.damageAdvice) }

@@ -37,7 +37,7 @@ final class NodeServices {
     let items: ItemService
     let feeds: FeedRoutes
     let replacement: StoreReplacement
-    let lateWrites: LateWrites = LateWrites()
+    let lateWrites: LateWrites
     /// Whether the node was told to stop but still serves all requests, for the time of `--drain-delay`. Meanwhile it
     /// reports that it is not ready, so that load balancers send requests elsewhere.
     var isLeaving = false
@@ -59,7 +59,7 @@ final class NodeServices {
         self.store = store
         registry = metrics.registry
         workers = WorkQueue(loop: loop)
-        scrubber = Scrubber(store: store, workers: workers, bytesPerSecond: configuration.scrubBytesPerSecond)
+        lateWrites = LateWrites(loop: loop)
         let listeners = try Self.listen(on: configuration.bind, loop)
         self.listeners = listeners
         advertise = configuration.advertise ?? .address(listeners[0].address)
@@ -106,6 +106,8 @@ final class NodeServices {
             NodeItemHost(member, store, tables, workers, recorder.coordinator),
             maximumItemBytes: configuration.maximumItemBytes,
             timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
+        scrubber = Scrubber(
+            store: store, workers: workers, pacer: member.pacer, bytesPerSecond: configuration.scrubBytesPerSecond)
         feeds = FeedRoutes(items, access, loop: loop)
         replacement = StoreReplacement(configuration, store: store, member: member, log: log)
         connectTransport()

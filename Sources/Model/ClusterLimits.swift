@@ -49,20 +49,11 @@ package enum ChangeLimits {
     /// After a change of the members, a node removes the rows of partitions that it no longer holds. When it finds
     /// none, it looks again after this delay, because a late write may have stored one.
     package static let releaseIntervalMilliseconds: UInt64 = 10_000
-    /// A node deletes the rows of a partition that has moved to other nodes in batches of at most this many rows. If
-    /// the node is busy with client requests, it pauses whenever it has deleted that many, for at least this long.
+    /// A node deletes the rows of a partition that has moved to other nodes in batches of at most this many rows.
     package static let rowsReleasedAtOnce = 256
-    package static let shortestReleasePauseMilliseconds: UInt64 = 50
-    /// A smaller batch counts as this many rows toward that pause, because every batch syncs the disk.
-    package static let leastRowsPerRelease = 16
     /// The pause before this node tries again to continue a change of the members that was held up, for example by a
     /// member that did not answer.
-    package static let againMilliseconds: UInt64 = 250
-
-    /// Returns how long a node that serves clients pauses after it has copied or removed a batch of rows: three times
-    /// as long as the batch took. The pause is limited, so that one stall of a disk does not stop the work for long.
-    package static func busyPauseMilliseconds(afterWorkOf milliseconds: UInt64) -> UInt64 { min(3 * milliseconds, 500) }
-}
+    package static let againMilliseconds: UInt64 = 250}
 
 /// Delays and limits that apply when a node coordinates a client's request across the replicas.
 package enum CoordinatorLimits {
@@ -248,7 +239,7 @@ package enum LinkLimits {
     package static let learnerPauseMilliseconds: UInt64 = 50
 }
 
-/// How long background repair stays slowed down after this node has served, as a replica, a client request that another
+/// How long a node counts as serving clients after it has served, as a replica, a client request that another
 /// node coordinates.
 package enum ActivityLimits {
     package static let servingMilliseconds: UInt64 = 100
@@ -263,12 +254,10 @@ package enum HintLimits {
     /// Anti-entropy with a member normally waits until the hints for that member are delivered. It starts anyway after
     /// this many delivery attempts in a row have delivered no hint.
     package static let failedPasses = 3
-    /// The maximum number of hints that hinted handoff reads and sends as one batch. The batch's span links to the
-    /// original write of each hint, and OpenTelemetry allows 128 links per span by default.
-    package static let hintsPerPage = 128
-    /// The number of hints in one page of a hint replay while clients are served: few, so that the clients' writes do
-    /// not wait behind a large batch.
-    package static let hintsPerBusyPage = 32
+    /// The maximum number of hints that hinted handoff reads and sends as one batch.
+    package static let hintsPerPage = 512
+    /// The batch's span links to the original write of each traced hint, and OpenTelemetry allows 128 links by default.
+    package static let tracedHintsPerPage: Int = 128
     package static let bytesPerPage = 1 << 20
     /// The maximum total size of the hints that are being written to the store at one time, in bytes. A larger hint is
     /// written alone.
@@ -276,11 +265,6 @@ package enum HintLimits {
     /// The maximum total size of the hints that wait in memory to be stored on this node's disk, in bytes. Further
     /// hints are refused.
     package static let waitingBytes = 16 << 20
-    /// The minimum interval, in milliseconds, at which a node sends batches of hints to a member while the node also
-    /// serves clients. With 32 hints per batch, this limits hinted handoff to 1,000 hints per second.
-    package static let busyPageMilliseconds: UInt64 = 32
-    /// The bytes of hints that are replayed per second at most while clients are served.
-    package static let busyBytesPerSecond = 8 << 20
 }
 
 /// Anti-entropy.
@@ -290,15 +274,10 @@ package enum AntiEntropyLimits {
     package static let againMilliseconds: UInt64 = 1_000
     package static let partitionsPerCall = 16
     package static let leavesInFlight = 4
-    package static let leavesInFlightBusy = 2
     /// The maximum number of Merkle tree leaves that a node compares with a peer concurrently while it restores a lost
     /// disk. It is higher than in normal anti-entropy, because nearly all leaves differ, and the cluster lacks a
     /// replica meanwhile.
     package static let leavesInFlightRestoring = 32
-    /// The number of repaired rows after which an anti-entropy session pauses while clients are served. With these
-    /// pauses, at most 1,600 rows are repaired per second.
-    package static let busyRows = 32
-    package static let busyPauseMilliseconds: UInt64 = 20
     package static let rowsPerList = 512
     /// The bounds of a page of rows with their items. A page is stored in one commit, for which the writes of clients
     /// wait, so it is kept small.

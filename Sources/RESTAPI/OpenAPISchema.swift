@@ -305,6 +305,8 @@ enum OpenAPISchema: String, CaseIterable {
             "type":"object","required":["id","addr","state"],"properties":{"id":{"type":"string"},\
             "addr":{"type":"string"},"state":{"enum":["alive","suspect","dead","recovering"]},\
             "last_seen":{"type":"string"},"clock_offset_ms":{"type":"integer"},"hints_pending":{"type":"integer"},\
+            "behind":{"type":"object","required":["writes"],"properties":{"writes":{"type":"integer"},\
+            "seconds_left":{"type":"integer"}}},\
             "divergent_keys":{"type":"integer"},"version":{"type":"string"},"zone":{"type":"string"}}}}}}
             """
         case .replicas:

@@ -1,4 +1,5 @@
 internal import CLibuv
+internal import CProcess
 
 #if canImport(Glibc)
 internal import Glibc
@@ -9,7 +10,7 @@ internal import Darwin
 /// The memory and the cores that this process may use: those of the machine, or fewer if a cgroup limits them.
 package struct Machine: Equatable, Sendable {
     package static let current: Machine = Machine(
-        memoryBytes: Int(uv_get_total_memory()), cores: sysconf(Int32(_SC_NPROCESSORS_ONLN)), read: text(ofFile:))
+        memoryBytes: Int(uv_get_total_memory()), cores: Int(hedgehog_usable_cores()), read: text(ofFile:))
 
     package private(set) var memoryBytes: Int
     package private(set) var cores: Int

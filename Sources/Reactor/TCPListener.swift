@@ -87,6 +87,7 @@ package final class TCPListener {
                 return false
             }
         }
+        loop.hasAcceptBacklog = true
         return true
     }
 

@@ -85,8 +85,8 @@ enum StorageLimits {
     static let greatestCompactionSlowdown: UInt64 = 16
     /// How long a decision to slow compactions down stays in effect. The commit thread renews it with each tick.
     static let compactionSlowdownNanoseconds: UInt64 = 1_000_000_000
-    /// How long a slowed compaction works between two pauses.
-    static let compactionStepNanoseconds: UInt64 = 500_000
+    /// How much a slowed compaction merges between two pauses, which takes about half a millisecond.
+    static let compactionStepBytes: Int = 128 << 10
     /// A longer step counts as this long, because the thread has probably waited for the disk or for a core.
     static let longestCompactionStepNanoseconds: UInt64 = 2_000_000
     static let manifestFileBytes = 4 << 20
@@ -103,6 +103,9 @@ enum StorageLimits {
     /// Sixteen such files fit into half of the disk space kept free for compactions; a compaction needs about eight.
     static let tableFileShare: UInt64 = 256
     static let tableFileBytes: UInt64 = 64 << 20
+    /// The families beside the items flush files of about 1 MiB, and each four of these are merged with all of level 1.
+    /// So their first level has small files, and those of each further level are twice as large.
+    static let sideTableFileBytes: UInt64 = 4 << 20
     static let manifestPreallocationBytes = 64 << 10
 
     // Limits for the disk reserve: the free disk space that items may not use, so that deletes and compactions still

@@ -361,3 +361,10 @@ private enum PeekFailure: Error {
         self = failure.isIncomplete ? .incomplete : .failed(StoreError(failure))
     }
 }
+
+extension Store {
+    /// Asks compactions to pause for this multiple of the time for which they work. They do unless files pile up.
+    package func paceCompactions(pauseFactor: Double) {
+        _ = try? engine.readWithoutWaiting { $0.pacer.want(pauseFactor: pauseFactor) }
+    }
+}

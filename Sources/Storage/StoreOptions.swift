@@ -9,7 +9,7 @@ package struct StoreOptions: Sendable {
     }
 
     package var blockCacheBytes = 64 << 20
-    /// Whether the block cache gives up to three quarters of its size to the indexes and filters of open table files.
+    /// Whether the block cache gives up to three quarters of its size to the readers of open table files.
     package var chargesTableReaders: Bool = false
     package var share: MachineShare = MachineShare()
     /// The memory for recently read items, in bytes; 0 turns their cache off.
@@ -41,6 +41,7 @@ package struct MachineShare: Sendable {
 
     package init(writeBufferBytes: Int = .max, cores: Int = 1) {
         self.writeBufferBytes = min(UInt64(writeBufferBytes), StorageLimits.totalLogBytes)
-        compactions = Int32(min(max(cores / 4, 1), 6))
+        // With two, a long compaction of one family does not hold up those of the others.
+        compactions = Int32(min(max(cores / 2, 2), cores, 6))
     }
 }

@@ -16,6 +16,8 @@ struct ClusterFolder {
         var configuration: String = "/etc/hedgehogdb"
         var data: String = "/var/lib/hedgehogdb"
         var owner: String = "hedgehogdb"
+        /// Where clients reach the balancer; nil if it runs on each of their machines.
+        var balancer: NodeHost?
     }
 
     /// A node, with the folders for its settings and its data on its machine.
@@ -43,7 +45,10 @@ struct ClusterFolder {
         try writePrivateFile("\(path)/cluster-secret", AccessToken.randomText() + "\n")
         let made = Self.clients.map { AccessToken.make(name: $0.name, role: $0.role) }
         for (client, token) in made { try writePrivateFile("\(path)/\(client.name).token", token + "\n") }
-        try writePrivateFile("\(path)/tokens", made.map { $0.client.line + "\n" }.joined())
+        let key = SigningKey()
+        try writePrivateFile("\(path)/application.aws", key.variables + "\n")
+        let clients = made.map(\.client) + [AccessToken(name: "application-aws", role: .write, digest: nil, key: key)]
+        try writePrivateFile("\(path)/tokens", clients.map { $0.line + "\n" }.joined())
     }
 
     init(opening path: String) throws(ControlFailure) {
@@ -61,7 +66,34 @@ struct ClusterFolder {
         let nodes = plan.hosts.indices.dropFirst(first).map(node)
         for node in nodes { try write(node, bootstrapExpect: first == 0 ? hosts.count : 0, authority) }
         try JSONEncoder().encode(plan).write(to: URL(fileURLWithPath: "\(path)/cluster.json"), options: .atomic)
+        try writeBalancer(authority)
         return nodes
+    }
+
+    var balancer: NodeHost { plan.balancer ?? .localBalancer }
+
+    /// Replaces the files of an earlier run, because they lack the new nodes.
+    private func writeBalancer(_ authority: Certificate) throws {
+        let nodes = plan.hosts.indices.filter { plan.hosts.lastIndex(of: plan.hosts[$0]) == $0 }.map(node)
+        let (names, addresses) = subjects([balancer])
+        let certificate = try authority.issueForBalancer(names: names, addresses: addresses)
+        let files = [
+            "haproxy.cfg": BalancerSettings(address: balancer, nodes: nodes).text,
+            "balancer.pem": certificate.text + certificate.keyText, "authority.pem": authority.text,
+        ]
+        let folder = "\(path)/balancer"
+        if !FileManager.default.fileExists(atPath: folder) { try makePrivateFolder(folder) }
+        for (name, text) in files {
+            let file = "\(folder)/\(name)"
+            if FileManager.default.fileExists(atPath: file) { try FileManager.default.removeItem(atPath: file) }
+            try writePrivateFile(file, text)
+        }
+    }
+
+    private func subjects(_ hosts: [NodeHost]) -> (names: [String], addresses: [String]) {
+        let names = Set(["localhost"] + hosts.filter { !$0.isAddress }.map(\.host))
+        let addresses = Set(["127.0.0.1"] + hosts.filter(\.isAddress).map(\.host))
+        return (names.sorted(), addresses.sorted())
     }
 
     /// Nodes on one machine get a folder each. A node at the very address of an earlier one takes its place.
@@ -76,9 +108,8 @@ struct ClusterFolder {
     }
 
     private func write(_ node: Node, bootstrapExpect: Int, _ authority: Certificate) throws {
-        let certificate = try authority.issue(
-            for: node.id, names: ["localhost"] + (node.host.isAddress ? [] : [node.host.host]),
-            addresses: ["127.0.0.1"] + (node.host.isAddress ? [node.host.host] : []))
+        let (names, addresses) = subjects([node.host, balancer])
+        let certificate = try authority.issue(for: node.id, names: names, addresses: addresses)
         var files = [
             "node.pem": certificate.text, "node.key": certificate.keyText,
             "config.json": configuration(of: node, bootstrapExpect: bootstrapExpect),
@@ -95,6 +126,7 @@ struct ClusterFolder {
         let settings: KeyValuePairs<String, String> = [
             "node-id": node.id, "bind": node.host.bind, "advertise": node.host.description, "data-dir": node.data,
             "seed-nodes": seeds, "bootstrap-expect": "\(bootstrapExpect)",
+            "drain-delay": "3s",
             "cluster-secret-file": "\(node.configuration)/cluster-secret",
             "auth-token-file": "\(node.configuration)/tokens",
             "tls-certificate-file": "\(node.configuration)/node.pem", "tls-key-file": "\(node.configuration)/node.key",

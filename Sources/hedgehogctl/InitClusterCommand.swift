@@ -17,11 +17,16 @@ struct InitClusterCommand: ParsableCommand {
     @Option(help: "The folder for the settings on each machine (/etc/hedgehogdb).") var configDir: String?
     @Option(help: "The data directory on each machine (/var/lib/hedgehogdb).") var dataDir: String?
     @Option(help: "The user that runs the nodes (hedgehogdb).") var owner: String?
+    @Option(
+        help: "The name that all nodes share, at which clients reach haproxy: HOST or HOST:PORT (127.0.0.1:8080).",
+        transform: NodeHost.init(parsingBalancer:))
+    var balancer: NodeHost?
 
     func validate() throws {
         guard Set(hosts).count == hosts.count else {
             throw ValidationError("two nodes have the same host and port; write HOST:PORT with different ports")
         }
+        if let balancer, hosts.contains(balancer) { throw ValidationError("--balancer has the address of a node") }
         guard Set(hosts.map(\.isLoopback)).count == 1 else {
             throw ValidationError("other machines cannot reach a loopback address; give the name of each machine")
         }
@@ -41,11 +46,13 @@ struct InitClusterCommand: ParsableCommand {
             if let configDir { cluster.plan.configuration = configDir }
             if let dataDir { cluster.plan.data = dataDir }
             if let owner { cluster.plan.owner = owner }
+            if let balancer { cluster.plan.balancer = balancer }
             let nodes = try cluster.add(hosts)
             let output = Output()
             try output.write("Wrote \(folder). Keep it private: it has the tokens, and the key for later nodes.\n")
             for node in nodes { try output.write(installation(of: node, owner: cluster.plan.owner)) }
             try output.write(firstUse(of: nodes, in: cluster.plan))
+            try output.write(failover(at: cluster.balancer))
             try output.flush()
         } catch {
             Output.complain("\(error)")
@@ -80,6 +87,17 @@ struct InitClusterCommand: ParsableCommand {
                 export HEDGEHOG_CA_FILE=\(place)/authority.pem HEDGEHOG_TOKEN_FILE=\(place)/admin.token
                 \(commands.joined(separator: "\n    "))
             application.token may read and write all tables, and prometheus.token only the metrics.
+
+            """
+    }
+
+    private func failover(at address: NodeHost) -> String {
+        let machines = address.isLoopback ? "each machine of an application" : "each machine behind \(address.host)"
+        return """
+
+            So that applications survive the failure of a node, copy the files in \(folder)/balancer to /etc/haproxy on
+            \(machines), and reload haproxy. Applications then use https://\(address) and
+            trust authority.pem.\(add ? "" : " application.aws has their key for AWS SDKs.")
 
             """
     }

@@ -3,14 +3,27 @@ internal import Reactor
 
 /// The place at which a new node will be reached: a host name or an IP address, and a port.
 struct NodeHost: Codable, Hashable, CustomStringConvertible {
-    private static let standardPort: UInt16 = 8081
+    static let localBalancer: NodeHost = NodeHost(host: "127.0.0.1", port: 8080)
 
     /// The name or the address, without the brackets of IPv6.
     let host: String
     let port: UInt16
 
-    init(parsing text: String) throws {
-        let forms = [text, "\(text):\(Self.standardPort)", "[\(text)]:\(Self.standardPort)"]
+    private init(host: String, port: UInt16) {
+        self.host = host
+        self.port = port
+    }
+
+    init(parsing text: String) throws { try self.init(text, standardPort: 8081) }
+
+    /// A name such as `node-1` in every certificate would let each node pass for that member.
+    init(parsingBalancer text: String) throws {
+        try self.init(text, standardPort: Self.localBalancer.port)
+        if host.hasPrefix("node-"), Int(host.dropFirst(5)) != nil { throw ValidationError("\(host) is a node's id") }
+    }
+
+    private init(_ text: String, standardPort: UInt16) throws {
+        let forms = [text, "\(text):\(standardPort)", "[\(text)]:\(standardPort)"]
         guard let whole = forms.compactMap({ try? Endpoint($0.lowercased()) }).first(where: \.isDialable)?.description,
             let colon = whole.lastIndex(of: ":"), let port = UInt16(whole[colon...].dropFirst())
         else { throw ValidationError("give one host such as db-1.example.com or 10.0.0.1:8081 in each argument") }

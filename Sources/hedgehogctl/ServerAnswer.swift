@@ -102,6 +102,15 @@ struct ReadinessAnswer: ServerAnswer {
 }
 
 struct NodeList: ServerAnswer {
+    struct Arrears: Decodable {
+        let writes: Int
+        let secondsLeft: Int?
+
+        var text: String {
+            writes == 0 ? "comparing" : "\(writes) writes" + (secondsLeft.map { ", \($0) s left" } ?? "")
+        }
+    }
+
     struct Entry: Decodable {
         let id: String
         let addr: String
@@ -110,6 +119,7 @@ struct NodeList: ServerAnswer {
         let lastSeen: String?
         let clockOffsetMs: Int?
         let hintsPending: Int?
+        let behind: Arrears?
         let divergentKeys: Int?
         let divergenceOutdated: Bool?
         let zone: String?
@@ -149,6 +159,7 @@ struct NodeList: ServerAnswer {
             ("HINTS", { Self.number($0.hintsPending) }, nodes.contains { $0.hintsPending != nil }),
             ("DIVERGENT", \.divergence, nodes.contains { $0.divergentKeys != nil }),
             ("VERSION", { $0.version ?? "-" }, nodes.contains { $0.version != nil }),
+            ("BEHIND", { $0.behind?.text ?? "-" }, nodes.contains { $0.behind != nil }),
         ].filter(\.isShown)
         var grid = Grid((["NODE", "ADDRESS", "STATE", "LAST SEEN"] + more.map(\.title)).map { .init(title: $0) })
         for node in nodes {

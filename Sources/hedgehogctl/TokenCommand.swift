@@ -43,8 +43,7 @@ struct TokenCommand: ParsableCommand {
     private func makeClient() -> (client: AccessToken, token: String) {
         let (prefix, key) = (tables.map { Array($0.utf8) }, SigningKey())
         guard aws else { return AccessToken.make(name: name, role: role, tablePrefix: prefix) }
-        let variables = "AWS_ACCESS_KEY_ID=\(key.id)\nAWS_SECRET_ACCESS_KEY=\(key.secret)"
-        return (AccessToken(name: name, role: role, tablePrefix: prefix, digest: nil, key: key), variables)
+        return (AccessToken(name: name, role: role, tablePrefix: prefix, digest: nil, key: key), key.variables)
     }
 
     func run() throws {

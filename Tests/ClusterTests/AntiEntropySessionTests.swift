@@ -192,7 +192,7 @@ import Testing
         let answer = Answer<AntiEntropySession.Outcome>()
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .compare(pacer: Pacer { false })
+            mode: .compare(servesClients: { false })
         ) { answer.set($0) }
         session.start()
         group.settle()

@@ -308,20 +308,23 @@ extension ReplicaGroup {
         #expect(group.putsDelivered == (side == "here" ? 0 : 1))
     }
 
-    @Test("A page of hints is sent every 32 ms during client requests, otherwise at once", arguments: [true, false])
-    func pace(isBusy: Bool) {
+    /// Begins a replay of 600 hints, whose first page takes 20 ms.
+    private func deliverFirstPage(pauseFactor: Int) {
         group.dead = [2]
-        group.putMany(100)
+        group.putMany(600)
         group.dead = []
-        if isBusy { group.busy = [0] }
-        var sent: [Int] = []
-        for _ in 0..<50 {
-            group.tickHandoff(10)
-            if sent.last != group.putsDelivered { sent.append(group.putsDelivered) }
-        }
-        let began = group.replays.first?.milliseconds
-        #expect(sent == (isBusy ? [32, 64, 96, 100] : [100]))
-        #expect(began.map { isBusy ? (90...200).contains($0) : $0 <= 10 } == true)
+        group.nodes[0].dependencies.pacer.press(factor: pauseFactor)
+        group.nodes[0].handoff.tick()
+        group.advance(20)
+        group.settle()
+    }
+
+    @Test("Under pressure a replay pauses between its pages, and otherwise not", arguments: [0, 3])
+    func pace(factor: Int) {
+        deliverFirstPage(pauseFactor: factor)
+        group.tickHandoff(50)
+        #expect(group.putsDelivered == (factor > 0 ? HintLimits.hintsPerPage : 600))
+        group.tickHandoff(10)
         #expect(group.hints().isEmpty)
     }
 
@@ -393,16 +396,12 @@ extension ReplicaGroup {
 
     @Test("Hints that a target has not acknowledged stay pending when it dies between two pages")
     func dies() {
-        group.dead = [2]
-        group.putMany(400)
-        group.dead = []
-        group.busy = [0]
-        group.tickHandoff(20)
+        deliverFirstPage(pauseFactor: 3)
         group.dead = [2]
         group.lost = { $0.to == 2 ? .refused : nil }
         group.tickHandoff(1_500)
-        #expect(group.putsDelivered == 32)
-        #expect(group.totals(2).pending == 368)
+        #expect(group.putsDelivered == 512)
+        #expect(group.totals(2).pending == 88)
     }
 
     @Test("An operator can start a replay at once, but not to a dead target or one without hints")

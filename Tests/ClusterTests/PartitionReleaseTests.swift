@@ -23,8 +23,8 @@ import Testing
 
     /// Returns a removal whose first request to the store is under way.
     private func begin(isBusy: Bool) -> PartitionRelease {
-        let release = PartitionRelease(
-            replica: node.replica, calls: node.calls, dependencies: node.dependencies, pacer: Pacer { isBusy })
+        let release = PartitionRelease(replica: node.replica, calls: node.calls, dependencies: node.dependencies)
+        if isBusy { node.dependencies.pacer.press(factor: 3) }
         group.advance(allEndMilliseconds)
         release.tick()
         return release
@@ -42,8 +42,8 @@ import Testing
     }
 
     @Test(
-        "While clients are served, the removal pauses three times as long as a batch took, within limits",
-        arguments: [(true, 60, 180), (true, 1, 50), (true, 3_000, 500), (false, 60, 0)] as [(Bool, UInt64, UInt64)])
+        "Under pressure, the removal pauses three times as long as a batch took, within limits",
+        arguments: [(true, 60, 180), (true, 1, 0), (true, 3_000, 500), (false, 60, 0)] as [(Bool, UInt64, UInt64)])
     func yielding(isBusy: Bool, work: UInt64, pause: UInt64) {
         let release = begin(isBusy: isBusy)
         group.advance(work)

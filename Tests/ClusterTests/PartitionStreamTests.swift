@@ -114,7 +114,7 @@ import Testing
         let (own, rate) = (group.nodes[0], 20 * ChangeLimits.copiedItemBytes)
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .copy(bytesPerSecond: rate, pacer: Pacer { false })
+            mode: .copy(bytesPerSecond: rate)
         ) { _ in }
         group.advance(1_000)
         session.start()
@@ -130,18 +130,19 @@ import Testing
     }
 
     @Test(
-        "While clients are served, a copy with a rate pauses three times as long as a page took",
+        "Under pressure, a copy with a rate pauses three times as long as a page took",
         arguments: [(true, 1 << 30, 60), (false, 1 << 30, 0), (true, 0, 0)] as [(Bool, Int, UInt64)])
     func yielding(isBusy: Bool, rate: Int, pause: UInt64) {
         announce()
         let value = String(repeating: "x", count: AntiEntropyLimits.bytesPerRowPage / 5)
         for key in some { group.plant(value, key, clock: 5, on: [1]) }
         let own = group.nodes[0]
+        group.advance(1_000)
         let session = AntiEntropySession(
             with: 1, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: .copy(bytesPerSecond: rate, pacer: Pacer { isBusy })
+            mode: .copy(bytesPerSecond: rate)
         ) { _ in }
-        group.advance(1_000)
+        if isBusy { own.dependencies.pacer.press(factor: 3) }
         group.held = { if case .rowPage = $0.call.operation { true } else { false } }
         session.start()
         group.settle()

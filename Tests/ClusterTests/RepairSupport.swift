@@ -95,7 +95,7 @@ extension ReplicaGroup {
         let own = nodes[node]
         let session = AntiEntropySession(
             with: peer, replica: own.replica, calls: own.calls, dependencies: own.dependencies,
-            mode: takesAll ? .restore : .compare(pacer: Pacer { isBusy })
+            mode: takesAll ? .restore : .compare(servesClients: { isBusy })
         ) { answer.set($0) }
         sessions.append(session)
         session.start()

@@ -44,9 +44,7 @@ final class ReplicaGroup {
             calls = Calls(index, group, record)
             pendingHints = PendingHints(store: store)
             scheduler = OperationScheduler(dependencies)
-            handoff = HintedHandoff(
-                calls: calls, pendingHints: pendingHints, dependencies: dependencies,
-                pacer: Pacer { [unowned group] in group.busy.contains(index) })
+            handoff = HintedHandoff(calls: calls, pendingHints: pendingHints, dependencies: dependencies)
             coordinator = Coordinator(
                 OperationServices(
                     roster: calls, calls: calls, scheduler: scheduler, handoff: handoff, dependencies: dependencies))
@@ -170,8 +168,6 @@ final class ReplicaGroup {
     /// Nodes that have just started: no peer has confirmed yet that their disk was not rolled back, so their answers do
     /// not count towards read quorums. The other nodes consider them alive.
     var unconfirmed: Set<MemberIndex> = []
-    /// Test nodes that count as busy with client operations, which slows their hinted handoff down.
-    var busy: Set<MemberIndex> = []
     /// The requests between test nodes that were delivered, each with its response, in the order in which they were
     /// answered.
     private(set) var delivered: [(message: Message, answer: PeerAnswer)] = []

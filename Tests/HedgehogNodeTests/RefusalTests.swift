@@ -108,17 +108,18 @@ private func put(_ fields: String) -> String {
         let node = try TestNode([.maximumConnections: "1"])
         do {
             let first = node.client()
-            #expect(first.get("/livez")?.status == 200)
-            let second = node.client()
-            let answer = try #require(second.receive())
+            first.occupyConnection()
+            #expect(node.client().get("/livez")?.status == 200)
+            let answer = try #require(node.client().get("/api/v1/tables"))
             #expect(answer.status == 503)
             #expect(answer["Retry-After"] == "1")
             let error = try checkedError(answer)
             #expect(error.contains("the limit of 1 open connections"))
-            #expect(first.get("/livez")?.status == 200)
+            first.send("\r\n")
+            #expect(first.receive()?.status == 200)
         }
         var answer: Answer?
-        for _ in 1...1000 where answer?.status != 200 { answer = node.client().get("/livez") }
+        for _ in 1...1000 where answer?.status != 200 { answer = node.client().get("/api/v1/tables") }
         #expect(answer?.status == 200)
     }
 

@@ -7,11 +7,12 @@ import Testing
 @Suite struct CompactionPacerTests {
     private let start: UInt64 = 5_000_000_000
 
-    /// Returns the share of half a second in which a compaction works if each of its rows takes 10 microseconds.
+    /// Returns the share of half a second in which a compaction works if each of its steps takes 10 microseconds.
     private func workingShare(_ pacer: CompactionPacer, from start: UInt64) -> Double {
+        pacer.want(pauseFactor: 100)
         var (now, worked) = (start, UInt64(0))
         while now < start + 500_000_000 {
-            now += pacer.nextPause(nowNanoseconds: now) + 10_000
+            now += pacer.pause(afterStepSince: now - 10_000, nowNanoseconds: now) + 10_000
             worked += 10_000
         }
         return Double(worked) / Double(now - start)
@@ -33,12 +34,13 @@ import Testing
         #expect(workingShare(pacer, from: start + 1_000_000_000) == 1)
     }
 
-    @Test("A stall of the disk does not cause a long pause")
+    @Test("Without pressure there is no pause, and a stall of the disk does not cause a long one")
     func stall() {
         let pacer = CompactionPacer()
         pacer.slowDown(levelZeroFiles: 4, nowNanoseconds: start)
-        _ = pacer.nextPause(nowNanoseconds: start)
-        #expect(pacer.nextPause(nowNanoseconds: start + 900_000_000) == 30_000_000)
+        #expect(pacer.pause(afterStepSince: start, nowNanoseconds: start + 900_000_000) == 0)
+        pacer.want(pauseFactor: 9)
+        #expect(pacer.pause(afterStepSince: start, nowNanoseconds: start + 900_000_000) == 18_000_000)
     }
 
     @Test("A compaction of RocksDB pauses only while rows are written, and keeps all rows", arguments: [false, true])
@@ -49,9 +51,11 @@ import Testing
         try withDatabase(directory) { database in
             // With a time in the future, the decision does not expire on a slow machine.
             let later = monotonicNanoseconds() + 3_600_000_000_000
+            let value = [UInt8](repeating: 1, count: 1_000)
+            database.pacer.want(pauseFactor: 1)
             for file in 0..<UInt8(StorageLimits.levelZeroFilesToMerge) {
                 let batch = WriteBatch()
-                for row in UInt8(0)..<100 { batch.put(database.handle(.items), key: [row, file], value: [row]) }
+                for row in UInt8(0)..<100 { batch.put(database.handle(.items), key: [row, file], value: value) }
                 try database.write(batch, synced: false)
                 if isWritten || file == 0 { for _ in 0..<2 { database.paceCompactions(nowNanoseconds: later) } }
                 try database.flush([.items])
@@ -71,7 +75,8 @@ import Testing
         try waitUntil {
             clock += 1
             #expect(fixture.submit(put(users.id, "key", clock)) == .committed)
-            _ = pacer.nextPause(nowNanoseconds: monotonicNanoseconds())
+            fixture.store.paceCompactions(pauseFactor: 1)
+            _ = pacer.pause(afterStepSince: 0, nowNanoseconds: monotonicNanoseconds())
             return fixture.store.gauges.compactionPauseNanoseconds > 0
         }
     }

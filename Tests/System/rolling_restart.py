@@ -36,7 +36,8 @@ class Balancer:
         self.socket = os.path.join(test.folder, "haproxy.sock")
         with open(os.path.join(ROOT, "packaging/haproxy.cfg"), encoding="utf-8") as file:
             settings = file.read().replace("127.0.0.1:8080", f"127.0.0.1:{self.address[1]}")
-        settings = settings.replace("timeout check 2s", "timeout check 1m")  # the machine of a test may be slow
+        settings = settings.replace("timeout check 1s", "timeout check 1m")  # the machine of a test may be slow
+        settings = settings.replace("fall 2", "fall 10")
         for node in nodes:
             settings = settings.replace(f"{node.node_id.replace('node', 'db')}.example.com:8081", node.host_port)
         path = os.path.join(test.folder, "haproxy.cfg")
@@ -63,7 +64,7 @@ class Balancer:
         columns = lines[0].lstrip("# ").split(",")
         rows = [dict(zip(columns, line.split(","))) for line in lines[1:] if line]
         row = next(row for row in rows if row["svname"] == node.node_id)
-        state = row["status"].split()[0]
+        state = row["status"].split()[0].replace("NOLB", "DOWN")
         return "" if state == "DOWN" and row["scur"] != "0" else state
 
     def wait_for(self, node, state):

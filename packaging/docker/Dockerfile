@@ -10,7 +10,7 @@ RUN scripts/build && mkdir /data && chmod 0700 /data
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    ca-certificates libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
+    ca-certificates curl libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/.build/release/hedgehogdb /source/.build/release/hedgehogctl /usr/bin/
 COPY --from=build --chown=65534:65534 /data /data
 USER 65534:65534
@@ -19,6 +19,8 @@ VOLUME /data
 EXPOSE 8081
 # Without a cluster around it, a node listens on all addresses of its container and is a cluster of one.
 ENV HEDGEHOG_BIND=0.0.0.0:8081 HEDGEHOG_ADVERTISE=localhost:8081
-HEALTHCHECK --interval=10s --timeout=3s --start-period=30s CMD ["hedgehogctl", "status"]
+# The check asks the container's own node and sends no secret, so with TLS it need not know the authority.
+HEALTHCHECK --interval=10s --timeout=3s --start-period=30s \
+    CMD hedgehogctl status || curl -fsS --insecure --noproxy '*' "https://${HEDGEHOG_URL#*://}/health" || exit 1
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["hedgehogdb"]

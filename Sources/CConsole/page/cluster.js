@@ -123,6 +123,11 @@ const stateOf = (node) => ({alive: "up", suspect: "does not answer", dead: "down
 function detail(node) {
   const recovery = node.view?.recovery;
   if (recovery) return `${recovery.whole_partitions} of ${recovery.partitions} partitions caught up`;
+  if (node.state === "alive" && node.behind) {
+    const {writes, seconds_left: left} = node.behind;
+    if (writes === 0) return "comparing its items with the others";
+    return `${plural(writes, "write")} behind${left ? `, about ${duration(left * 1000)} left` : ""}`;
+  }
   if (node.state === "alive" || !node.last_seen) return null;
   return `last answer ${duration(Date.now() - Date.parse(node.last_seen))} ago`;
 }

@@ -18,3 +18,6 @@ void hedgehog_keep_no_large_blocks(void);
 
 /* Makes the threads that start later share the heap of the first one. */
 void hedgehog_share_one_heap(void);
+
+/* The number of cores on which this process may run. */
+int hedgehog_usable_cores(void);

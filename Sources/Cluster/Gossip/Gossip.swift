@@ -49,6 +49,10 @@ final class Gossip {
     private var pages: CatalogPages
     private let properties: KnownProperties
     private var earlierPeers: EarlierPeers = EarlierPeers()
+    private let arrears: Arrears
+    private let pacer: Pacer
+    /// The boot nonce in the last heartbeat of each node.
+    private var processes: [NodeID: UInt64] = [:]
 
     init(
         _ dependencies: MemberDependencies, membership: Membership, bootstrap: Bootstrap
@@ -58,6 +62,8 @@ final class Gossip {
         self.bootstrap = bootstrap
         tables = dependencies.tables
         properties = dependencies.properties
+        arrears = dependencies.arrears
+        pacer = dependencies.pacer
         store = dependencies.store
         transport = dependencies.transport
         clock = dependencies.clock
@@ -73,6 +79,12 @@ final class Gossip {
     /// The error texts of heartbeats that failed although the peer was reachable: either the peer rejected the
     /// heartbeat, or this node rejected the response.
     var rejections: [String] { rejecting.sorted().compactMap { failures[$0] } }
+
+    /// Whether a known node has neither answered a heartbeat of this process nor failed to.
+    var lacksFirstAnswers: Bool {
+        let answering = Set(membership.answering.map(\.nodeID))
+        return membership.known.contains { !answering.contains($0.nodeID) && failures[$0.address] == nil }
+    }
 
     func tick() {
         let now = clock.monotonicMilliseconds
@@ -217,7 +229,7 @@ final class Gossip {
 
     private func message(to target: NodeID?, seen: NodeDescription? = nil) -> GossipMessage {
         let own = membership.own
-        return GossipMessage(
+        var message = GossipMessage(
             sender: NodeDescription(
                 nodeID: own.nodeID, address: own.address, storeID: own.storeID, bootCounter: own.bootCounter,
                 bootNonce: own.bootNonce, durableSequence: store.durableSequence,
@@ -225,6 +237,13 @@ final class Gossip {
             wallMilliseconds: clock.wallMilliseconds, target: target, seen: seen, known: membership.answering,
             bootstrap: bootstrap.view, catalogDigest: tables.catalog.digest,
             catalog: tableStates(for: target), properties: properties.all(own: own))
+        if let target, let level = bootstrap.bootstrapped?.level,
+            min(level, properties[target]?.knownLevel ?? .first) >= .repairReports
+        {
+            message.repair = arrears.report
+            message.repair.queuedRequests = UInt16(clamping: pacer.queuedRequests)
+        }
+        return message
     }
 }
 
@@ -333,9 +352,19 @@ extension Gossip {
         if case .conflict(let why) = applied { return .failure(PeerRejection(why)) }
         if inFlight.contains(message.sender.address) { arrivedMeanwhile.insert(message.sender.address) }
         bootstrap.learn(message)
+        if applied == .accepted { greetIfRestarted(message.sender) }
         var seen: NodeDescription?
         if case .contradicted(let held) = applied { seen = held }
         return .success(self.message(to: message.sender.nodeID, seen: seen))
+    }
+
+    /// Only an answer makes a member alive. [Otherwise: a restarted node is ready, and the operator stops the next one.
+    /// The third takes both for dead until its next heartbeat.]
+    private func greetIfRestarted(_ node: NodeDescription) {
+        guard bootstrap.bootstrapped != nil else { return }
+        let earlier = processes.updateValue(node.bootNonce, forKey: node.nodeID)
+        guard earlier != node.bootNonce, membership.liveness(of: node.nodeID) != .alive else { return }
+        send(to: node.address, target: node.nodeID)
     }
 
     /// Whether to answer a heartbeat from a node that is not in this node's list of members. True if the sender was
@@ -371,6 +400,10 @@ extension Gossip {
         if case .conflict = applied { return applied }
         for node in message.known where isKnownMember(node) { membership.apply(node, nowMilliseconds: now) }
         properties.merge(message, membership, record: bootstrap.bootstrapped ?? message.bootstrap.record)
+        if bootstrap.bootstrapped != nil {
+            arrears.take(message.repair, of: message.sender)
+            pacer.take(queuedRequests: Int(message.repair.queuedRequests), of: message.sender.nodeID)
+        }
         digests[message.sender.nodeID] = message.catalogDigest
         startsAlone[message.sender.nodeID] = message.bootstrap.expected == 1
         epochs[message.sender.nodeID] = message.bootstrap.isBootstrapped ? message.bootstrap.record?.epoch : nil

@@ -43,7 +43,6 @@ final class ActiveMember {
     private let policy: MemberPolicy
     private let scheduler: OperationScheduler
     private let activity: ClientActivity
-    private let pacer: Pacer
     private(set) var tasks: [any BackgroundTask] = []
     private let links: PeerLinks
     private let router: PeerRouter
@@ -68,24 +67,23 @@ final class ActiveMember {
             policy: policy, tracer: dependencies.tracer)
         scheduler = OperationScheduler(dependencies)
         let activity = ClientActivity(scheduler: scheduler, clock: clock)
-        pacer = Pacer { activity.isBusy }
         links = PeerLinks(roster: roster, scheduler: scheduler, dependencies: dependencies)
         router = PeerRouter(
             roster: roster, replica: replica, links: links, scheduler: scheduler, tracer: dependencies.tracer)
         handoff = HintedHandoff(
-            calls: router, pendingHints: pendingHints, dependencies: dependencies, pacer: pacer)
+            calls: router, pendingHints: pendingHints, dependencies: dependencies)
         coordinator = Coordinator(
             OperationServices(
                 roster: roster, calls: router, scheduler: scheduler, handoff: handoff, dependencies: dependencies))
-        antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
+        antiEntropy = AntiEntropy(replica: replica, calls: router, dependencies: dependencies) { activity.isBusy }
         purger = Purger(replica: replica, calls: router, dependencies: dependencies)
-        sweep = ExpirySweep(replica: replica, dependencies: dependencies, pacer: pacer)
+        sweep = ExpirySweep(replica: replica, dependencies: dependencies)
         attributeExpiry = AttributeExpiry(
-            replica: replica, coordinator: coordinator, dependencies: dependencies, pacer: pacer)
-        backfiller = Backfiller(dependencies, pacer: pacer)
+            replica: replica, coordinator: coordinator, dependencies: dependencies)
+        backfiller = Backfiller(dependencies)
         announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
-        release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies, pacer: pacer)
+        release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies)
         paceGossip = PaceGossip(calls: router, dependencies: dependencies)
         self.roster = roster
         self.activity = activity
@@ -143,6 +141,7 @@ extension ActiveMember {
         guard let member = roster.index(of: nodeID) else { return }
         pendingHints.didRecover(member)
         antiEntropy.didRecover(member)
+        dependencies.arrears.refresh()
     }
 }
 
@@ -181,7 +180,7 @@ extension ActiveMember: ChangeParticipant {
         guard record.next != nil else { return }
         catchUp = CatchUp(
             replica: replica, calls: router, dependencies: dependencies, after: progress,
-            pacer: pacer, pace: { [release, paceGossip] in release.isWorking ? nil : paceGossip.pace },
+            pace: { [release, paceGossip] in release.isWorking ? nil : paceGossip.pace },
             allHaveRecord: { [gossip] in gossip.allHaveRecord })
         progressPoll = poll ?? CopyProgressPoll(calls: router, dependencies: dependencies)
     }

@@ -5,7 +5,7 @@ extension ClusterNode {
         guard let roster = active?.roster, let own = roster.selfIndex else { return false }
         let current = roster.record.current
         return current.quorums.replicas == current.members.count && current.members.contains(own)
-            && roster.liveness(of: own).answersReads
+            && roster.liveness(of: own).answersReads && !dependencies.arrears.isOwnBehind
     }
 
     /// The replicas of a key by node id, the primary first, each with its answer: the version that it holds, or that it

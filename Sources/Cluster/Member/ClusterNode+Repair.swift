@@ -39,6 +39,13 @@ extension ClusterNode {
     /// Whether this node still waits for a peer to confirm that this node's disk was not rolled back to an older state.
     package var isUnconfirmed: Bool { active.map { !$0.roster.ownIsConfirmed } ?? false }
 
+    /// How far a member is behind; nil if it is not known to be.
+    package func arrears(of nodeID: NodeID) -> Arrears.Standing? {
+        active?.roster.index(of: nodeID).flatMap { dependencies.arrears.standings[$0] }
+    }
+
+    package var pacer: Pacer { dependencies.pacer }
+
     /// Whether this node's table catalog is complete, so that a table that is missing from it does not exist. False
     /// until a recovering node has fetched the catalogs of other members, and after a start until a peer has confirmed
     /// that the disk was not rolled back.

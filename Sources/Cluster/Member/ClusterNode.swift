@@ -94,6 +94,7 @@ package final class ClusterNode {
             record, accepted: accepted, membership: membership, dependencies: dependencies,
             gossip: gossip, bootstrap: bootstrap)
         self.active = active
+        dependencies.arrears.begin(active.roster, isNewCluster: isNew)
         if recovery == RecoveryRow.complete(store) { active.recoveredStore = store }
         active.recoverIfReplaced(afterRollback: recovery == RecoveryRow.rolledBack(store))
         dependencies.observer.bootstrapped(record)
@@ -165,6 +166,8 @@ package final class ClusterNode {
     /// called at least ten times per heartbeat interval, and every few milliseconds while `wantsFastTicks` is true.
     package func tick() {
         dependencies.time.steadyClock.tick()
+        dependencies.pacer.tick()
+        dependencies.arrears.tick()
         bootstrap.prepareNextRecord()
         gossip.tick()
         active?.tick(hasLeft: hasLeft)
@@ -270,6 +273,11 @@ extension ClusterNode {
 
     /// Whether this node is about to found a cluster alone, unless a former peer claims it first.
     package var isFounding: Bool { bootstrap.isFounding }
+
+    /// Whether this member has yet to hear from its peers what it needs for requests, as in its first moments.
+    package var isMeetingPeers: Bool {
+        isBootstrapped && (isUnconfirmed && !isRecovering || clockProblem != nil || gossip.lacksFirstAnswers)
+    }
 
     /// The reasons why this node serves no clients, in sentences; empty while it serves them.
     package var bootstrapProblems: [String] {

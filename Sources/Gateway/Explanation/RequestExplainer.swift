@@ -21,6 +21,7 @@ package final class RequestExplainer {
     private let tracing: Tracing
     private let spans: RequestSpans
     private let members: () -> [NodeID]
+    private let pacer: Pacer
     private let registry: MetricRegistry
     private let normalPhases: LabelTable<RequestPhase, Counter>
     private let slowPhases: LabelTable<RequestPhase, Counter>
@@ -29,10 +30,11 @@ package final class RequestExplainer {
 
     package init(
         _ notebook: Notebook, _ tracing: Tracing, _ spans: RequestSpans, registry: MetricRegistry,
-        slowMilliseconds: UInt64, members: @escaping () -> [NodeID]
+        pacer: Pacer, slowMilliseconds: UInt64, members: @escaping () -> [NodeID]
     ) {
         self.notebook = notebook
         self.tracing = tracing
+        self.pacer = pacer
         self.spans = spans
         self.members = members
         self.registry = registry
@@ -63,6 +65,7 @@ package final class RequestExplainer {
         let phases = isSlow ? slowPhases : normalPhases
         for share in notebook.shares(of: context.ticket, until: now) {
             registry.increment(phases[share.phase], by: share.nanoseconds)
+            if share.phase.isQueue { pacer.countQueued(nanoseconds: share.nanoseconds) }
         }
     }
 

@@ -27,10 +27,13 @@ final class API: RequestHandler {
     private let explainer: RequestExplainer
     /// The server that calls this handler, and knows the running requests.
     weak var server: Server?
-    private var mayBeFounding: Bool = true
+    /// The loop's time until which requests wait for this node to meet its peers; nil once it has.
+    private var startEnd: UInt64?
+    private static let startMilliseconds: UInt64 = 2_000
 
     init(node: NodeServices, observer: RequestObserver, spans: RequestSpans, explainer: RequestExplainer) {
         self.explainer = explainer
+        startEnd = EventLoop.monotonicNanoseconds() / 1_000_000 + Self.startMilliseconds
         self.node = node
         self.observer = observer
         self.spans = spans
@@ -82,15 +85,22 @@ final class API: RequestHandler {
         return true
     }
 
+    func isVital(_ head: RequestHead) -> Bool {
+        switch Route(head) {
+        case .replicate, .gossip, .live, .ready, .health, .metrics, .findings, .clusterFindings: true
+        default: false
+        }
+    }
+
     func handle(_ exchange: Exchange) {
         if exchange.head.method == .post, let head = DynamoHead(exchange.head) {
             begin(exchange, head.route, head.counterpart)
-            if isFounding { return hold(exchange) { self.dynamo.handle(exchange, head) } }
+            if isStarting { return hold(exchange) { self.dynamo.handle(exchange, head) } }
             return dynamo.handle(exchange, head)
         }
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
-        if isFounding, !route.isInternal, !streamsBody(of: exchange.head) {
+        if isStarting, route.needsCluster || node.member.isFounding, !route.isInternal, !streamsBody(of: exchange.head) {
             return hold(exchange) { self.handle(exchange, context, route) }
         }
         handle(exchange, context, route)
@@ -113,17 +123,20 @@ final class API: RequestHandler {
         }
     }
 
-    /// A node that starts alone on an empty disk first waits briefly for former peers. Its clients wait with it.
-    private var isFounding: Bool {
-        mayBeFounding = mayBeFounding && node.member.isFounding
-        return mayBeFounding
+    /// A node that starts alone on an empty disk first waits briefly for former peers, and a restarted member for the
+    /// answers to its first heartbeats. Their clients wait with them.
+    private var isStarting: Bool {
+        guard let end = startEnd else { return false }
+        if node.member.isFounding || node.member.isMeetingPeers && node.loop.nowMilliseconds < end { return true }
+        startEnd = nil
+        return false
     }
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
         let timer = Timer(loop: node.loop)
         let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.ticket)
         timer.start(afterMilliseconds: 10, repeatMilliseconds: 10) { [self] in
-            guard !isFounding || !exchange.isOpen else { return }
+            guard !isStarting || !exchange.isOpen else { return }
             timer.close()
             node.notebook.end(mark)
             if exchange.isOpen { resume() }

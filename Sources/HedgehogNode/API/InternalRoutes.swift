@@ -23,6 +23,7 @@ struct InternalRoutes {
             guard exchange.isOpen else { return }
             switch result {
             case .success(let answer):
+                exchange.protectConnection()
                 exchange.answerPeer(answer, message.flatMap { verifier?.headerLine(answering: $0, body: answer) })
             case .failure(let rejection):
                 metrics.countRefused(rejection.isMalformed ? .malformed : .mismatch)

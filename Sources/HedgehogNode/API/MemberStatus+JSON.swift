@@ -12,6 +12,7 @@ extension JSONWriter {
                     if let version = node.version(of: status.nodeID) { $0.member("version", version) }
                     if let zone = record?.member(status.nodeID)?.zone { $0.member("zone", zone.description) }
                     if let pending = hints[status.nodeID] { $0.member("hints_pending", pending) }
+                    if let arrears = node.arrears(of: status.nodeID) { $0.member("behind") { $0.arrears(arrears) } }
                     if let divergence = divergence[status.nodeID] {
                         $0.member("divergent_keys", divergence.keys)
                         $0.member("divergence_age_ms", divergence.oldestMilliseconds)
@@ -22,6 +23,13 @@ extension JSONWriter {
                     }
                 }
             }
+        }
+    }
+
+    private mutating func arrears(_ standing: Arrears.Standing) {
+        object {
+            $0.member("writes", standing.rows)
+            if let left = standing.millisecondsLeft { $0.member("seconds_left", left / 1_000 + 1) }
         }
     }
 

@@ -87,7 +87,7 @@ struct Examination {
         findings.append(
             Finding(
                 .warning, "replica_behind", at: peer, "\(peer) is out of step: \(evidence)",
-                impact: "Eventual reads may return old items, or none.",
+                impact: "Eventual reads there ask a second replica, or may return old items.",
                 advice: "Repair runs by itself while both nodes take writes. Watch `hedgehogctl cluster-nodes`."))
     }
 

@@ -22,7 +22,7 @@ extension NodeServices {
             ReadinessCheck(name: "storage", problem: isFull ? nil : store.problem),
             ReadinessCheck(name: "disk", problem: isFull ? store.problem : nil),
             ReadinessCheck(name: "damage", problem: nil, warning: damageWarning),
-            ReadinessCheck(name: "cluster", problem: clusterProblem, warning: certificateWarning),
+            ReadinessCheck(name: "cluster", problem: clusterProblem, warning: clusterWarning),
             // A node that does not know the tables yet fails the check `recovery`.
             ReadinessCheck(name: "catalog", problem: nil),
             ReadinessCheck(name: "clock", problem: member.clockProblem, warning: member.clusterTime.warning),
@@ -48,6 +48,16 @@ extension NodeServices {
             ? "there is no other replica: restore a backup, or give the damaged items up with \(command)"
             : "other replicas answer for it; if hedgehog_storage_damaged_rows stays above 0, too few of them are "
                 + "intact, and \(command) takes what they have"
+    }
+
+    /// A node without a quorum stays ready, because it serves eventual requests. The balancer's settings look for the
+    /// words "cut off", and prefer other nodes.
+    private var clusterWarning: String? {
+        let members = member.members
+        let answering = members.count { $0.state == .alive }
+        guard member.isBootstrapped, answering * 2 <= members.count else { return certificateWarning }
+        let warning = "cut off: only \(answering) of \(members.count) members answer, so strong requests may fail"
+        return certificateWarning.map { "\($0); \(warning)" } ?? warning
     }
 
     /// A warning for `/readyz` if this node has refused the certificate of another one within the last minute.

@@ -9,6 +9,8 @@ final class Scrubber {
 
     private let store: Store
     private let workers: WorkQueue
+    private let pacer: Pacer
+    private var pauseEnd: UInt64?
     private let bytesPerTick: Int
     private var position: ScrubPosition? = .start
     private var nextPassNanoseconds: UInt64 = 0
@@ -23,7 +25,8 @@ final class Scrubber {
 
     /// `bytesPerSecond` is the speed at which the background check for damaged rows (the scrub) reads the store. If it
     /// is 0, the scrub runs only after damage was found.
-    init(store: Store, workers: WorkQueue, bytesPerSecond: Int) {
+    init(store: Store, workers: WorkQueue, pacer: Pacer, bytesPerSecond: Int) {
+        self.pacer = pacer
         self.store = store
         self.workers = workers
         bytesPerTick = bytesPerSecond / Self.ticksPerSecond
@@ -45,23 +48,25 @@ final class Scrubber {
     func tick(nowNanoseconds: UInt64) {
         guard !isReading, nowNanoseconds >= nextPassNanoseconds, bytesPerTick > 0 || isUrgent else { return }
         if excessBytes >= bytesPerTick, !isUrgent { return excessBytes -= bytesPerTick }
-        read()
+        if isUrgent || nowNanoseconds / 1_000_000 >= pauseEnd ?? 0 { read() }
     }
 
     private func read() {
         let reader = store.reader
         let (from, maximum) = (position ?? .start, isUrgent ? 1 << 20 : bytesPerTick)
         isReading = true
+        let start = workers.loop.nowMilliseconds
         do throws(ReactorError) {
             try workers.offload({ try? reader.scrub(from: from, maximumBytes: maximum) }) { [weak self] in
-                self?.didRead($0)
+                self?.didRead($0, since: start)
             }
         } catch {
             isReading = false
         }
     }
 
-    private func didRead(_ step: (next: ScrubPosition?, bytes: Int)?) {
+    private func didRead(_ step: (next: ScrubPosition?, bytes: Int)?, since start: UInt64) {
+        pauseEnd = isUrgent ? nil : pacer.pause(.scrub, afterStepSince: start)
         isReading = false
         guard let step else { return }
         bytes += UInt64(step.bytes)

@@ -20,6 +20,7 @@ extension MetricSamples {
         gauge(.httpHeldBodyBytes, value: Int64(counters.heldBodyBytes))
         counter(.httpAcceptFailures, value: counters.acceptFailures)
         counter(.httpIdleTimeouts, value: counters.idleTimeouts)
+        counter(.httpEvictions, value: counters.evictedConnections)
         counter(.httpWriteStalls, value: counters.writeStalls)
         counter(.httpExchangesCut, value: counters.cutExchanges)
     }
@@ -34,6 +35,7 @@ extension MetricSamples {
 
     mutating func members(_ services: NodeServices) {
         let members = services.member.members
+        arrears(services.member.arrears(of: services.configuration.nodeID))
         gauge(.coordinatorRunning, value: Int64(services.member.operationsRunning))
         gauge(.coordinatorWaitingWriteBytes, value: Int64(services.member.waitingWriteBytes))
         for window in services.member.replicaWindows {

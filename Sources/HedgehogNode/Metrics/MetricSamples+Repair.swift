@@ -49,7 +49,16 @@ extension MetricSamples {
         }
     }
 
+    mutating func arrears(_ standing: Arrears.Standing?) {
+        gauge(.replicaBehind, value: standing == nil ? 0 : 1)
+        gauge(.replicaBehindWrites, value: Int64(clamping: standing?.rows ?? 0))
+        let milliseconds = standing.map { $0.millisecondsLeft.map(Int64.init) ?? -1_000 } ?? 0
+        gauge(.replicaCatchUp, value: milliseconds * 1_000_000)
+    }
+
     mutating func repair(_ member: ClusterNode) {
+        gauge(.queuedRequests, value: Int64(member.pacer.queuedRequests))
+        counter(.backgroundPauses, value: member.pacer.pausedMilliseconds * 1_000_000)
         let known = Dictionary(uniqueKeysWithValues: member.divergence.map { ($0.nodeID, $0) })
         for node in member.hints.map(\.nodeID) {
             gauge(.divergentKeys, node.description, value: Int64(known[node]?.keys ?? 0))

@@ -10,7 +10,10 @@ package struct DescriptorBudget: Equatable, Sendable {
     private static let minimumConnections = 16
     private static let minimumLimit = 128
 
-    /// The number of data files (SST files) that RocksDB may keep open.
+    /// Each open file takes a few KiB of memory, which must stay a small part of the block cache.
+    private static let cacheBytesPerFile: Int = 32 << 10
+
+    /// The number of data files (SST files) that RocksDB may keep open whatever `--max-connections` is.
     let storeFiles: Int
     /// The largest allowed `--max-connections`.
     let connections: Int
@@ -25,6 +28,11 @@ package struct DescriptorBudget: Equatable, Sendable {
         }
         storeFiles = min(max(limit / 2, Self.storeFilesRange.lowerBound), Self.storeFilesRange.upperBound)
         connections = max(Self.minimumConnections, limit - storeFiles - Self.other)
+    }
+
+    /// The store also gets most of the descriptors that connections do not need. The rest is for those of peers.
+    func storeFiles(besideConnections count: Int, cacheBytes: Int) -> Int {
+        max(storeFiles, min(storeFiles + (connections - count) / 8 * 7, cacheBytes / Self.cacheBytesPerFile))
     }
 
     /// Returns a warning if `limit`, the process's limit on open files, is too low for the wanted number of client

@@ -20,7 +20,8 @@ extension StoreOptions {
         share = MachineShare(writeBufferBytes: configuration.memory.writeBufferBytes, cores: Machine.current.cores)
         itemCacheBytes = configuration.itemCacheBytes
         hintBudgetBytes = configuration.hintBudgetBytes
-        openFiles = configuration.descriptors.storeFiles
+        openFiles = configuration.descriptors.storeFiles(
+            besideConnections: configuration.maximumConnections, cacheBytes: blockCacheBytes)
         self.partitions = partitions
         sync = configuration.sync == .always ? .always : .interval(milliseconds: Self.syncIntervalMilliseconds)
     }

@@ -14,7 +14,7 @@ package final class AntiEntropy: BackgroundTask {
     private let dependencies: MemberDependencies
     private let clock: any TimeSource
     private let observer: any ClusterObserver
-    private let pacer: Pacer
+    private let servesClients: () -> Bool
     package private(set) var divergence: [MemberIndex: Divergence] = [:]
     /// The peers whose last session has given no result.
     package private(set) var uncompared: Set<MemberIndex> = []
@@ -26,14 +26,14 @@ package final class AntiEntropy: BackgroundTask {
     private var due: [MemberIndex: UInt64] = [:]
 
     package init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, pacer: Pacer
+        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, servesClients: @escaping () -> Bool
     ) {
         self.replica = replica
         self.calls = calls
         self.dependencies = dependencies
         clock = dependencies.clock
         observer = dependencies.observer
-        self.pacer = pacer
+        self.servesClients = servesClients
         nextAt = clock.monotonicMilliseconds + dependencies.settings.antiEntropyIntervalMilliseconds
     }
 
@@ -84,8 +84,14 @@ package final class AntiEntropy: BackgroundTask {
 
     private func begin(with peer: MemberIndex) {
         let session = AntiEntropySession(
-            with: peer, replica: replica, calls: calls, dependencies: dependencies, mode: .compare(pacer: pacer)
-        ) { [self] in ended($0, with: peer) }
+            with: peer, replica: replica, calls: calls, dependencies: dependencies,
+            mode: .compare(servesClients: servesClients)
+        ) { [self, doubts = dependencies.arrears.doubts] outcome in
+            // Beside clients, most sessions leave out some rows that were just written.
+            let lacksNothing = outcome.failure == nil && (!outcome.isPartial || outcome.pulled == 0)
+            if lacksNothing { dependencies.arrears.compared(with: peer, settling: doubts) }
+            ended(outcome, with: peer)
+        }
         session.onRepaired = { [observer] in
             observer.noted(.repaired(with: peer, pulled: $0.pulled, pushed: $0.pushed, dropped: $0.dropped))
         }

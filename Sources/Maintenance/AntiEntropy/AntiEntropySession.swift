@@ -36,14 +36,13 @@ final class AntiEntropySession {
     }
 
     enum Mode {
-        /// An anti-entropy session of a node that is up to date: repairs the rows that differ, and slows down while
-        /// clients are served.
-        case compare(pacer: Pacer)
+        /// An anti-entropy session of a node that is up to date: repairs the rows that differ.
+        case compare(servesClients: () -> Bool)
         /// An anti-entropy session of a recovering node: restores its lost disk as fast as possible.
         case restore
         /// The anti-entropy session copies partitions that a membership change assigns to this node. It reads at most
-        /// `bytesPerSecond` from the peer, and slows down while clients are served; 0 means as fast as possible.
-        case copy(bytesPerSecond: Int, pacer: Pacer)
+        /// `bytesPerSecond` from the peer, and slows down under pressure; 0 means as fast as possible.
+        case copy(bytesPerSecond: Int)
     }
 
     let peer: MemberIndex
@@ -58,7 +57,9 @@ final class AntiEntropySession {
     private let timeoutMilliseconds: UInt64
     private let pacer: Pacer
     private var pausedUntil: UInt64 = 0
-    private var rowsSincePause = 0
+    private let servesClients: () -> Bool
+    /// When the session began, or last went on after a pause.
+    private var resumedAt: UInt64
     /// The most bytes per second that this anti-entropy session copies from the peer; 0 if there is no limit.
     private var copiedBytesPerSecond: Int
     /// Whether an operator has paused the copying. The comparisons of Merkle leaves that have begun still end.
@@ -111,10 +112,12 @@ final class AntiEntropySession {
         time = dependencies.time
         tracer = dependencies.tracer
         timeoutMilliseconds = dependencies.settings.replicaTimeoutMilliseconds
+        pacer = dependencies.pacer
+        resumedAt = clock.monotonicMilliseconds
         switch mode {
-        case .compare(let pacer): (takesAll, self.pacer, copiedBytesPerSecond) = (false, pacer, 0)
-        case .restore: (takesAll, pacer, copiedBytesPerSecond) = (true, Pacer { false }, 0)
-        case .copy(let rate, let pacer): (takesAll, self.pacer, copiedBytesPerSecond) = (true, pacer, rate)
+        case .compare(let serves): (takesAll, servesClients, copiedBytesPerSecond) = (false, serves, 0)
+        case .restore: (takesAll, servesClients, copiedBytesPerSecond) = (true, { false }, 0)
+        case .copy(let rate): (takesAll, servesClients, copiedBytesPerSecond) = (true, { false }, rate)
         }
         currentReplicas = switch mode {
         case .compare: [peer, calls.roster.selfIndex].compactMap(\.self)
@@ -197,9 +200,10 @@ final class AntiEntropySession {
         if pausedUntil > 0, clock.monotonicMilliseconds >= pausedUntil { advance() }
     }
 
+    private var isPaced: Bool { !takesAll || copiedBytesPerSecond > 0 }
+
     private var leavesAllowed: Int {
-        if takesAll, copiedBytesPerSecond == 0 { return AntiEntropyLimits.leavesInFlightRestoring }
-        return pacer.isBusy() ? AntiEntropyLimits.leavesInFlightBusy : AntiEntropyLimits.leavesInFlight
+        isPaced ? AntiEntropyLimits.leavesInFlight : AntiEntropyLimits.leavesInFlightRestoring
     }
 
     /// Continues anti-entropy: compares the rows of the Merkle tree leaves that differ from the peer's, a limited
@@ -208,6 +212,7 @@ final class AntiEntropySession {
         // A held session counts as one whose pause is over, so that the first tick after its release continues it.
         if isHeld { return pausedUntil = max(pausedUntil, 1) }
         if clock.monotonicMilliseconds < pausedUntil { return }
+        if pausedUntil > 0 { resumedAt = clock.monotonicMilliseconds }
         pausedUntil = 0
         continueStreams()
         let allowed = leavesAllowed
@@ -223,7 +228,7 @@ final class AntiEntropySession {
             guard case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == chunk else {
                 return finish(answer.failureText)
             }
-            if !takesAll, pacer.isBusy(), sampleAgainLater(theirs) { return }
+            if servesClients(), sampleAgainLater(theirs) { return }
             take(theirs[...])
         }
     }
@@ -316,7 +321,7 @@ final class AntiEntropySession {
         state.failed = state.failed || !result.isComplete
         open[partition] = state.left > 0 ? state : nil
         if state.left == 0, !state.failed { completePartition(state.theirs) }
-        pauseIfBusy(afterRows: result.repaired)
+        yieldToClients()
         keepRate(afterRows: result.pulled, bytes: result.pulledBytes)
         advance()
     }
@@ -346,18 +351,9 @@ final class AntiEntropySession {
         }
     }
 
-    /// While this node serves clients, pauses anti-entropy after a fixed number of repaired rows, so that repair does
-    /// not slow the clients down. Rows are counted rather than Merkle tree leaves, because one leaf may hold a single
-    /// row or thousands.
-    private func pauseIfBusy(afterRows rows: Int) {
-        guard !takesAll, pacer.isBusy() else { return rowsSincePause = 0 }
-        rowsSincePause += rows
-        guard rowsSincePause >= AntiEntropyLimits.busyRows else { return }
-        let pauses = UInt64(rowsSincePause / AntiEntropyLimits.busyRows)
-        rowsSincePause %= AntiEntropyLimits.busyRows
-        pausedUntil = pacer.pause(
-            .antiEntropy, milliseconds: pauses * AntiEntropyLimits.busyPauseMilliseconds,
-            from: max(pausedUntil, clock.monotonicMilliseconds))
+    private func yieldToClients() {
+        guard isPaced, let end = pacer.pause(takesAll ? .copy : .antiEntropy, afterStepSince: resumedAt) else { return }
+        pausedUntil = max(pausedUntil, end)
     }
 
     /// Pauses the anti-entropy session if it has copied more bytes per second than it is allowed to.
@@ -396,35 +392,22 @@ extension AntiEntropySession {
         return min(max(burstBytes / ChangeLimits.copiedItemBytes, 1), AntiEntropyLimits.rowsPerRowPage)
     }
 
-    /// Whether a copy leaves most of the time to clients. It then fetches one page at a time, and pauses for a multiple
-    /// of the time that the page took. So it is slowest where the members have the least time to spare.
-    private var yieldsToClients: Bool { copiedBytesPerSecond > 0 && pacer.isBusy() }
-
-    private func yieldToClients(afterPageSince began: UInt64) {
-        guard yieldsToClients else { return }
-        let now = clock.monotonicMilliseconds
-        let alone = ChangeLimits.busyPauseMilliseconds(afterWorkOf: now - began)
-        pausedUntil = max(pausedUntil, pacer.pause(.copy, milliseconds: alone, from: now))
-    }
-
     /// Requests the next pages. A stream that has begun goes first, so that a restart finds few partitions half copied.
     private func continueStreams() {
-        let allowed = yieldsToClients ? 1 : AntiEntropyLimits.rowPagesInFlight
-        while streamsInFlight < allowed, let waiting = streams.popLast() {
+        while streamsInFlight < AntiEntropyLimits.rowPagesInFlight, let waiting = streams.popLast() {
             let (stream, theirs, different) = waiting
             guard usesRowPages else {
                 compareRows(in: different, of: theirs)
                 continue
             }
             streamsInFlight += 1
-            let began = clock.monotonicMilliseconds
             stream.copyPage(limit: rowsPerPage, in: self) { [self] received, stored in
                 guard completion != nil else { return }
                 outcome.differing += stored.count
                 outcome.pulled += stored.count
                 outcome.pulledBytes += stored.bytes
                 keepRate(afterRows: received.count, bytes: received.bytes)
-                yieldToClients(afterPageSince: began)
+                yieldToClients()
                 if stream.wasRejected { usesRowPages = false }
                 if stream.hasEnded, stream.hasReceivedRows { return compareStreamed(stream.partition) }
                 if stream.hasEnded { compareRows(in: different, of: theirs) } else { streams.append(waiting) }

@@ -21,7 +21,6 @@ package final class CatchUp: BackgroundTask {
     private let partitions: [PartitionID]
     private let epoch: UInt32
     private let isLearning: Bool
-    private let pacer: Pacer
     /// The pace that an operator has set; nil while rows are being removed, when nothing may be copied.
     private let pace: () -> CopyPace?
     /// For each partition, the replicas from which this node has finished copying during the membership change, each
@@ -60,10 +59,9 @@ package final class CatchUp: BackgroundTask {
 
     package init(
         replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, after earlier: CopyProgress,
-        pacer: Pacer, pace: @escaping () -> CopyPace?, allHaveRecord: @escaping () -> Bool
+        pace: @escaping () -> CopyPace?, allHaveRecord: @escaping () -> Bool
     ) {
         self.earlier = earlier
-        self.pacer = pacer
         self.pace = pace
         self.replica = replica
         self.calls = calls
@@ -179,7 +177,7 @@ package final class CatchUp: BackgroundTask {
     private func compare(with peer: MemberIndex) {
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
-            mode: .copy(bytesPerSecond: bytesPerSecond, pacer: pacer)
+            mode: .copy(bytesPerSecond: bytesPerSecond)
         ) { [self] in ended($0, with: peer) }
         // A learner may have fences from an earlier joint record. They protect nothing now, and nobody settles them.
         session.passesFences = isLearning || fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted

@@ -15,7 +15,6 @@ package final class PartitionRelease: BackgroundTask {
     /// none.
     private var partition: PartitionID?
     private var removedRows = 0
-    private var rowsSincePause = 0
     /// When the removal last went on after a pause, in milliseconds of the monotonic clock.
     private var resumedAt: UInt64 = 0
     private var nextAt: UInt64
@@ -24,15 +23,13 @@ package final class PartitionRelease: BackgroundTask {
     /// deleted.
     package private(set) var isWorking = false
 
-    package init(
-        replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies, pacer: Pacer
-    ) {
+    package init(replica: Replica, calls: any PeerCalls, dependencies: MemberDependencies) {
         self.replica = replica
         self.calls = calls
         clock = dependencies.clock
         observer = dependencies.observer
         timeouts = OperationTimeouts(calls.roster, dependencies)
-        self.pacer = pacer
+        pacer = dependencies.pacer
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
     }
 
@@ -42,6 +39,8 @@ package final class PartitionRelease: BackgroundTask {
         partition = nil
         nextAt = clock.monotonicMilliseconds + timeouts.allEndMilliseconds
     }
+
+    package var isPaused: Bool { partition != nil && !isWorking && replica.policy.votes }
 
     package func tick() {
         guard clock.monotonicMilliseconds >= nextAt, !isWorking else { return }
@@ -83,14 +82,6 @@ package final class PartitionRelease: BackgroundTask {
     /// Never shortens a wait: the members may have changed while the store was working.
     private func pause(_ milliseconds: UInt64) { nextAt = max(nextAt, clock.monotonicMilliseconds + milliseconds) }
 
-    /// Pauses the longer, the longer the last rows took. [Otherwise: all members remove rows at the same time and at
-    /// nearly the same speed, however little time they have to spare, and the clients' requests queue up.]
-    private func yieldToClients() {
-        let milliseconds = ChangeLimits.busyPauseMilliseconds(afterWorkOf: clock.monotonicMilliseconds - resumedAt)
-        let alone = max(milliseconds, ChangeLimits.shortestReleasePauseMilliseconds)
-        nextAt = max(nextAt, pacer.pause(.release, milliseconds: alone, from: clock.monotonicMilliseconds))
-    }
-
     /// The next partition to delete from the local disk, or nil if there is none. This node is no longer a replica of
     /// that partition, but still stores rows or metadata for it.
     private var formerPartition: PartitionID? {
@@ -128,11 +119,7 @@ package final class PartitionRelease: BackgroundTask {
             isWorking = false
             guard result == .committed else { return pause(ChangeLimits.releaseIntervalMilliseconds) }
             removedRows += rows.count
-            rowsSincePause += max(rows.count, ChangeLimits.leastRowsPerRelease)
-            if rowsSincePause >= ChangeLimits.rowsReleasedAtOnce {
-                rowsSincePause = 0
-                if pacer.isBusy() { return yieldToClients() }
-            }
+            if let end = pacer.pause(.release, afterStepSince: resumedAt) { return nextAt = max(nextAt, end) }
             if self.partition != nil { advance() }
         }
     }

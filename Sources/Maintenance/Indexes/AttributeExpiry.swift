@@ -12,7 +12,6 @@ package final class AttributeExpiry: BackgroundTask {
     private let replica: Replica
     private let coordinator: Coordinator
     private let dependencies: MemberDependencies
-    private let pacer: Pacer
     /// The rest of the present pass, for each table.
     private var turns: [PageRequest] = []
     private var isStepping: Bool = false
@@ -20,8 +19,10 @@ package final class AttributeExpiry: BackgroundTask {
     /// For each table with due items: since when it has had some, and the expiry of the first, in cluster time.
     private var backlogs: [TableName: (since: UInt64, first: UInt64)] = [:]
 
-    package init(replica: Replica, coordinator: Coordinator, dependencies: MemberDependencies, pacer: Pacer) {
-        (self.replica, self.coordinator, self.dependencies, self.pacer) = (replica, coordinator, dependencies, pacer)
+    package init(replica: Replica, coordinator: Coordinator, dependencies: MemberDependencies) {
+        self.replica = replica
+        self.coordinator = coordinator
+        self.dependencies = dependencies
     }
 
     package var isPaused: Bool { !isStepping && !turns.isEmpty && replica.policy.votes }
@@ -116,7 +117,7 @@ package final class AttributeExpiry: BackgroundTask {
         }
         let now = dependencies.clock.monotonicMilliseconds
         resumesAt = now + (turns.isEmpty ? Self.passMilliseconds : 0)
-        guard !turns.isEmpty, pacer.isBusy() else { return }
-        resumesAt = pacer.pause(.expiry, milliseconds: min(now - start, Self.passMilliseconds), from: now)
+        guard !turns.isEmpty, lagMilliseconds < ExpiryLimits.urgentMilliseconds else { return }
+        resumesAt = dependencies.pacer.pause(.expiry, afterStepSince: start) ?? now
     }
 }

@@ -2,7 +2,6 @@
 /// item does not hold up the others.
 package final class Backfiller: BackgroundTask {
     private let dependencies: MemberDependencies
-    private let pacer: Pacer
     private var turns: [IndexPlace] = []
     private var startNanoseconds: [IndexPlace: UInt64] = [:]
     /// When each backfill whose last step has failed is tried again.
@@ -10,8 +9,8 @@ package final class Backfiller: BackgroundTask {
     private var isRunning: Bool = false
     private var pauseEnd: UInt64?
 
-    package init(_ dependencies: MemberDependencies, pacer: Pacer) {
-        (self.dependencies, self.pacer) = (dependencies, pacer)
+    package init(_ dependencies: MemberDependencies) {
+        self.dependencies = dependencies
     }
 
     package var isPaused: Bool { pauseEnd != nil }
@@ -33,9 +32,8 @@ package final class Backfiller: BackgroundTask {
             let end = dependencies.clock.monotonicMilliseconds
             retries[place] = result == .committed ? nil : end + RecoveryLimits.rowAgainMilliseconds
             if result == .committed { report(place, since: before) }
-            guard pacer.isBusy() else { return tick() }
-            pauseEnd = pacer.pause(
-                .backfill, milliseconds: ChangeLimits.busyPauseMilliseconds(afterWorkOf: end - now), from: end)
+            pauseEnd = dependencies.pacer.pause(.backfill, afterStepSince: now)
+            tick()
         }
     }
 

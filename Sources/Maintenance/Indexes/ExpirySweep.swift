@@ -4,7 +4,6 @@ package final class ExpirySweep: BackgroundTask {
     package let runsDuringRecovery: Bool = false
     private let replica: Replica
     private let dependencies: MemberDependencies
-    private let pacer: Pacer
     private var turns: [TableID] = []
     /// The expiry up to which the present pass sweeps. [With the time of each step, steady expiry makes the pass
     /// endless, with a sync for each few items.]
@@ -13,8 +12,9 @@ package final class ExpirySweep: BackgroundTask {
     private var sweeping: Expiry?
     private var resumesAt: UInt64 = 0
 
-    package init(replica: Replica, dependencies: MemberDependencies, pacer: Pacer) {
-        (self.replica, self.dependencies, self.pacer) = (replica, dependencies, pacer)
+    package init(replica: Replica, dependencies: MemberDependencies) {
+        self.replica = replica
+        self.dependencies = dependencies
     }
 
     package var isPaused: Bool { sweeping == nil && !turns.isEmpty && replica.policy.votes }
@@ -62,8 +62,9 @@ package final class ExpirySweep: BackgroundTask {
         let lag = dependencies.time.milliseconds.subtractingToZero(sweeping.take()?.milliseconds ?? .max)
         guard !turns.isEmpty else { return }
         resumesAt = dependencies.clock.monotonicMilliseconds
-        guard pacer.isBusy(), lag < ExpiryLimits.urgentMilliseconds else { return tick() }
-        let worked = (dependencies.clock.monotonicNanoseconds - start) / 1_000_000
-        resumesAt = pacer.pause(.expiry, milliseconds: min(worked, ExpiryLimits.sweepMilliseconds), from: resumesAt)
+        guard lag < ExpiryLimits.urgentMilliseconds,
+            let end = dependencies.pacer.pause(.expiry, afterStepSince: start / 1_000_000)
+        else { return tick() }
+        resumesAt = end
     }
 }

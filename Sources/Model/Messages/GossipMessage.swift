@@ -23,6 +23,8 @@ package struct GossipMessage: Equatable, Sendable {
     package let catalog: [TableState]
     /// The properties of the sender, and then of the members that it knows; nil in wire format 2.
     package var properties: [MemberProperties]?
+    /// Travels only together with `properties`.
+    package var repair: RepairReport = RepairReport()
 
     package init(
         sender: NodeDescription, wallMilliseconds: UInt64, target: NodeID?, seen: NodeDescription? = nil,

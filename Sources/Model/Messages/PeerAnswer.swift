@@ -100,7 +100,7 @@ extension PeerAnswer {
     package var explanation: String {
         switch self {
         case .tableDeleted: "the table was deleted"
-        case .recovering: "recovering from the loss of its disk"
+        case .recovering: "not voting yet: it has just started, or is restoring its data"
         case .expired: "the call expired"
         case .overloaded: "overloaded"
         case .building: "the index is being built"

@@ -19,6 +19,8 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let tableVotes: FeatureLevel = replicaTimes
     /// All members know the marks by which a feed's token shows that writes were given up.
     package static let lossMarks: FeatureLevel = replicaTimes
+    /// All members read the repair reports in heartbeats.
+    package static let repairReports: FeatureLevel = replicaTimes
     /// The highest level that this program knows.
     package static let latest: FeatureLevel = replicaTimes
 

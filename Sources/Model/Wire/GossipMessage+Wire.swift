@@ -2,7 +2,7 @@
 // (8), length of the target's node id (1; 0 if the sender knows only the target's address), that id, flag (1; 1 if a
 // description of the target follows), that description as the sender has it, number of other known nodes (2), their
 // descriptions, state of the bootstrap, digest of the table catalog (8), number of tables in the catalog (4), their
-// states. In wire format 3, the properties of the members follow.
+// states. In wire format 3, the properties of the members follow, and then the repair report unless it is empty.
 extension GossipMessage {
     /// The heartbeat encoded as a message. Requires: no more known nodes than a message may contain.
     package var encoded: [UInt8] {
@@ -20,7 +20,9 @@ extension GossipMessage {
             bootstrap.append(to: &bytes)
             bytes.appendBigEndian(catalogDigest)
             bytes.appendCatalog(catalog)
-            if let properties { bytes += MemberProperties.encoded(properties) }
+            guard let properties else { return }
+            bytes += MemberProperties.encoded(properties)
+            if !repair.isEmpty { repair.append(to: &bytes) }
         }
     }
 
@@ -37,11 +39,12 @@ extension GossipMessage {
         let catalog = try reader.catalog()
         let hasProperties = bytes[WireFormat.formatOffset] == WireFormat.withProperties
         let properties = hasProperties ? try MemberProperties.list(reading: &reader) : nil
-        try reader.finish()
         self.init(
             sender: sender, wallMilliseconds: wallMilliseconds, target: target, seen: seen,
             known: known,
             bootstrap: bootstrap, catalogDigest: digest, catalog: catalog, properties: properties)
+        if hasProperties, reader.remaining >= RepairReport.minimumBytes { repair = try RepairReport(reading: &reader) }
+        try reader.finish()
     }
 
     private static func known(reading reader: inout WireReader) throws(WireError) -> [NodeDescription] {

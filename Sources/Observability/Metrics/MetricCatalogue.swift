@@ -28,6 +28,7 @@ extension MetricFamily {
     ]
     private static let repair = [
         readRepairs, antiEntropyComparisons, antiEntropyKeys, divergentKeys,
+        replicaBehind, replicaBehindWrites, replicaCatchUp, queuedRequests, backgroundPauses, httpEvictions,
         divergenceKnown, divergenceAge, tombstonesPurged,
         purgeBlockedPartitions, recovering, recoveryPartitionsWhole, recoveryPartitions,
     ]

@@ -149,7 +149,7 @@ extension Coordinator {
     ) -> ReadAnswer? {
         // An eventual read asks this node's own replica first.
         let mayAnswer = consistency == .eventual
-            ? context.ownReplicaServes(in: replicas)
+            ? context.ownReplicaServes(in: replicas) && (replicas.members.count == 1 || !services.arrears.isOwnBehind)
             : replicas.members.count == 1 && context.ownReplicaVotes(in: replicas)
         guard mayAnswer else { return nil }
         let work = services.tracer.begin(.readStore, parent: context.trace)

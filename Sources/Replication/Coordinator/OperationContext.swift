@@ -133,6 +133,15 @@ extension OperationContext {
         return (own.map { [$0] } ?? []) + prompt + slow
     }
 
+    /// The replicas of which one must answer an eventual read together with `reader`, because that is behind. Those
+    /// that are behind themselves count only if all are.
+    func witnesses(for reader: MemberIndex, in replicas: ReplicaSet) -> [MemberIndex] {
+        guard services.arrears.isBehind(reader) else { return [] }
+        let others = eventualReaders(of: replicas).filter { $0 != reader && roster.liveness(of: $0) == .alive }
+        let current = others.filter { !services.arrears.isBehind($0) }
+        return current.isEmpty ? others : current
+    }
+
     /// The replica that a read with eventual consistency tries first; nil if no replica may answer.
     func firstEventualReader(of replicas: ReplicaSet) -> MemberIndex? {
         ownReplicaServes(in: replicas) ? roster.selfIndex : eventualReaders(of: replicas).first

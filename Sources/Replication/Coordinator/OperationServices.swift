@@ -18,6 +18,7 @@ package final class OperationServices {
     let maximumTableNames: Int
     package let replicaTimeoutMilliseconds: UInt64
     let readRepair: ReadRepair
+    let arrears: Arrears
     package let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
     /// The replicas for which an eventually consistent operation has given up waiting. Eventually consistent writes do
@@ -53,6 +54,7 @@ package final class OperationServices {
             clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
         tracer = dependencies.tracer
         notebook = dependencies.notebook
+        arrears = dependencies.arrears
         clock = dependencies.clock
         time = dependencies.time
         store = dependencies.store

@@ -1,8 +1,6 @@
 /// One attempt to deliver the hints stored for one member, in the order of table id and key. It reads a page of hints,
 /// sends them, removes those that the member acknowledged, and continues with the next page. It ends after the last
 /// hint, or after the first page in which a hint was not acknowledged.
-///
-/// While clients are active, the delivery is throttled so that it does not slow their requests down.
 final class HintReplay {
     private enum State {
         case waiting(until: UInt64)
@@ -17,12 +15,10 @@ final class HintReplay {
     private let clock: any TimeSource
     private let tracer: any ClusterTracer
     let onlyExpired: Bool
-    private let pacer: Pacer
     private let completion: (ClusterEvent.Replayed?) -> Void
     private let began: UInt64
     private var state = State.working
     private var pageBegan: UInt64 = 0
-    private var pageBytes = 0
     private var after: RowPlace?
     private var missing = 0
     /// The trace span that covers sending the current batch of hints. It is `.none` if no hint in the batch comes from
@@ -36,7 +32,7 @@ final class HintReplay {
     /// reached the last hint without delivering or expiring any.
     init(
         to target: MemberIndex, calls: any PeerCalls, dependencies: MemberDependencies, onlyExpired: Bool,
-        pacer: Pacer, completion: @escaping (ClusterEvent.Replayed?) -> Void
+        completion: @escaping (ClusterEvent.Replayed?) -> Void
     ) {
         self.target = target
         self.calls = calls
@@ -45,7 +41,6 @@ final class HintReplay {
         clock = dependencies.clock
         tracer = dependencies.tracer
         self.onlyExpired = onlyExpired
-        self.pacer = pacer
         self.completion = completion
         began = clock.monotonicMilliseconds
     }
@@ -64,12 +59,13 @@ final class HintReplay {
     private func readPage() {
         state = .working
         pageBegan = clock.monotonicMilliseconds
-        let limit = pacer.isBusy() ? HintLimits.hintsPerBusyPage : HintLimits.hintsPerPage
+        let limit = HintLimits.hintsPerPage
         store.hints(of: target, after: after, limit: limit, maximumBytes: HintLimits.bytesPerPage) { [self] result in
-            guard case .success(let page) = result else { return finish(complete: false) }
+            guard case .success(var page) = result else { return finish(complete: false) }
+            let traced = page.indices.filter { page[$0].trace.isRecorded }
+            if let excess = traced.dropFirst(HintLimits.tracedHintsPerPage).first { page.removeSubrange(excess...) }
             guard let last = page.last else { return finish(complete: true) }
             after = last.place
-            pageBytes = page.reduce(0) { $0 + $1.weightBytes }
             send(page)
         }
     }
@@ -82,6 +78,7 @@ final class HintReplay {
         for hint in page {
             if hint.storedAt.ageMilliseconds(now: now) > calls.roster.record.hintWindowMilliseconds {
                 expired += 1
+                dependencies.arrears.countDropped(1, for: target)
                 settle(hint, .expired)
             } else if !targetHolds(hint.write.key) {
                 settle(hint, .superseded)
@@ -155,9 +152,8 @@ final class HintReplay {
         guard allTaken, calls.roster.liveness(of: target).takesWrites || onlyExpired else {
             return finish(complete: false)
         }
-        guard pacer.isBusy() else { return readPage() }
-        let alone = max(HintLimits.busyPageMilliseconds, UInt64(pageBytes * 1000 / HintLimits.busyBytesPerSecond))
-        state = .waiting(until: pacer.pause(.hints(target), milliseconds: alone, from: pageBegan))
+        guard let end = dependencies.pacer.pause(.hints(target), afterStepSince: pageBegan) else { return readPage() }
+        state = .waiting(until: end)
     }
 
     private func finish(complete: Bool) {

@@ -8,15 +8,11 @@ package final class HintedHandoff: BackgroundTask {
     private let queue: HintQueue
     private let clock: any TimeSource
     private let observer: any ClusterObserver
-    private let pacer: Pacer
     private var replays: [MemberIndex: HintReplay] = [:]
     private var nextReplayAt: UInt64 = 0
     private var nextSweepAt: UInt64
 
-    package init(
-        calls: any PeerCalls, pendingHints: PendingHints, dependencies: MemberDependencies,
-        pacer: Pacer
-    ) {
+    package init(calls: any PeerCalls, pendingHints: PendingHints, dependencies: MemberDependencies) {
         self.calls = calls
         self.pendingHints = pendingHints
         self.dependencies = dependencies
@@ -24,7 +20,6 @@ package final class HintedHandoff: BackgroundTask {
         queue = HintQueue(store: dependencies.store)
         clock = dependencies.clock
         observer = dependencies.observer
-        self.pacer = pacer
         nextSweepAt = clock.monotonicMilliseconds
     }
 
@@ -41,7 +36,9 @@ package final class HintedHandoff: BackgroundTask {
         let work = tracer.begin(.keepHint(target: target), parent: trace)
         queue.submit(hint) { [self] result in
             tracer.end(work, .written(result, store.lastCommit))
-            observer.noted(.missed(missed, ClusterEvent.HintFate(result)))
+            let fate = ClusterEvent.HintFate(result)
+            if case .lost = fate { dependencies.arrears.countDropped(1, for: target) }
+            observer.noted(.missed(missed, fate))
         }
     }
 
@@ -87,7 +84,7 @@ package final class HintedHandoff: BackgroundTask {
     private func replay(_ target: MemberIndex, onlyExpired: Bool) {
         guard replays[target] == nil, target != calls.roster.selfIndex else { return }
         let replay = HintReplay(
-            to: target, calls: calls, dependencies: dependencies, onlyExpired: onlyExpired, pacer: pacer
+            to: target, calls: calls, dependencies: dependencies, onlyExpired: onlyExpired
         ) { [self] in
             replays[target] = nil
             if !onlyExpired { pendingHints.passEnded(target, $0) }

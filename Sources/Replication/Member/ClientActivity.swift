@@ -1,10 +1,10 @@
-/// Tells whether this node is serving clients, either its own or those of other nodes. Background repair slows down
-/// while it is.
+/// Tells whether this node is serving clients, either its own or those of other nodes. Their writes make replicas
+/// differ for a moment, which anti-entropy waits out.
 package final class ClientActivity {
     private let scheduler: OperationScheduler
     private let clock: any TimeSource
     /// The monotonic time in milliseconds at which this replica last received a request from another node on behalf of
-    /// a client. Background repair slows down for a short time afterwards.
+    /// a client.
     private var servedAt: UInt64?
 
     package init(scheduler: OperationScheduler, clock: any TimeSource) {

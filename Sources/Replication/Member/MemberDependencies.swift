@@ -14,6 +14,8 @@ package struct MemberDependencies {
     /// The median of the members' wall clocks. This node uses it to timestamp writes and to measure their ages.
     package let time: ClusterTime
     package let properties: KnownProperties
+    package let arrears: Arrears
+    package let pacer: Pacer
 
     /// Collects what a node's cluster code needs from the rest of the program, such as its disk, the network and the
     /// clocks. `tables` are the states of all tables that the disk holds.
@@ -34,5 +36,7 @@ package struct MemberDependencies {
             Catalog(tables, limits: settings.catalogLimits), store: store, observer: observer)
         properties = KnownProperties(settings, store: store)
         time = ClusterTime(settings, clock: clock, store: store, observer: observer)
+        arrears = Arrears(settings, store: store, clock: time.steadyClock)
+        pacer = Pacer(clock: clock, heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds)
     }
 }

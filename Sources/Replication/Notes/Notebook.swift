@@ -4,7 +4,7 @@ internal import Base
 ///
 /// Nobody knows in advance which request will fail or be slow, so each one notes its waits here, and only afterwards do
 /// a few get spans. Hindsight (Zhang et al., NSDI 2023) calls this retroactive sampling. The memory of a finished
-/// request serves the next one, so taking notes allocates nothing. Notes influence no decision.
+/// request serves the next one, so taking notes allocates nothing. Notes influence no answer.
 package final class Notebook {
     /// Names one open wait of a request.
     package struct Mark {

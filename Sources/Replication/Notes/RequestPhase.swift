@@ -21,4 +21,7 @@ package enum RequestPhase: String, CaseIterable, Sendable {
     case read
     /// The coordinator works on the request.
     case processing
+
+    /// Whether the request waits because other work comes first, which background work makes worse.
+    package var isQueue: Bool { self == .eventLoop || self == .admission || self == .sendQueue || self == .commitQueue }
 }

@@ -49,7 +49,7 @@ extension Coordinator {
             if let uncovered { return completion(.unavailable(services.readUnavailable(uncovered))) }
             // At least one replica of every partition has reported its item count. So computing the table's total can
             // fail only if the cluster's members have changed since then.
-            guard let count = TableCount(sums, in: services.roster) else {
+            guard let count = TableCount(sums, in: services.roster, services.arrears) else {
                 let reason = Unavailable.Reason.tooFewReplicas(last: "the members of the cluster have just changed")
                 return completion(.unavailable(services.readUnavailable(reason)))
             }
@@ -59,12 +59,13 @@ extension Coordinator {
 
     package func liveCounts(_ table: TableState, trace: RequestTrace, completion: @escaping (LiveCounts) -> Void) {
         let roster = services.roster
+        let arrears = services.arrears
         sum(table, trace: trace) { answer in
             guard case .sums(let sums, _) = answer else {
                 let members = roster.record.members.count
                 return completion(LiveCounts(total: nil, members: Array(repeating: nil, count: members)))
             }
-            let total = TableCount(sums, in: roster).map { TableSize(items: $0.live, bytes: $0.bytes) }
+            let total = TableCount(sums, in: roster, arrears).map { TableSize(items: $0.live, bytes: $0.bytes) }
             completion(LiveCounts(total: total, members: sums.map { $0.map(Self.live) }))
         }
     }

@@ -20,12 +20,14 @@ package struct TableCount: Equatable, Sendable {
 
 extension TableCount {
     /// Adds up the items, tombstones and bytes of all partitions, each as reported by the first of its replicas that
-    /// answered; nil if no replica of some partition answered.
-    init?(_ sums: [[PartitionSums]?], in roster: any Roster) {
+    /// answered, preferring those that are not behind; nil if no replica of some partition answered.
+    init?(_ sums: [[PartitionSums]?], in roster: any Roster, _ arrears: Arrears) {
+        let behind = Set(roster.record.memberIndexes.filter(arrears.isBehind))
         var (live, tombstones, bytes) = (UInt64(0), UInt64(0), UInt64(0))
         var isExact = true
         for partition in roster.record.partitionIDs {
-            let replicas = roster.preferenceList(partition: partition)
+            var replicas = roster.preferenceList(partition: partition)
+            if !behind.isEmpty { _ = replicas.partition(by: behind.contains) }
             let known = replicas.compactMap { $0.rawValue < sums.count ? sums[$0]?[partition] : nil }
             guard let first = known.first else { return nil }
             live = live.addingSaturated(first.live)

@@ -9,6 +9,7 @@ package final class SteadyClock: TimeSource {
     /// Nil before the first tick.
     private var readAt: UInt64?
     private var skippedNanoseconds: UInt64 = 0
+    private var lastGapEnd: UInt64?
     var onGap: (Period) -> Void = { _ in }
 
     init(_ clock: any TimeSource, heartbeatIntervalMilliseconds interval: UInt64) {
@@ -22,6 +23,11 @@ package final class SteadyClock: TimeSource {
 
     package func tick() { readAt = lookForGap() }
 
+    func hadGap(withinMilliseconds milliseconds: UInt64) -> Bool {
+        let now = lookForGap()
+        return lastGapEnd.map { now < $0 + milliseconds * 1_000_000 } ?? false
+    }
+
     /// Returns the time of the machine's monotonic clock.
     @discardableResult
     func lookForGap() -> UInt64 {
@@ -31,6 +37,7 @@ package final class SteadyClock: TimeSource {
         let period = Period(from: last, to: now)
         if period.nanoseconds > gapNanoseconds, !PlantedFault.clockGapIgnored.isPlanted {
             skippedNanoseconds += period.nanoseconds
+            lastGapEnd = now
             onGap(period)
         }
         return now

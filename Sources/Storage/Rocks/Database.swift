@@ -48,7 +48,6 @@ final class Database {
     /// has not been called yet.
     private var areCompactionsPaused: Bool
     let pacer = CompactionPacer()
-    private let filter: CompactionFilter
     /// RocksDB's sequence number at the last call of `paceCompactions`.
     private var pacedSequence: UInt64?
 
@@ -69,16 +68,15 @@ final class Database {
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
-        filter = CompactionFilter(pacer)
         var families: [FamilyOptions] = []
         let present = names.complete.dropLast(names.hasSecondary ? 0 : 1)
         for family in Family.allCases.prefix(present.count) {
             let isCompacted = !areCompactionsPaused && !damagedFamilies.contains(family)
-            families.append(FamilyOptions(family, cache: cache, sizes: sizes, filter: filter, isCompacted: isCompacted))
+            families.append(FamilyOptions(family, cache: cache, sizes: sizes, pacer: pacer, isCompacted: isCompacted))
         }
         // To open a database for writing, RocksDB must be given all of its column families.
         let copies = mode == .readOnly ? [] : names.unfinishedCopies
-        for _ in copies { families.append(FamilyOptions(.unused, cache: cache, sizes: sizes, filter: filter)) }
+        for _ in copies { families.append(FamilyOptions(.unused, cache: cache, sizes: sizes, pacer: pacer)) }
         let opened = try Self.open(
             directory, options, present + copies, families, isReadOnly: mode == .readOnly)
         pointer = opened.database
@@ -154,7 +152,7 @@ final class Database {
     }
 
     private func create(_ family: Family, named name: String) throws(RocksFailure) -> OpaquePointer {
-        let options = FamilyOptions(family, cache: cache, sizes: sizes, filter: filter)
+        let options = FamilyOptions(family, cache: cache, sizes: sizes, pacer: pacer)
         let created = try rocks { rocksdb_create_column_family(pointer, options.pointer, name, $0) }
         guard let created else { throw RocksFailure(message: "RocksDB returned neither a column family nor an error") }
         return created
@@ -237,7 +235,7 @@ final class Database {
         }
     }
 
-    /// Slows compactions down for the next second if rows were written since the last call. On a small file system it
+    /// Lets compactions pause for the next second if rows were written since the last call. On a small file system it
     /// does not, because only few files may wait there. Only the thread that writes to the database may call it.
     func paceCompactions(nowNanoseconds: UInt64) {
         defer { pacedSequence = sequence }

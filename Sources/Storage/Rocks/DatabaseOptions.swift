@@ -62,7 +62,7 @@ final class FamilyOptions {
     /// Creates the RocksDB options of a column family. `isCompacted` enables automatic compactions. It must be false if
     /// the family has a damaged SST file, because the compactions would fail.
     init(
-        _ family: Family, cache: BlockCache, sizes: DatabaseSizes, filter: CompactionFilter, isCompacted: Bool = true
+        _ family: Family, cache: BlockCache, sizes: DatabaseSizes, pacer: CompactionPacer, isCompacted: Bool = true
     ) {
         pointer = rocksdb_options_create()
         // RocksDB 7.8 adds files to a compaction beyond `max_compaction_bytes` unless this option is off, and the
@@ -71,14 +71,15 @@ final class FamilyOptions {
         Self.setMemtable(of: family, in: pointer)
         // With a compaction filter, RocksDB would by default rewrite every table file after 30 days.
         _ = Self.set("periodic_compaction_seconds=0", in: pointer)
-        rocksdb_options_set_compaction_filter(pointer, filter.pointer)
+        rocksdb_options_set_compaction_filter_factory(pointer, pacer.makeFilterFactory())
         rocksdb_options_set_disable_auto_compactions(pointer, isCompacted ? 0 : 1)
         table = rocksdb_block_based_options_create()
         rocksdb_options_set_write_buffer_size(pointer, sizes.writeBufferBytes(family))
-        rocksdb_options_set_target_file_size_base(pointer, sizes.tableFileBytes)
+        rocksdb_options_set_target_file_size_base(pointer, sizes.tableFileBytes(family))
+        rocksdb_options_set_target_file_size_multiplier(pointer, sizes.hasGrowingFiles(family) ? 2 : 1)
         // The sizes of the levels are those given here, whatever the default of this version of RocksDB is.
         rocksdb_options_set_level_compaction_dynamic_level_bytes(pointer, 0)
-        rocksdb_options_set_max_bytes_for_level_base(pointer, sizes.levelBytes)
+        rocksdb_options_set_max_bytes_for_level_base(pointer, sizes.levelBytes(family))
         rocksdb_options_set_max_bytes_for_level_multiplier(pointer, sizes.levelGrowth)
         rocksdb_options_set_max_compaction_bytes(pointer, sizes.compactionBytes)
         rocksdb_options_set_level0_slowdown_writes_trigger(pointer, sizes.levelZeroFiles.slowdown)
@@ -86,6 +87,7 @@ final class FamilyOptions {
         rocksdb_options_set_max_write_buffer_number(pointer, StorageLimits.writeBuffers)
         rocksdb_block_based_options_set_block_cache(table, cache.pointer)
         rocksdb_block_based_options_set_format_version(table, 5)
+        keepIndexesInCache()
         if family.isLookedUpByKey {
             useForLookups()
         }
@@ -96,6 +98,18 @@ final class FamilyOptions {
             rocksdb_options_add_compact_on_deletion_collector_factory(
                 pointer, StorageLimits.deletionWindowRows, StorageLimits.deletionsPerWindow)
         }
+    }
+
+    /// Indexes and filters grow with the data, so they live in the block cache, whose size is fixed. They are divided
+    /// into blocks, so a read that misses the cache loads 4 KiB of them instead of those of a whole file.
+    private func keepIndexesInCache() {
+        rocksdb_block_based_options_set_index_type(
+            table, Int32(rocksdb_block_based_table_index_type_two_level_index_search))
+        rocksdb_block_based_options_set_partition_filters(table, 1)
+        rocksdb_block_based_options_set_cache_index_and_filter_blocks(table, 1)
+        rocksdb_block_based_options_set_pin_top_level_index_and_filter(table, 1)
+        // Each read looks into all files of level 0, which are few.
+        rocksdb_block_based_options_set_pin_l0_filter_and_index_blocks_in_cache(table, 1)
     }
 
     /// Sets a column family's options for lookups by key. Small blocks with a hash index are searched faster. The Bloom

@@ -37,9 +37,16 @@ struct DatabaseSizes {
         isSmall ? diskBytes / StorageLimits.tableFileShare : StorageLimits.tableFileBytes
     }
 
+    func hasGrowingFiles(_ family: Family) -> Bool { family != .items && !isSmall }
+
+    /// The size of a family's files in level 1.
+    func tableFileBytes(_ family: Family) -> UInt64 {
+        hasGrowingFiles(family) ? StorageLimits.sideTableFileBytes : tableFileBytes
+    }
+
     /// The limit on the total size of the table files in level 1 of RocksDB's tree. (Level 0 has the files that were
     /// flushed from memory.)
-    var levelBytes: UInt64 { tableFileBytes * (isSmall ? 2 : 4) }
+    func levelBytes(_ family: Family) -> UInt64 { tableFileBytes(family) * (isSmall ? 2 : 4) }
 
     /// How many times larger each level of RocksDB's table files is than the level above it. A compaction merges a
     /// table file with the files of the next level that overlap with it; their number is about this factor.

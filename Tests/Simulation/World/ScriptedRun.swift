@@ -70,6 +70,7 @@ final class ScriptedRun {
         case .keptReplicaMissedWrite: keepReplicaThatMissedWrite()
         case .proposerRestartsDuringVote: restartProposerDuringVote()
         case .lastMemberUpgraded: upgradeLastMember()
+        case .returnToHints, .returnWithoutHints: readAtReturningMember()
         case .founderLosesDisk: foundSecondCluster()
         case .memberFailsDuringJoin: replaceMemberByNewcomer()
         default: produceFailureOfOperations(situation)

@@ -238,6 +238,10 @@ package enum Situation: String, CaseIterable, Sendable {
     case lastMemberUpgraded = "last-member-upgraded"
     /// Simulated situation: the node that has founded the cluster alone starts on an empty disk with the same flags.
     case founderLosesDisk = "founder-loses-disk"
+    /// Simulated situation: a member serves eventual reads while hints for it are pending.
+    case returnToHints = "return-to-hints"
+    /// Simulated situation: the same after the hints were dropped.
+    case returnWithoutHints = "return-without-hints"
     /// Simulated situation: a member fails for good while a node joins, which then takes its place.
     case memberFailsDuringJoin = "member-fails-during-join"
     /// Simulated situation: items with indexes and TTLs are written, scanned and queried under random faults.
@@ -452,6 +456,7 @@ extension Scenario {
 
     private mutating func configureMembers(_ situation: Situation) {
         switch situation {
+        case .returnWithoutHints: hintBudgetBytes = 0
         case .lastMemberUpgraded: (nodeBeforeUpgrade, faults.losesDisks) = (2, true)
         case .founderLosesDisk: (members, joiningNodes, readQuorum, writeQuorum, faults.losesDisks) = (1, 2, 1, 1, true)
         case .readByOutdatedMember: (members, networkConditions.delayMicroseconds) = (4, 5_000...8_000)

@@ -14,7 +14,7 @@ from harness.node_queries import metric
 DISK_MEBIBYTES = 320  # RocksDB reserves about 75 of them for its log
 BALLAST_BYTES = 64 << 20
 CONNECTIONS = 620
-TOO_MANY_CONNECTIONS = 680
+TOO_MANY_CONNECTIONS = 720
 TABLES_SHOWN = 8
 HINT_BUDGET = "100KiB"
 COPY_RATE = "1KiB"  # one item per second
@@ -188,7 +188,7 @@ class MonitoringFaults:
         for _ in range(TOO_MANY_CONNECTIONS):
             try:
                 self.connections.append(Connection(self.cluster.node(1).address, 2))
-                self.connections[-1].send(b"GET /livez HTTP/1.1\r\nHost: h\r\n\r\n")
+                self.connections[-1].send(b"GET /livez HTTP/1.1\r\n")  # an idle client would make way
             except OSError:
                 pass
 

@@ -59,6 +59,32 @@ def summary(board):
     )
 
 
+def arrears(board):
+    board.row("Catching up: a node that is behind asks a second replica for eventual reads", leads_to="ring")
+    board.add(
+        8,
+        8,
+        series(
+            "Writes that a node is behind",
+            "Hints that the live members hold for each node, as that node knows them.",
+            "short",
+            per("node_id", "hedgehog_replica_behind_writes{@}"),
+        ),
+        series(
+            "Time left to catch up",
+            "An estimate from the speed so far. A gap means that the node is behind and there is no estimate.",
+            "s",
+            per("node_id", "hedgehog_replica_catch_up_seconds{@} >= 0"),
+        ),
+        series(
+            "Pressure: requests in queues",
+            "Above 8 at any member, repairs and other background work pause for clients.",
+            "short",
+            per("node_id", "hedgehog_pressure_queued_requests{@}"),
+        ),
+    )
+
+
 def hints(board):
     board.row("Hinted handoff: writes stored for nodes that missed them", leads_to="ring")
     age = f"(time() - ({OLDEST_HINT} > 0)) or 0 * {OLDEST_HINT}"
@@ -333,6 +359,6 @@ def records(board):
 
 def make():
     board = Board("hedgehog-repair", "HedgehogDB hints and repair", __doc__.strip(), variables())
-    for section in (summary, hints, repair, replays, recovery, changes):
+    for section in (summary, arrears, hints, repair, replays, recovery, changes):
         section(board)
     return board

@@ -1,0 +1,60 @@
+/// The text of `haproxy.cfg` for a cluster of `init-cluster`. packaging/haproxy.cfg has the same rules without TLS.
+struct BalancerSettings {
+    let address: NodeHost
+    let nodes: [ClusterFolder.Node]
+
+    var text: String {
+        """
+        # haproxy 2.4 or later in front of the nodes, with TLS on both hops. See docs/operations/failover.md.
+        global
+            default-path config
+            user haproxy
+            group haproxy
+
+        defaults
+            mode http
+            balance roundrobin
+            timeout connect 1s
+            timeout check 1s
+            # A reader of changes may wait for 300 s.
+            timeout client 310s
+            timeout server 310s
+            timeout http-request 30s
+            timeout http-keep-alive 310s
+            # Only a request that was not sent goes to another node, because any other may have been executed.
+            retries 2
+            retry-on conn-failure
+            option redispatch 1
+            default-server init-addr last,libc,none inter 1s fastinter 500ms downinter 500ms fall 2 rise 1
+            default-server on-marked-down shutdown-sessions
+
+        frontend clients
+            bind \(address.bind) ssl crt balancer.pem
+            use_backend cut-off-nodes if { nbsrv(nodes) eq 0 }
+            default_backend nodes
+
+        # A node that is not ready gets no new requests. A node that does not answer also loses its running ones.
+        backend nodes
+        \(Self.check)
+            http-check expect error-status L7OKC ! string "cut off"
+        \(servers)
+
+        # Without a majority, nodes still serve eventual requests.
+        backend cut-off-nodes
+        \(Self.check)
+        \(servers)
+
+        """
+    }
+
+    private static let check: String = """
+            option httpchk
+            http-check send meth GET uri /readyz ver HTTP/1.1 hdr Host hedgehogdb
+            http-check expect error-status L7OKC status 200
+        """
+
+    private var servers: String {
+        nodes.map { "    server \($0.id) \($0.host) check ssl ca-file authority.pem verifyhost \($0.id)" }
+            .joined(separator: "\n")
+    }
+}
