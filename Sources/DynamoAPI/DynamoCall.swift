@@ -53,6 +53,21 @@ package final class DynamoCall {
 
     func answer(_ members: (inout JSONWriter) -> Void) { send(nil, members) }
 
+    /// Sends an answer for which items are parsed, on a worker thread if they have many bytes.
+    func answer(parsing bytes: Int, _ members: @escaping @Sendable (inout JSONWriter) throws(DynamoError) -> Void) {
+        compute(bytes: bytes) { () -> Result<[UInt8], DynamoError> in
+            var json = JSONWriter()
+            var failure: DynamoError?
+            json.object { do throws(DynamoError) { try members(&$0) } catch { failure = error } }
+            return failure.map { .failure($0) } ?? .success(json.bytes)
+        } then: { [self] in
+            switch $0 {
+            case .success(let body): send(nil, body: body)
+            case .failure(let error): fail(error)
+            }
+        }
+    }
+
     func fail(_ error: DynamoError) {
         // Messages about requests may quote their values, which do not belong in logs.
         if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
@@ -73,20 +88,24 @@ package final class DynamoCall {
         }
     }
 
-    /// Answers are never compressed. [boto3 checks the sum after unpacking, and repeats the write if it differs.]
     private func send(_ error: DynamoError?, _ members: (inout JSONWriter) -> Void) {
-        guard exchange.isOpen else { return }
-        routes.metrics.count(head.operation, error?.kind)
         var json = JSONWriter()
         json.bytes.reserveCapacity(480)
         json.object(members)
+        send(error, body: json.bytes)
+    }
+
+    /// Answers are never compressed. [boto3 checks the sum after unpacking, and repeats the write if it differs.]
+    private func send(_ error: DynamoError?, body: [UInt8]) {
+        guard exchange.isOpen else { return }
+        routes.metrics.count(head.operation, error?.kind)
         exchange.answer(
-            error?.status ?? .ok, json.bytes, contentType: "application/x-amz-json-1.0", isCompressible: false
+            error?.status ?? .ok, body, contentType: "application/x-amz-json-1.0", isCompressible: false
         ) {
             $0.append("x-amzn-RequestId: ")
             exchange.context.identity.requestID.append(to: &$0)
             $0.append("\r\n")
-            $0.appendField("x-amz-crc32", decimal: Int(Gzip.checksum(json.bytes)))
+            $0.appendField("x-amz-crc32", decimal: Int(Gzip.checksum(body)))
         }
     }
 }

@@ -7,6 +7,15 @@ extension Exchange: Caller {
         if context.failure == nil { context.noteInAnswer(Failure(error)) }
     }
 
+    package func awaitMemory(_ bytes: Int, completion: @escaping (Bool) -> Void) {
+        let notebook = context.notebook
+        let mark = notebook.begin(.phase(.memory), in: context.ticket)
+        queueForMemory(bytes) { isGranted in
+            notebook.end(mark)
+            completion(isGranted)
+        }
+    }
+
     /// Returns the body without copying it. The request is left with an empty body.
     package func takeBody() -> [UInt8] { exchange(&body, with: []) }
 

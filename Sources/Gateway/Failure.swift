@@ -270,7 +270,10 @@ extension Failure {
         case .idempotencyKeyReused: .idempotencyKeyReused
         case .editsNotSupported(let reason): Failure(.notImplemented, reason)
         case .resultsTooLarge(let maximum): .resultsTooLarge(maximum: maximum)
-        case .tooManyScans: .tooMany("scans", waiting: ScanQueue.waitingScans)
+        case .tooManyScans: .busy("too many scans wait for their turn; try again shortly")
+        case .scanTooLong(let items, let timeout):
+            Failure(.overloaded, "the range was not read within \(timeout) ms, after \(items) items")
+        case .noMemory: .busy("other large requests and unread answers take all memory for them; try again shortly")
         case .tooManyTableLists: .tooMany("lists of all tables", waiting: TableCounter.waitingRequests)
         case .tableNotCreated(let name, let error): .tableNotCreated(name, error)
         case .noIndex(let name, let table):
@@ -390,8 +393,11 @@ extension Failure {
     }
 
     private static func tooMany(_ requests: String, waiting: Int) -> Failure {
-        var failure = Failure(
-            .overloaded, "\(waiting) \(requests) wait for their turn, the most allowed; try again shortly")
+        busy("\(waiting) \(requests) wait for their turn, the most allowed; try again shortly")
+    }
+
+    private static func busy(_ message: String) -> Failure {
+        var failure = Failure(.overloaded, message)
         failure.retryAfterSeconds = 1
         failure.shed = .overloaded
         return failure

@@ -36,7 +36,7 @@ package final class RequestContext {
     /// When the request reached this machine, on the monotonic clock.
     package let arrivalNanoseconds: UInt64
     private(set) var givenDetails: RequestDetails?
-    private let notebook: Notebook
+    let notebook: Notebook
     /// Nil until the request first waits for something, which a read from memory never does.
     private var givenTicket: NotesTicket?
 

@@ -13,7 +13,7 @@ final class Connection {
     typealias Event = ConnectionState.Event
     typealias Actions = ConnectionState.Actions
 
-    /// What happens to a connection while too many are open.
+    /// The fate of a connection while too many are open.
     enum Standing {
         /// It is closed for a new one if it is idle.
         case client
@@ -29,6 +29,9 @@ final class Connection {
     /// The loop's time in milliseconds; nil once a request is answered.
     private(set) var acceptedAt: UInt64?
     private var isCountedAsClosing: Bool = false
+    let share: FlightMemory.Share = FlightMemory.Share()
+    /// Whether the rest of a body stays unread until there is memory for it.
+    private var awaitsMemory: Bool = false
     let server: Server
     let stream: TCPStream
     /// The index of this connection in the server's array of open connections. It lets the server remove a closed
@@ -122,7 +125,7 @@ extension Connection {
         if actions.contains(.finishWriting) { finishWriting() }
         if actions.contains(.scheduleFlush) { server.flushAtEndOfIteration(self) }
         if actions.contains(.scheduleResume) { server.loop.enqueue { self.resume() } }
-        if actions.contains(.resumeReading) { stream.resumeReading() }
+        if actions.contains(.resumeReading), !awaitsMemory { stream.resumeReading() }
         if actions.contains(.pauseReading) { stream.pauseReading() }
         if actions.contains(.rejectLate) {
             guard let lateness else { preconditionFailure("a request was rejected as late that is not") }
@@ -140,6 +143,8 @@ extension Connection {
     private func end(_ actions: Actions) {
         output = []
         if !Swift.exchange(&isCountedAsClosing, with: true) { server.closingCount += 1 }
+        server.memory.endRequest(of: share)
+        server.memory.set(unsentBytes: 0, of: share)
         if actions.contains(.reset) { stream.reset() } else { stream.close() }
         guard actions.contains(.abandonExchange), let cut = exchange else { return }
         exchange = nil
@@ -188,7 +193,7 @@ extension Connection {
         if stream.pendingWriteBytes > 0 { watch.restartLingering(nowMilliseconds: now) }
         if watch.hasLingered(limits, isDraining: server.isDraining, nowMilliseconds: now) { expired.insert(.linger) }
         lateness = nil
-        if state.isStreaming, !state.takesInput || !backlog.isEmpty {
+        if awaitsMemory || state.isStreaming && (!state.takesInput || !backlog.isEmpty) {
             reader.restartWindow(nowNanoseconds: EventLoop.monotonicNanoseconds())
         } else if !reader.isBetweenRequests {
             lateness = reader.lateness(limits, nowNanoseconds: EventLoop.monotonicNanoseconds())
@@ -217,6 +222,7 @@ extension Connection: TCPStreamDelegate {
     }
 
     func streamDidWrite(_ stream: TCPStream) {
+        server.memory.set(unsentBytes: stream.heldWriteBytes, of: share)
         exchange?.connectionDidWrite(self)
         if stream.isOpen { handle(.settle) }
     }
@@ -280,8 +286,27 @@ extension Connection {
             reject(.bodyBudgetExceeded(limitBytes: server.limits.heldBodyBytes))
             countBody(0)
         }
+        if state.isReceiving, countedBodyBytes > 0 { reserveBody() }
         let rest = bytes.extracting(offset...)
         if apply(.parsingEnded(unparsedBytes: rest.count)).contains(.keepInput) { backlog.append(rest) }
+    }
+
+    /// Messages of peers never wait, because the requests that hold the memory may wait for them.
+    private func reserveBody() {
+        let memory = server.memory
+        memory.add(countedBodyBytes - share.requestBytes, to: share)
+        // A body that has all its memory need not wait for any.
+        if case .length(let length) = reader.head.framing, length <= countedBodyBytes { return }
+        guard !awaitsMemory, !server.handler.isVital(reader.head), !memory.reserve(0, for: share) else { return }
+        awaitsMemory = true
+        stream.pauseReading()
+        // The buffer doubles when it grows.
+        memory.wait(for: countedBodyBytes, share) { [self] isGranted in
+            guard stream.isOpen, Swift.exchange(&awaitsMemory, with: false) else { return }
+            if isGranted || !state.isReceiving { return handle(.settle) }
+            reject(.bodyBudgetExceeded(limitBytes: server.limits.flightBytes))
+            countBody(0)
+        }
     }
 
     private func countBody(_ byteCount: Int) {
@@ -302,6 +327,8 @@ extension Connection {
         _ = apply(streamsBody ? .streamBegan : .requestBegan)
         let exchange = Exchange(from: &reader, over: self, isLast: isLast, streamsBody: streamsBody)
         self.exchange = exchange
+        awaitsMemory = false
+        if !exchange.body.isEmpty { server.memory.add(exchange.body.count - share.requestBytes, to: share) }
         server.tally.requestsInFlight += 1
         return exchange
     }
@@ -370,12 +397,14 @@ extension Connection {
         var ready: [UInt8] = []
         swap(&ready, &output)
         if stream.isOpen { stream.write(ready.span, body) }
+        if stream.isOpen { server.memory.set(unsentBytes: stream.heldWriteBytes, of: share) }
         server.outputBuffers.giveBack(ready)
     }
 
     func didFinish(_ finished: Exchange, keepsAlive: Bool) {
         let actions = apply(.responseFinished(keepsAlive: keepsAlive))
         acceptedAt = nil
+        server.memory.endRequest(of: share)
         exchange = nil
         server.didFinish(finished)
         perform(actions)

@@ -60,7 +60,7 @@ package final class Exchange {
     private enum Stage { case waiting, streamingChunks, streamingToClose, streamingNothing, finished }
     private var stage = Stage.waiting
     private var awaitsWritable = false
-    private var connection: Connection?
+    private(set) var connection: Connection?
     private let peerHostHash: UInt64
     private let isLast: Bool
     /// Whether all of the request has been received, so that another request may follow on the connection.

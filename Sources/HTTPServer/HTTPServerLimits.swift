@@ -13,6 +13,8 @@ package struct HTTPServerLimits: Sendable {
     /// The most bytes of memory for request bodies that are still arriving, on all connections together. The request
     /// that exceeds it is answered with 503.
     package var heldBodyBytes = 268_435_456
+    /// The total for bodies, results and unsent answers, near which large requests wait (`FlightMemory`).
+    package var flightBytes: Int = 256 << 20
 
     /// How long a connection may be idle between two requests; then it is closed without a response. Responses state
     /// this time in whole seconds, so that a client does not send a request on a connection that is being closed.

@@ -12,6 +12,7 @@ package final class Server {
     var fields: ServerFields
     var outputBuffers = OutputBuffers()
     var tally = ServerCounters()
+    let memory: FlightMemory
 
     private enum Life {
         case serving
@@ -46,6 +47,7 @@ package final class Server {
         self.parserLimits = parserLimits
         self.handler = handler
         fields = ServerFields(idleSeconds: limits.idleMilliseconds / 1_000)
+        memory = FlightMemory(limits, loop: loop)
         ticker = Timer(loop: loop)
         let period = limits.tickMilliseconds
         ticker.start(afterMilliseconds: period, repeatMilliseconds: period) { [weak self] in self?.tick() }
@@ -79,6 +81,8 @@ package final class Server {
     package var counters: ServerCounters {
         var counters = tally
         counters.openConnections = connections.count
+        counters.flightBytes = memory.usedBytes
+        counters.memoryWaits = memory.waitCount
         counters.acceptFailures = listeners.reduce(0) { $0 + $1.acceptFailureCount }
         return counters
     }
@@ -163,6 +167,7 @@ extension Server {
 
     private func tick() {
         let now = loop.nowMilliseconds
+        memory.tick()
         idleClients = nil
         // The server visits its connections by index, because a request handler that is called during a visit may add
         // connections to the list. No connection leaves the list then: closed ones are removed in a later callback.

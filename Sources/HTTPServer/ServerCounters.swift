@@ -11,6 +11,9 @@ package struct ServerCounters: Sendable {
     package var requestsInFlight = 0
     /// The memory, in bytes, that request bodies occupy while they are still arriving.
     package var heldBodyBytes = 0
+    /// The memory of all bodies, results and unsent answers, and how often a request has waited for some.
+    package var flightBytes: Int = 0
+    package var memoryWaits: UInt64 = 0
     /// The number of requests that were passed to the request handler's method `handle`.
     package var requests: UInt64 = 0
     /// The number of requests that were passed to the request handler's method `refuse`: malformed, too large, too

@@ -8,6 +8,7 @@ final class BatchRun {
         /// The size in bytes that the results of a batch request may reach. After that, the remaining reads of the
         /// batch are not carried out.
         static let resultBytes = 16 << 20
+        static let rememberedTables: Int = 1_024
     }
 
     private let service: ItemService
@@ -17,7 +18,13 @@ final class BatchRun {
     private let operations: [BatchOperation]
     private let record: BatchOperation.Record
     private let completion: () -> Void
-    private let startedAtNanoseconds: UInt64
+    /// The start of the request, plus the time for which it has waited for memory.
+    private var startedAtNanoseconds: UInt64
+    private var unstartedReads: Int
+    /// The memory that the caller counts for the results and the running reads.
+    private var reservedBytes: Int = 0
+    /// Whether a wait for memory has taken too long, so that no further read starts.
+    private var lacksMemory: Bool = false
     private var resultBytes = 0
     /// The size of the largest item that the batch has read; nil before the first.
     private var largestItemBytes: Int?
@@ -44,6 +51,7 @@ final class BatchRun {
         (self.service, self.caller, self.table, self.consistency) = (service, caller, table, consistency)
         (self.operations, self.record, self.completion) = (operations, record, completion)
         startedAtNanoseconds = service.host.monotonicNanoseconds
+        unstartedReads = operations.count { if case .get = $0.kind { true } else { false } }
     }
 
     /// Starts further operations of the batch request, up to the number that may run at the same time. If the client
@@ -51,13 +59,52 @@ final class BatchRun {
     func proceed() {
         isScheduled = false
         guard caller.isOpen else { return }
-        if endedCount == operations.count { return completion() }
+        let needed = resultBytes + runningReads * expectedItemBytes
+        caller.account(needed - exchange(&reservedBytes, with: needed))
+        if endedCount == operations.count { finish() } else { startOperations() }
+    }
+
+    private func finish() {
+        if service.batchItemBytes.count >= Limits.rememberedTables { service.batchItemBytes = [:] }
+        if let largestItemBytes { service.batchItemBytes[table.id] = largestItemBytes }
+        completion()
+    }
+
+    private func startOperations() {
         var started = 0
-        while running < Limits.running, started < Limits.running, hasRoomForRead, let index = takeNext() {
+        while running < Limits.running, started < Limits.running, hasRoomForRead, reserveRead(), let index = takeNext()
+        {
             started += 1
             start(index)
         }
         startPuts()
+        if running == 0, started == 0 { awaitMemory() }
+    }
+
+    private var expectedItemBytes: Int {
+        largestItemBytes ?? service.batchItemBytes[table.id] ?? service.maximumItemBytes
+    }
+
+    private var bytesForNextRead: Int { resultBytes + (runningReads + 1) * expectedItemBytes - reservedBytes }
+
+    /// Until an item has shown its size, one read at a time needs no memory, so a guess never makes a batch wait.
+    private func reserveRead() -> Bool {
+        guard unstartedReads > 0, excess == nil, runningReads > 0 || largestItemBytes != nil else { return true }
+        let bytes = bytesForNextRead
+        guard bytes > 0 else { return true }
+        guard caller.reserve(bytes) else { return false }
+        reservedBytes += bytes
+        return true
+    }
+
+    private func awaitMemory() {
+        let bytes = bytesForNextRead
+        let start = service.host.monotonicNanoseconds
+        caller.awaitMemory(bytes) { [self] isGranted in
+            startedAtNanoseconds += service.host.monotonicNanoseconds - start
+            if isGranted { reservedBytes += bytes } else { lacksMemory = true }
+            if caller.isOpen { startOperations() }
+        }
     }
 
     /// Whether the items of the running reads are expected to take less memory than the results may.
@@ -82,6 +129,7 @@ final class BatchRun {
     private func start(_ index: Int) {
         running += 1
         let operation = operations[index]
+        if case .get = operation.kind { unstartedReads -= 1 }
         if let failure = failureBeforeStart(of: operation) { return end(index, .failure(failure)) }
         let (key, lifetime, trace) = (operation.key, operation.lifetime, caller.beginStep())
         switch operation.kind {
@@ -125,7 +173,8 @@ final class BatchRun {
     }
 
     private var excess: ItemError? {
-        resultBytes >= Limits.resultBytes ? .resultsTooLarge(maximumBytes: Limits.resultBytes) : nil
+        if lacksMemory { return .noMemory }
+        return resultBytes >= Limits.resultBytes ? .resultsTooLarge(maximumBytes: Limits.resultBytes) : nil
     }
 
     private func endRead(_ index: Int, _ result: Result<StoredItem, ItemError>) {

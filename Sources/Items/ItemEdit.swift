@@ -32,6 +32,28 @@ package struct ItemEdit: Sendable {
     package let conditions: VersionConditions
     package let maximumItemBytes: Int
 
+    /// The sum if the edit is an increment.
+    typealias Verdict = Result<Int64?, Refusal>
+
+    /// A patch or an increment that looks at more bytes is applied on a worker thread.
+    private static let loopBytes: Int = 64 << 10
+
+    func rule(bodyBytes: Int) -> ItemRule<Verdict> {
+        let loopBytes =
+            switch action {
+            case .patch, .increment: Self.loopBytes - bodyBytes
+            case .put, .delete, .touch: Int.max
+            }
+        return ItemRule(loopBytes: loopBytes) { item in
+            do throws(Refusal) {
+                let edited = try result(on: item)
+                return (edited.value.map { .put($0) } ?? .delete, .success(edited.sum))
+            } catch {
+                return (.nothing, .failure(error))
+            }
+        }
+    }
+
     /// Computes the result of applying this conditional write to the stored `item`, which is nil if there is none.
     /// Unless the write can create the item, "not found" takes precedence over a failed condition (RFC 9110, 13.2.1).
     func result(on item: StoredItem?) throws(Refusal) -> EditedItem {
@@ -78,8 +100,6 @@ package struct ItemEdit: Sendable {
 }
 
 extension ItemEdit.Action {
-    var isDelete: Bool { if case .delete = self { true } else { false } }
-
     /// The lifetime of the item if the request names none.
     var lifetime: Lifetime {
         switch self {

@@ -18,6 +18,9 @@ package indirect enum ItemError: Error, Sendable {
     case editsNotSupported(String)
     case resultsTooLarge(maximumBytes: Int)
     case tooManyScans, tooManyTableLists
+    /// The time of a scan was over after it had found so many items.
+    case scanTooLong(items: Int, timeoutMilliseconds: UInt64)
+    case noMemory
     case tableNotCreated(TableName, Catalog.CreateError)
     case noIndex(String, TableName)
     case tooManyOptions(TableName)

@@ -35,4 +35,11 @@ package protocol Caller: AnyObject {
     func beginStep() -> RequestTrace
     /// Notes that the cluster could not carry out a step, although the request as a whole may succeed.
     func stepFailed(_ error: ItemError)
+
+    /// Takes memory from the node's total for requests in flight, and returns false if the request must wait for it.
+    func reserve(_ bytes: Int) -> Bool
+    /// Waits in line for the memory. `completion` gets false if that took too long.
+    func awaitMemory(_ bytes: Int, completion: @escaping (Bool) -> Void)
+    /// Counts memory that is taken already, or with a negative number memory that was freed.
+    func account(_ bytes: Int)
 }

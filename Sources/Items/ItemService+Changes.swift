@@ -1,38 +1,64 @@
 extension ItemService {
-    package enum Changed {
-        /// Either item is nil if there was or is none.
-        case written(old: StoredItem?, new: StoredItem?)
-        case unchanged(StoredItem?)
-        /// An earlier request with the same identity has taken effect. `new` is its item, if that is still the current.
-        case repeated(new: StoredItem?)
+    package enum Changed<Verdict> {
+        /// The row is a tombstone after a delete.
+        case written(Verdict, row: StoredItem)
+        case unchanged(Verdict, current: Version?)
+        /// An earlier request with the same identity has taken effect. `item` is its item, if that is still current.
+        case repeated(Version, item: StoredItem?)
+    }
+
+    /// The options of a conditional write, beside its rule.
+    package struct ChangeOptions {
+        let kind: EditKind
+        /// The item recognises a repetition by this for its next 32 changes. Nil if the request is never repeated.
+        let identity: OperationIdentity?
+        var millisecondsUnread: UInt64?
+        var lifetime: Lifetime = .kept
+
+        package init(_ kind: EditKind, identity: OperationIdentity?) {
+            self.kind = kind
+            self.identity = identity
+        }
     }
 
     package var clusterMilliseconds: UInt64 { host.coordinator.services.time.milliseconds }
 
-    /// Carries out a conditional write that the caller decides. The item recognises `identity` for its next 32 changes.
-    package func change(
-        _ key: ItemKey, in table: TableState, as kind: EditKind, identity: UInt64?, trace: RequestTrace,
-        decide: @escaping (StoredItem?) -> ItemChange.Decision, completion: @escaping Completion<Changed>
+    /// Carries out a conditional write.
+    package func change<Verdict>(
+        _ key: ItemKey, in table: TableState, by rule: ItemRule<Verdict>, _ options: ChangeOptions, trace: RequestTrace,
+        completion: @escaping Completion<Changed<Verdict>>
     ) {
         let began = host.monotonicNanoseconds
-        let change = ItemChange(
-            identity: OperationIdentity(hash: identity ?? host.randomNumber(), fingerprint: 0), decide: decide)
-        host.coordinator.change(key, in: table, change, trace: trace) { [self] in
-            host.count(kind, $0)
-            completion(counted(result($0, table), kind == .delete ? .delete : .put, .strong, began))
+        let rulings = Rulings(rule, host)
+        var change = ItemChange(
+            identity: options.identity ?? OperationIdentity(hash: host.randomNumber(), fingerprint: 0),
+            millisecondsUnread: options.millisecondsUnread, lifetime: options.lifetime, decide: rulings.decision)
+        change.preparation = rulings
+        host.coordinator.change(key, in: table, change, trace: trace) { [self] answer in
+            host.count(options.kind, answer)
+            conclude(answer, rulings, table) { [self] in
+                completion(counted($0, options.kind == .delete ? .delete : .put, .strong, began))
+            }
         }
     }
 
-    private func result(_ answer: Coordinator.ChangeAnswer, _ table: TableState) -> Result<Changed, ItemError> {
+    private func conclude<Verdict>(
+        _ answer: Coordinator.ChangeAnswer, _ rulings: Rulings<Verdict>, _ table: TableState,
+        completion: @escaping Completion<Changed<Verdict>>
+    ) {
         switch answer {
-        case .written(let item, let replaced): .success(.written(old: replaced, new: item.live))
-        case .unchanged(let current): .success(.unchanged(current))
+        case .written(let row, let replaced):
+            rulings.verdict(on: replaced) { completion(.success(.written($0, row: row))) }
+        case .unchanged(let current):
+            guard let verdict = rulings.refusal else { preconditionFailure("a change was left out for no reason") }
+            completion(.success(.unchanged(verdict, current: current?.version)))
         case .repeated(let version, let current):
-            .success(.repeated(new: current?.equivalentVersions.contains(version) == true ? current : nil))
-        case .otherRequest: .failure(.idempotencyKeyReused)
-        case .noTable: .failure(.noTable(table.name))
-        case .unsupported(let reason): .failure(.editsNotSupported(reason))
-        case .unavailable(let unavailable): .failure(error(unavailable, .write))
+            let isCurrent = current?.equivalentVersions.contains(version) ?? false
+            completion(.success(.repeated(version, item: isCurrent ? current : nil)))
+        case .otherRequest: completion(.failure(.idempotencyKeyReused))
+        case .noTable: completion(.failure(.noTable(table.name)))
+        case .unsupported(let reason): completion(.failure(.editsNotSupported(reason)))
+        case .unavailable(let unavailable): completion(.failure(error(unavailable, .write)))
         }
     }
 }

@@ -11,46 +11,26 @@ extension ItemService {
         completion: @escaping Completion<Edited>
     ) {
         if let error = lifetime.flatMap(self.refusal) { return host.enqueue { completion(.failure(error)) } }
-        let began = host.monotonicNanoseconds
         let edit = ItemEdit(action: action, conditions: conditions, maximumItemBytes: maximumItemBytes)
-        let identity = OperationIdentity(
-            hash: repetition.map { xxh3($0.key.span) } ?? host.randomNumber(),
-            fingerprint: repetition == nil ? 0 : action.fingerprint(of: body, lifetime))
-        // The coordinator decides again if another write comes first. The client gets the reason of the last refusal.
-        var refusal: ItemEdit.Refusal?
-        let change = ItemChange(
-            identity: identity, millisecondsUnread: repetition?.millisecondsUnread,
-            lifetime: lifetime ?? action.lifetime
-        ) { item in
-            do throws(ItemEdit.Refusal) {
-                return try edit.result(on: item).value.map { .put($0) } ?? .delete
-            } catch {
-                refusal = error
-                return .nothing
-            }
+        let identity = repetition.map {
+            OperationIdentity(hash: xxh3($0.key.span), fingerprint: action.fingerprint(of: body, lifetime))
         }
-        host.coordinator.change(key, in: table, change, trace: trace) { [self] in
-            host.count(EditKind(action), $0)
-            let result = counted(result(of: edit, $0, refusal, table), action.isDelete ? .delete : .put, .strong, began)
-            confirmAbsence(in: result, .write, completion: completion)
+        var options = ChangeOptions(EditKind(action), identity: identity)
+        options.millisecondsUnread = repetition?.millisecondsUnread
+        options.lifetime = lifetime ?? action.lifetime
+        change(key, in: table, by: edit.rule(bodyBytes: body.count), options, trace: trace) { [self] changed in
+            confirmAbsence(in: changed.flatMap { result(of: edit, $0) }, .write, completion: completion)
         }
     }
 
-    private func result(
-        of edit: ItemEdit, _ answer: Coordinator.ChangeAnswer, _ refusal: ItemEdit.Refusal?, _ table: TableState
-    ) -> Result<Edited, ItemError> {
-        switch answer {
-        case .written(let item, _): return .success((item.version, edit.earlierResult(in: item)))
-        case .repeated(let version, let current):
-            let item = current?.equivalentVersions.contains(version) == true ? current : nil
-            return .success((version, item.map(edit.earlierResult)))
-        case .unchanged(let current):
-            guard let refusal else { preconditionFailure("an edit was not written although nothing prevented it") }
-            return .failure(.refused(refusal, current: current?.version, maximumItemBytes: maximumItemBytes))
-        case .otherRequest: return .failure(.idempotencyKeyReused)
-        case .noTable: return .failure(.noTable(table.name))
-        case .unsupported(let reason): return .failure(.editsNotSupported(reason))
-        case .unavailable(let unavailable): return .failure(error(unavailable, .write))
+    private func result(of edit: ItemEdit, _ changed: Changed<ItemEdit.Verdict>) -> Result<Edited, ItemError> {
+        switch changed {
+        case .written(let verdict, let row):
+            return .success((row.version, EditedItem(value: row.value, sum: try? verdict.get(), expiry: row.expiry)))
+        case .repeated(let version, let item): return .success((version, item.map(edit.earlierResult)))
+        case .unchanged(.failure(let refusal), let current):
+            return .failure(.refused(refusal, current: current, maximumItemBytes: maximumItemBytes))
+        case .unchanged(.success, _): preconditionFailure("an edit was not written although nothing prevented it")
         }
     }
 }

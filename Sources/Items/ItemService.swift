@@ -9,10 +9,16 @@ package final class ItemService {
     package let host: any ItemHost
     let timeoutMilliseconds: UInt64
     let scans: ScanQueue = ScanQueue()
+    /// The first pages of queries, which mostly need no other. They do not wait behind scans.
+    let lookups: ScanQueue = ScanQueue(capacity: ScanQueue.waitingLookups)
+    /// The size of the largest item that the last batch of each table has read, from which the next one guesses.
+    var batchItemBytes: [TableID: Int] = [:]
+    let logReads: SharedLogReads
     let tableCounter: TableCounter
 
     package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64) {
         (self.host, self.maximumItemBytes, self.timeoutMilliseconds) = (host, maximumItemBytes, timeoutMilliseconds)
+        logReads = SharedLogReads(host)
         tableCounter = TableCounter(
             timeoutMilliseconds: timeoutMilliseconds, now: { host.monotonicNanoseconds }, tables: { host.tables },
             count: { table, completion in
@@ -42,6 +48,20 @@ package final class ItemService {
             }
         }
         if let answer = host.coordinator.get(key, in: table, level, trace: trace, completion: end) { end(answer) }
+    }
+
+    /// Reads an item for an answer. One for which there is no memory is dropped, and read again when there is.
+    package func get(
+        _ key: ItemKey, in table: TableState, _ level: Consistency, for caller: any Caller,
+        completion: @escaping Completion<StoredItem>
+    ) {
+        get(key, in: table, level, trace: caller.trace) { [self] result in
+            guard case .success(let item) = result, !caller.reserve(item.value.count) else { return completion(result) }
+            caller.awaitMemory(item.value.count) { [self] isGranted in
+                guard isGranted else { return completion(.failure(.noMemory)) }
+                get(key, in: table, level, trace: caller.trace, completion: completion)
+            }
+        }
     }
 
     /// Saves an item, or deletes it if `value` is nil.

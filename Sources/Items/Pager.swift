@@ -24,6 +24,12 @@ package final class Pager {
     private var scan: ClientScan
     private var completion: ItemService.Completion<Part>?
     private var deadline: UInt64
+    /// The queue in which the present page has its turn; nil if it needs none.
+    private var queue: ScanQueue?
+    private var isInLine: Bool = false
+    /// The memory of the present page, which is freed when the owner asks for the next.
+    private var reservedBytes: Int = 0
+    private var deliveredItems: Int = 0
     /// When the last page was handed over; nil before the first.
     private var deliveredAt: UInt64?
     /// The number of items before the transform.
@@ -32,8 +38,6 @@ package final class Pager {
     /// The key after which another request can continue.
     package var cursor: [UInt8]? { scan.round.after }
     package var hasBegun: Bool { deliveredAt != nil }
-    /// A range in one partition is admitted like the read of an item. [Otherwise: the 73rd concurrent one is refused.]
-    private var takesTurns: Bool { scan.round.neighbour == nil }
     private var now: UInt64 { service.host.monotonicNanoseconds / 1_000_000 }
 
     fileprivate init(
@@ -51,6 +55,7 @@ package final class Pager {
     /// Reads the next page. `completion` is not called if the pager is closed or the caller is gone.
     package func next(completion: @escaping ItemService.Completion<Part>) {
         self.completion = completion
+        caller.account(-exchange(&reservedBytes, with: 0))
         if timed == .reading, let deliveredAt { deadline += now - deliveredAt }
         if timed == .eachPage { deadline = now + service.timeoutMilliseconds }
         awaitTurn()
@@ -62,7 +67,11 @@ package final class Pager {
     }
 
     /// Notes that the owner asks for the next page only when its client has read the last one.
-    package func awaitClient() { note(.client) }
+    package func awaitClient() {
+        note(.client)
+        // The page now counts as an unsent answer.
+        caller.account(-exchange(&reservedBytes, with: 0))
+    }
 
     /// Ends the present wait, and begins one in `phase`.
     private func note(_ phase: RequestPhase?) {
@@ -77,16 +86,22 @@ package final class Pager {
 
     private func awaitTurn() {
         if closeIfAbandoned() { return }
-        note(takesTurns && service.scans.isBusy ? .admission : nil)
+        queue = service.queue(for: scan.round, hasBegun: hasBegun)
+        isInLine = queue?.isBusy ?? false
+        note(isInLine ? .admission : nil)
         let left = deadline.subtractingToZero(now)
-        alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in fail(.tooManyScans) }
+        alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in
+            let timeout = service.timeoutMilliseconds
+            fail(isInLine ? .tooManyScans : .scanTooLong(items: deliveredItems, timeoutMilliseconds: timeout))
+        }
         guard left > 0 || !hasBegun else { return }
-        if takesTurns { service.scans.enqueue(read) } else { _ = read() }
+        if let queue { queue.enqueue(read) } else { _ = read() }
     }
 
     private func read() -> Bool {
         if closeIfAbandoned() { return false }
         note(nil)
+        isInLine = false
         // The first page has only the timeout of its read, whose error tells the client the reason.
         if !hasBegun { alarm.stop() }
         if timed == .eachPage, service.isDraining {
@@ -98,7 +113,13 @@ package final class Pager {
     }
 
     private func prepare(_ answer: Coordinator.PageAnswer) {
-        guard case .page(let page) = answer, let transform, alarm.isOpen else { return take(answer) }
+        guard case .page(let page) = answer, alarm.isOpen else { return take(answer) }
+        let bytes = page.entries.valueBytes
+        if reservedBytes == 0, bytes > 0 {
+            guard caller.reserve(bytes) else { return readAgain(withMemoryFor: bytes) }
+            reservedBytes = bytes
+        }
+        guard let transform else { return take(answer) }
         note(.processing)
         let work = { @Sendable in page.entries.compactMap(transform) }
         let isAccepted = service.host.offload(work) { [self] in
@@ -108,14 +129,28 @@ package final class Pager {
         if !isAccepted { take(.unavailable(Unavailable(notBegun: .overloaded))) }
     }
 
+    /// An answer that has begun ends at its deadline, with a cursor. Any other waits as long as it may.
+    private func readAgain(withMemoryFor bytes: Int) {
+        queue?.endPage()
+        let isPatient = !hasBegun || timed == .eachPage
+        if isPatient { alarm.stop() }
+        caller.awaitMemory(bytes) { [self] isGranted in
+            guard isGranted else { return fail(.noMemory) }
+            reservedBytes = bytes
+            if isPatient { deadline = now + service.timeoutMilliseconds }
+            awaitTurn()
+        }
+    }
+
     private func take(_ answer: Coordinator.PageAnswer) {
         note(nil)
-        if takesTurns { service.scans.endPage() }
+        queue?.endPage()
         if closeIfAbandoned() { return }
         alarm.stop()
         switch answer {
         case .page(let page):
             deliveredAt = now
+            deliveredItems += page.entries.count
             completion.take()?(.success(scan.take(page)))
         case .unavailable(let unavailable) where hasBegun && unavailable.reason == .overloaded:
             note(.admission)
@@ -139,6 +174,18 @@ extension ItemService {
         _ range: PageRequest, _ level: Consistency, for caller: any Caller, timing: Pager.Timed,
         transform: Pager.Transform? = nil
     ) -> Pager? {
-        scans.isFull && range.neighbour == nil ? nil : Pager(self, range, level, caller, timing, transform)
+        if queue(for: range, hasBegun: false)?.isFull == true { return nil }
+        return Pager(self, range, level, caller, timing, transform)
     }
+
+    /// A range in one partition is admitted like the read of an item, without a queue.
+    fileprivate func queue(for range: PageRequest, hasBegun: Bool) -> ScanQueue? {
+        guard range.neighbour == nil else { return nil }
+        let isNarrow = range.index != nil || !range.prefix.isEmpty || range.limit <= ScanQueue.rowsOfLookup
+        return isNarrow && !hasBegun ? lookups : scans
+    }
+}
+
+extension Collection<Page.Entry> {
+    package var valueBytes: Int { reduce(0) { $0 + $1.item.value.count } }
 }

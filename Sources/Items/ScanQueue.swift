@@ -6,12 +6,17 @@ package final class ScanQueue {
     static let concurrentPages = 8
     /// The number of scans that may wait for their turn to read a page; further ones are refused.
     package static let waitingScans = 64
+    static let waitingLookups: Int = 4_096
+    static let rowsOfLookup: Int = 128
 
+    private let capacity: Int
     private var reading = 0
     private var waiting: [() -> Bool] = []
 
+    init(capacity: Int = waitingScans) { self.capacity = capacity }
+
     /// Whether a new scan is refused. One that has begun may always wait for its next page.
-    var isFull: Bool { waiting.count >= Self.waitingScans }
+    var isFull: Bool { waiting.count >= capacity }
 
     /// Whether a further page would have to wait.
     var isBusy: Bool { reading >= Self.concurrentPages }

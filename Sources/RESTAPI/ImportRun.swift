@@ -128,7 +128,11 @@ final class ImportRun {
         if running.isEmpty { end() }
     }
 
-    private var hasRoom: Bool { running.count < Limits.running && runningBytes < Limits.runningBytes }
+    /// While memory is short, an import saves one part at a time.
+    private var hasRoom: Bool {
+        if exchange.isMemoryShort { return running.isEmpty }
+        return running.count < Limits.running && runningBytes < Limits.runningBytes
+    }
 
     private func resumeBody() {
         guard isBodyPaused else { return }
@@ -177,6 +181,7 @@ final class ImportRun {
             batch.append(row)
             rows.removeFirst()
         }
+        exchange.account(batch.reduce(0) { $0 + $1.value.count })
         // The trace of an import has a single span: one for each item would be too many.
         items.put(
             batch.map { Coordinator.NewItem($0.key, $0.value, lifetime: $0.lifetime ?? lifetime) }, in: table,
@@ -190,6 +195,7 @@ final class ImportRun {
     private func ended(_ row: ImportReader.Row, _ answer: Result<Version, ItemError>) {
         running.remove(row.key)
         runningBytes -= row.value.count
+        exchange.account(-row.value.count)
         switch answer {
         case .success: saved += 1
         case .failure(.noTable(let name)): obstacle = obstacle ?? Failure(.noTable(name))

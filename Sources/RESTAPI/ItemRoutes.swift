@@ -89,9 +89,11 @@ extension ItemRoutes {
         context.allowsRevalidation = request.consistency == .eventual
         // Most reads are answered from memory and not traced. They need neither a trace context nor a callback.
         if context.span == nil, let answer = items.peek(request.key, in: request.table, request.consistency) {
-            return finishGet(request, answer)
+            guard case .success(let item) = answer, item.value.count > Self.largeBodyBytes,
+                !request.exchange.reserve(item.value.count)
+            else { return finishGet(request, answer) }
         }
-        items.get(request.key, in: request.table, request.consistency, trace: request.trace) { [self] in
+        items.get(request.key, in: request.table, request.consistency, for: request.exchange) { [self] in
             finishGet(request, $0)
         }
     }

@@ -14,7 +14,7 @@ internal import Darwin
 /// static clock functions and `Wakeup.signal` may be called on any thread. Open handles keep their loop alive, so a
 /// loop that is no longer needed must be closed with `close`, unless none of its handles is open.
 package final class EventLoop {
-    /// Set when a listener leaves waiting connections to the next iteration. Whoever wants to know resets it.
+    /// Set when a listener leaves waiting connections to the next iteration. Its reader resets it.
     package var hasAcceptBacklog: Bool = false
     let raw: UnsafeMutablePointer<uv_loop_t>
     let readBuffer: UnsafeMutableRawBufferPointer

@@ -34,6 +34,7 @@ package final class TCPStream: Handle {
     /// encryption.
     private var cipher: (any StreamCipher)?
     private var handedBytes: UInt64 = 0
+    fileprivate var copiedWriteBytes: Int = 0
     package private(set) var isReading = false
 
     /// Makes a connection from `descriptor`, a connected TCP socket on which TCP_NODELAY is already set. The socket is
@@ -143,6 +144,9 @@ extension TCPStream {
     /// The number of bytes that the connection has been given to send and that the kernel has not taken yet.
     package var pendingWriteBytes: Int { queuedBytes + (cipher?.heldBytes ?? 0) }
 
+    /// The memory of the pending bytes. That of one write is freed only when the kernel has taken all of it.
+    package var heldWriteBytes: Int { copiedWriteBytes }
+
     private var queuedBytes: Int { uv_stream_get_write_queue_size(stream) }
 
     /// The number of sent bytes that the kernel has taken since the connection was opened. While it does not grow
@@ -223,11 +227,14 @@ private final class WriteRequest {
     }
 
     func start(on raw: UnsafeMutablePointer<uv_stream_t>, reporting stream: TCPStream) {
+        stream.copiedWriteBytes += bytes.count
         self.stream = stream
         request.pointee.data = retainedPointer(to: self)
         var buffer = uvBuffer(UnsafeRawBufferPointer(bytes))
         let status = uv_write(request, raw, &buffer, 1) { request, status in
-            takeOwner(request?.pointee.data, as: WriteRequest.self).stream?.didWrite(status)
+            let write = takeOwner(request?.pointee.data, as: WriteRequest.self)
+            write.stream?.copiedWriteBytes -= write.bytes.count
+            write.stream?.didWrite(status)
         }
         precondition(status == 0, "queueing a write on an open stream failed")
     }

@@ -13,6 +13,8 @@ enum StorageLimits {
     /// [Otherwise: while a node removes partitions, every flush causes one, and the compactions never rest.]
     static let deletionWindowRows = 1 << 20
     static let deletionsPerWindow = 1 << 18
+    /// A run of so many deletions slows the scans that pass it, and is compacted for their sake.
+    static let deletionRunRows: Int = 256
     /// The most tombstones or hints that a caller may ask the store to remove at once. It limits the size of a RocksDB
     /// write batch.
     static let rowsPerCommand = 65_536

@@ -17,6 +17,7 @@ package struct StoreGauges: Equatable, Sendable {
     package var pendingCompactionBytes: UInt64 = 0
     /// How long compactions have paused to leave time for requests, since the database was opened.
     package var compactionPauseNanoseconds: UInt64 = 0
+    package var passedDeletions: UInt64 = 0
     package var backgroundErrors: UInt64 = 0
     /// How often the database was reopened after a failure.
     package var reopens: UInt64 = 0

@@ -39,7 +39,7 @@ struct ServeCommand: ParsableCommand {
             let sources = SettingFiles(flags: flags, config: config)
             let configuration = try sources.read()
             if configuration.holdsSecrets { ProcessStart.protectMemory() }
-            if configuration.hasStrictMemory { ProcessStart.shareOneHeap() }
+            ProcessStart.shareOneHeap()
             DescriptorLimit.reserve(DescriptorBudget.limit(for: configuration.maximumConnections))
             var node = try Node(configuration)
             node.readSettings = { try sources.read() }

@@ -5,7 +5,6 @@ the last size the node is started after a kill and after a clean stop, and then 
 """
 
 import base64
-import contextlib
 import json
 import random
 import re
@@ -17,6 +16,7 @@ from generators import wrk
 from harness.checks import figure, require
 from harness.cluster import Cluster
 from harness.node_queries import metric
+from harness.tables import attempt
 
 ITEM_BYTES = 2000
 IMPORT_ITEMS = 20_000
@@ -37,18 +37,18 @@ class LargeStore:
         self.scramble = SCRAMBLE if test.values.shuffled else 1
         self.items = 0
         starts = random.Random(2).sample(range(len(FILL) - FILL_BYTES), IMPORT_ITEMS)
-        self.lines = b"".join(b'{"key":"item-%%08d","item":{"fill":"%s"}}\n' % FILL[at:at + FILL_BYTES] for at in starts)
+        self.lines = b"".join(b'{"key":"item-%%08d","item":{"fill":"%s"}}\n' % FILL[at:at + FILL_BYTES]
+                              for at in starts)
 
     def grow(self, gigabytes):
         """Returns the megabytes a second since the last size."""
         began, first = time.monotonic(), self.items
-        with contextlib.closing(self.node.connect(600)) as connection:
-            while self.items * ITEM_BYTES < gigabytes * 1e9:
-                keys = tuple(number * self.scramble % KEYS for number in range(self.items, self.items + IMPORT_ITEMS))
-                result = connection.ask("POST", "/api/v1/tables/t/import", self.lines % keys).body.splitlines()[-1]
-                if json.loads(result).get("saved") != IMPORT_ITEMS:
-                    require(False, f"an import ends with {result}")
-                self.items += IMPORT_ITEMS
+        while self.items * ITEM_BYTES < gigabytes * 1e9:
+            keys = tuple(number * self.scramble % KEYS for number in range(self.items, self.items + IMPORT_ITEMS))
+            result = attempt(self.node, "POST", "t/import", self.lines % keys, timeout_seconds=600).body
+            if json.loads(result.splitlines()[-1]).get("saved") != IMPORT_ITEMS:
+                require(False, f"an import ends with {result[-600:]}")
+            self.items += IMPORT_ITEMS
         return (self.items - first) * ITEM_BYTES / 1e6 / (time.monotonic() - began)
 
     def read_bytes(self):
@@ -78,7 +78,7 @@ class LargeStore:
 
 
 def run(test):
-    sizes = test.values.gigabytes
+    sizes = [int(size) for size in test.values.gigabytes.split(",")]
     require(shutil.disk_usage(test.folder).free > 1.3e9 * sizes[-1], f"the disk has room for {sizes[-1]} GB")
     store = LargeStore(test)
     rates, reads = [], []

@@ -9,12 +9,12 @@ extension Pacer {
 }
 
 @Suite struct PacerTests {
-    private final class Clock: TimeSource {
+    private final class SetClock: TimeSource {
         var wallMilliseconds: UInt64 = 0
         var monotonicMilliseconds: UInt64 = 1_000
     }
 
-    private let clock = Clock()
+    private let clock = SetClock()
     private let pacer: Pacer
 
     init() { pacer = Pacer(clock: clock, heartbeatIntervalMilliseconds: 1_000) }
@@ -35,7 +35,7 @@ extension Pacer {
 
     @Test(
         "Work takes spare capacity, backs off as requests queue, and keeps a tenth of the time",
-        arguments: [(0, 0), (8, 0), (12, 10), (24, 40), (10_000, 90)] as [(UInt64, UInt64)])
+        arguments: [(0, 0), (16, 0), (20, 10), (32, 40), (10_000, 90)] as [(UInt64, UInt64)])
     func pressure(queued: UInt64, expected: UInt64) {
         queue(queued)
         #expect(pause(.copy, afterStepOf: 10) == expected)

@@ -242,8 +242,18 @@ enum WireSamples {
         rows: Page(
             entries: [.init(key: key("a"), item: item), .init(key: key("b"), item: tombstone)], next: key("b")))
 
+    private static var gossipWithReport: GossipMessage {
+        var message = gossip()
+        message.properties = []
+        message.repair.isInDoubt = true
+        message.repair.queuedRequests = 300
+        message.repair.debts = [.init(target: "node-2", pendingHints: 5, droppedHints: .max)]
+        return message
+    }
+
     static let gossips: [GossipMessage] = [
         gossip(),
+        gossipWithReport,
         gossip(target: "node-2", known: (2...256).map { node($0, isRecovering: $0.isMultiple(of: 2)) }),
         gossip(target: "node-2", seen: node(2), isRecovering: true),
         gossip(

@@ -202,11 +202,12 @@ import Testing
         #expect(server.log.count == 100)
     }
 
-    @Test("A connection beyond the limit is answered 503, and one far beyond it is reset")
+    @Test("A connection beyond the limit is answered 503, and the oldest of too many is reset")
     func tooManyConnections() {
         var limits = HTTPServerLimits.quick
         limits.maximumConnections = 2
         limits.rejectingConnections = 1
+        limits.crowdedIdleMilliseconds = 3_600_000
         let server = TestServer(limits: limits)
         let served = (0..<2).map { _ in TestClient(port: server.port) }
         for client in served {
@@ -214,13 +215,32 @@ import Testing
             #expect(client.receive(until: "/a\n").hasPrefix("HTTP/1.1 200"))
         }
         let third = TestClient(port: server.port)
-        #expect(third.receive(until: "shortly\n").hasPrefix("HTTP/1.1 503 Service Unavailable\r\n"))
         let fourth = TestClient(port: server.port)
-        #expect(fourth.receive() == .reset)
-        #expect(third.receive() == .end)
+        #expect(third.receive() == .reset)
+        fourth.send(wire("GET /a HTTP/1.1\nHost: h\n\n"))
+        #expect(fourth.receive(until: "shortly\n").hasPrefix("HTTP/1.1 503 Service Unavailable\r\n"))
+        #expect(fourth.receive() == .end)
         let counters = server.inside { server, _ in server.counters }
         #expect(counters.refusedConnections == 2)
         #expect(counters.acceptedConnections == 4)
+    }
+
+    @Test("At the limit, an idle client makes way for a new one, and one with an unfinished request does not")
+    func eviction() {
+        var limits = HTTPServerLimits()
+        limits.maximumConnections = 2
+        limits.crowdedIdleMilliseconds = 0
+        let server = TestServer(limits: limits)
+        let clients = ["GET /b HT", "", ""].map { next in
+            let client = TestClient(port: server.port)
+            client.send(wire("GET /a HTTP/1.1\nHost: h\n\n" + next))
+            #expect(client.receive(until: "/a\n").hasPrefix("HTTP/1.1 200"))
+            return client
+        }
+        #expect(clients[1].receive() == .end)
+        clients[0].send(wire("TP/1.1\nHost: h\n\n"))
+        #expect(clients[0].receive(until: "/b\n").hasPrefix("HTTP/1.1 200"))
+        #expect(server.inside { server, _ in server.counters.evictedConnections } == 1)
     }
 
     @Test("A refused client that sends its whole body first still receives the response", arguments: [

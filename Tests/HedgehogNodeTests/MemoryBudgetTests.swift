@@ -13,7 +13,7 @@ import Testing
     func parts() throws {
         #expect(try [nil, "50%", "1GiB"].map { try budget($0).bytes } == [2 << 30, 4 << 30, 1 << 30])
         #expect(try budget(nil, memoryBytes: 64 << 20).bytes == 32 << 20)
-        #expect(try [nil, "8%", "50%", "1GiB"].map { try budget($0).isStrict } == [false, false, true, true])
+        #expect(try ["64MiB", "512MiB", nil].map { try budget($0).flightBytes >> 20 } == [32, 128, 256])
         let small = try budget(nil, memoryBytes: 256 << 20)
         #expect(small.writeBufferBytes == 16 << 20 && small.itemCacheBytes == 8 << 20)
         #expect(small.blockCacheBytes(besideItems: small.itemCacheBytes) == 40 << 20)

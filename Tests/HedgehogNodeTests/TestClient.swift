@@ -111,6 +111,13 @@ final class TestClient {
     func put(_ target: String, _ body: String = "{}") -> Answer? { ask("PUT", target, [], Array(body.utf8)) }
 
     /// Creates a table, unless a test that runs at the same time has created it already.
+    /// Leaves a request without its last line, so that the connection never makes way for another.
+    func occupyConnection() {
+        let head = "GET /livez HTTP/1.1\r\nHost: h\r\n"
+        send(head + "\r\n" + head)
+        #expect(receive()?.status == 200)
+    }
+
     func makeTable(_ name: String) {
         let body = Array("{\"name\":\"\(name)\"}".utf8)
         let deadline = ContinuousClock.now + .seconds(30)

@@ -51,7 +51,8 @@ class Installation:
         return process
 
     def start(self, number):
-        self.nodes[number] = self.spawn(f"node-{number}", BINARY, "--config", self.folder / f"node-{number}/config.json")
+        self.nodes[number] = self.spawn(f"node-{number}", BINARY, "--config",
+                                        self.folder / f"node-{number}/config.json")
 
     def start_balancer(self):
         settings = shutil.copytree(self.folder / "balancer", Path(self.test.folder, "haproxy")) / "haproxy.cfg"
@@ -196,7 +197,9 @@ def run(test):
     site = Installation(test)
     for number in site.ports:
         site.start(number)
+    members = ",".join(f"https://127.0.0.1:{port}" for port in site.ports.values())
+    access = ("--url", members, "--ca-file", site.authority, "--token-file", site.folder / "admin.token")
+    wait_until(lambda: control(None, "ready", "--all", *access).code == 0, "all nodes are ready")
     site.start_balancer()
     site.wait_for_all()
-    wait_until(lambda: site.ask("GET", "/api/v1/cluster/status").json()["feature_level"] >= 5, "the level is raised")
     test.run_cases(count_through_faults, drain_cuts_no_request, health_check_of_image, last_node_serves, given=[site])

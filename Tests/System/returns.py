@@ -1,4 +1,4 @@
-"""What clients get from a node in its first moments after a restart or a stall, and while it is full of clients."""
+"""The answers of a node in its first moments after a restart or a stall, and while it is full of clients."""
 
 import contextlib
 import random
@@ -55,7 +55,7 @@ def reads_after_hints(used):
 
 def first_requests(used):
     node = used.nodes[1]
-    for method, body in (("PUT", {}), ("GET", None), ("PATCH", {"a": 1})):
+    for method, body in (("PUT", {}), ("GET", None), ("DELETE", None)):
         node.kill()
         node.start()
         answer = first_answer(node, method, "shop/items/first?consistency=strong", body)
@@ -66,6 +66,7 @@ def first_requests(used):
 def writes_after_stall(used):
     node = used.nodes[1]
     used.create("stalls", id="S")
+    node.tls = used.certificates.context()
     authority = used.certificates.path("authority.pem")
     client = dynamo.client(node, used.credentials, authority=authority, retries={}, read_timeout=120)
     client.meta.events.register("request-created", lambda **_: attempts.append(1))

@@ -274,7 +274,7 @@ extension ClusterNode {
     /// Whether this node is about to found a cluster alone, unless a former peer claims it first.
     package var isFounding: Bool { bootstrap.isFounding }
 
-    /// Whether this member has yet to hear from its peers what it needs for requests, as in its first moments.
+    /// Whether this member has yet to learn from its peers what it needs for requests, as in its first moments.
     package var isMeetingPeers: Bool {
         isBootstrapped && (isUnconfirmed && !isRecovering || clockProblem != nil || gossip.lacksFirstAnswers)
     }

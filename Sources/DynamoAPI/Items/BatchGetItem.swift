@@ -31,30 +31,38 @@ struct BatchGetItem: DynamoRequest {
             let batches = try zip(found, parts).map { table, part throws(DynamoError) in
                 try TableBatch(table, try part.keys.map(table.schema.key).map { BatchOperation(.get, $0) })
             }
-            TableBatch.run(batches, call) { () throws(DynamoError) in try answer(batches, call) }
+            TableBatch.run(batches, call) { answer(batches.map(\.results), call) }
         }
     }
 
-    private func answer(_ batches: [TableBatch], _ call: DynamoCall) throws(DynamoError) {
-        var capacities = batches.map { ConsumedCapacity(detail, of: $0.table) }
-        var (responses, unprocessed) = (JSONWriter(), JSONWriter())
-        for (place, (part, batch)) in zip(parts, batches).enumerated() {
-            let texts = try part.keys.indices.filter { batch.failures[$0] == nil }.map { index throws(DynamoError) in
-                try part.view.text(of: batch.found[index], &capacities[place])
+    private func answer(_ results: [TableBatch.Results], _ call: DynamoCall) {
+        let bytes = results.flatMap(\.found.values).reduce(0) { $0 + $1.value.count }
+        call.answer(parsing: bytes) { json throws(DynamoError) in try write(results, to: &json) }
+    }
+
+    private func write(_ results: [TableBatch.Results], to json: inout JSONWriter) throws(DynamoError) {
+        var capacities = results.map { ConsumedCapacity(detail, of: $0.table) }
+        var texts: [[[UInt8]]] = []
+        for (place, (part, result)) in zip(parts, results).enumerated() {
+            let read = try part.keys.indices.filter { result.failures[$0] == nil }.map { index throws(DynamoError) in
+                try part.view.text(of: result.found[index], &capacities[place])
             }
-            responses.member(named: part.label) { $0.array(json: texts.compactMap(\.self)) }
-            guard !batch.failures.isEmpty else { continue }
-            unprocessed.member(named: part.label) { $0.object { writeRest(of: part, batch, to: &$0) } }
+            texts.append(read.compactMap(\.self))
         }
-        call.answer {
-            $0.object("Responses") { $0.bytes += responses.bytes }
-            $0.object("UnprocessedKeys") { $0.bytes += unprocessed.bytes }
-            $0.capacities(capacities)
+        json.bytes.reserveCapacity(texts.joined().reduce(1_024) { $0 + $1.count + 1 })
+        json.object("Responses") { json in
+            for (part, items) in zip(parts, texts) { json.member(named: part.label) { $0.array(json: items) } }
         }
+        json.object("UnprocessedKeys") { json in
+            for (part, result) in zip(parts, results) where !result.failures.isEmpty {
+                json.member(named: part.label) { $0.object { writeRest(of: part, result, to: &$0) } }
+            }
+        }
+        json.capacities(capacities)
     }
 
     /// Writes the part again with the keys that were not read, so that the client can send it as it is.
-    private func writeRest(of part: Part, _ batch: TableBatch, to json: inout JSONWriter) {
+    private func writeRest(of part: Part, _ batch: TableBatch.Results, to json: inout JSONWriter) {
         json.member("Keys") { $0.array(json: batch.failures.keys.sorted().map { part.keys[$0].json }) }
         for (name, value) in JSONMembers(part.text).all where !isJSONString(name, of: "Keys".utf8) {
             json.member(named: jsonString(name) ?? "") { $0.raw { $0 += value } }

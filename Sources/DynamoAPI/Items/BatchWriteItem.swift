@@ -49,13 +49,25 @@ struct BatchWriteItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.tables(tables) { found throws(DynamoError) in
-            let batches = try zip(found, parts).map { table, part throws(DynamoError) in
-                try collectionMetrics.check(table)
-                return try TableBatch(
-                    table, try part.writes.map { write throws(DynamoError) in try write.operation(in: table) })
+            for table in found { try collectionMetrics.check(table) }
+            call.compute(bytes: call.exchange.body.count) {
+                Result { () throws(DynamoError) in try operations(in: found) }
+            } then: {
+                do throws(DynamoError) { try start(try $0.get(), in: found, call) } catch { call.fail(error) }
             }
-            TableBatch.run(batches, call) { answer(batches, call) }
         }
+    }
+
+    /// Checks the size and the keys of each item, which looks at all its values.
+    private func operations(in tables: [DynamoTable]) throws(DynamoError) -> [[BatchOperation]] {
+        try zip(tables, parts).map { table, part throws(DynamoError) in
+            try part.writes.map { write throws(DynamoError) in try write.operation(in: table) }
+        }
+    }
+
+    private func start(_ lists: [[BatchOperation]], in tables: [DynamoTable], _ call: DynamoCall) throws(DynamoError) {
+        let batches = try zip(tables, lists).map { table, list throws(DynamoError) in try TableBatch(table, list) }
+        TableBatch.run(batches, call) { answer(batches, call) }
     }
 
     private func answer(_ batches: [TableBatch], _ call: DynamoCall) {

@@ -18,7 +18,7 @@ struct GetItem: DynamoRequest {
             call.details.key = table.schema.text(ofKeyIn: key)
             let stored = try table.schema.key(key)
             call.details.item = (table.state, stored)
-            call.items.get(stored, in: table.state, .strong, trace: call.exchange.trace) { result in
+            call.items.get(stored, in: table.state, .strong, for: call.exchange) { result in
                 switch result {
                 case .success(let item): answer(item, of: table, call)
                 case .failure(.noItem): answer(nil, of: table, call)
@@ -29,15 +29,13 @@ struct GetItem: DynamoRequest {
     }
 
     private func answer(_ item: StoredItem?, of table: DynamoTable, _ call: DynamoCall) {
-        var capacity = ConsumedCapacity(detail, of: table)
-        do {
-            let text = try view.text(of: item, &capacity)
-            call.answer {
-                if let text { $0.member("Item", json: text) }
-                $0.capacity(capacity)
-            }
-        } catch {
-            call.fail(error)
+        guard view.isProjected || detail != .nothing else {
+            return call.answer { if let item { $0.member("Item", json: item.value) } }
+        }
+        call.answer(parsing: item?.value.count ?? 0) { json throws(DynamoError) in
+            var capacity = ConsumedCapacity(detail, of: table)
+            if let text = try view.text(of: item, &capacity) { json.member("Item", json: text) }
+            json.capacity(capacity)
         }
     }
 }
@@ -52,6 +50,8 @@ struct ItemView: Sendable {
         (projection, isConsistent) = (try expressions.projection(), try given.flag("ConsistentRead") ?? false)
         try expressions.finish()
     }
+
+    var isProjected: Bool { projection != nil }
 
     /// Usually the stored text is the answer, and is not parsed.
     func text(of stored: StoredItem?, _ capacity: inout ConsumedCapacity?) throws(DynamoError) -> [UInt8]? {

@@ -1,5 +1,11 @@
 /// The operations of a batch on one table, and what has become of them.
 final class TableBatch {
+    struct Results: Sendable {
+        let table: DynamoTable
+        let found: [Int: StoredItem]
+        let failures: [Int: ItemError]
+    }
+
     let table: DynamoTable
     private let operations: [BatchOperation]
     /// The items that were read, by the position of their operation.
@@ -12,6 +18,8 @@ final class TableBatch {
         }
         (self.table, self.operations) = (table, operations)
     }
+
+    var results: Results { Results(table: table, found: found, failures: failures) }
 
     /// Calls `proceed` only if some operations were done, and all others certainly were not. [Otherwise: a write that
     /// was reported as unprocessed appears later.]

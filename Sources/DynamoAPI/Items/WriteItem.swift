@@ -14,6 +14,12 @@ final class WriteItem: DynamoRequest {
         case updatedNew = "UPDATED_NEW"
     }
 
+    struct Answer: Sendable {
+        /// The text of `Attributes`.
+        var values: [UInt8]?
+        let capacity: ConsumedCapacity?
+    }
+
     private let name: TableName
     /// The item of a put, and otherwise the key.
     private let attributes: AttributeMap
@@ -66,36 +72,57 @@ final class WriteItem: DynamoRequest {
         return key
     }
 
+    /// Whether the stored item must be parsed.
+    var readsItem: Bool {
+        if case .update = change { true } else { condition != nil || detail != .nothing }
+    }
+
     /// Returns what becomes of the present item. Throws if the condition is false, or the update does not fit.
-    func decide(on stored: StoredItem?, in table: DynamoTable) throws(DynamoError) -> ItemChange.Decision {
-        var old = condition == nil ? nil : try stored?.attributes()
+    func decide(on stored: StoredItem?, in table: DynamoTable) throws(DynamoError) -> (ItemChange.Decision, Answer) {
+        let old = readsItem ? try stored?.attributes() : nil
         guard condition?.holds(for: old ?? AttributeMap()) ?? true else {
             var error = DynamoError(.conditionFailed, "The conditional request failed")
             if returnsItemOnFailure { error.item = stored?.value }
             throw error
         }
+        let (decision, new) = try apply(to: old, exists: stored != nil, in: table)
+        var answer = answer(old: old, new: new, in: table)
+        if returned == .allOld { answer.values = stored?.value }
+        if returned == .allNew, case .put(let json) = decision { answer.values = json }
+        return (decision, answer)
+    }
+
+    /// Returns the answer to a retry, if the first attempt has left `stored`.
+    func repeatedAnswer(_ stored: StoredItem?, in table: DynamoTable) throws(DynamoError) -> Answer {
+        let isParsed = returned == .updatedNew || detail != .nothing
+        var answer = answer(old: nil, new: isParsed ? try stored?.attributes() : nil, in: table)
+        if returned == .allNew { answer.values = stored?.value }
+        return answer
+    }
+
+    private func apply(
+        to old: AttributeMap?, exists: Bool, in table: DynamoTable
+    ) throws(DynamoError) -> (ItemChange.Decision, new: AttributeMap?) {
         switch change {
-        case .put(let json): return .put(json)
-        case .delete: return stored == nil ? .nothing : .delete
-        case .update(let update) where stored == nil && update.onlyRemoves: return .nothing
+        case .put(let json): return (.put(json), attributes)
+        case .delete: return (exists ? .delete : .nothing, nil)
+        case .update(let update) where !exists && update.onlyRemoves: return (.nothing, nil)
         case .update(let update):
-            if old == nil { old = try stored?.attributes() }
             let new = try update.applied(to: old ?? attributes)
             for index in table.indexes { try index.check(new, updating: old ?? AttributeMap()) }
-            return .put(new.json)
+            return (.put(new.json), new)
         }
     }
 
-    /// Returns the `Attributes` of the answer to a write that has replaced `old` by `new`.
-    func values(old: StoredItem?, new: StoredItem?) throws(DynamoError) -> [UInt8]? {
-        let part: AttributeMap?
-        switch (returned, change) {
-        case (.allOld, _): return old?.value
-        case (.allNew, _): return new?.value
-        case (.updatedOld, .update(let update)): part = try (old?.attributes()).map(update.paths.project)
-        case (.updatedNew, .update(let update)): part = try (new?.attributes()).map(update.paths.project)
-        default: return nil
-        }
-        return part?.entries.isEmpty == false ? part?.json : nil
+    private func answer(old: AttributeMap?, new: AttributeMap?, in table: DynamoTable) -> Answer {
+        var capacity = ConsumedCapacity(detail, of: table)
+        capacity?.addWrite(from: old, to: new)
+        let part: AttributeMap? =
+            switch (returned, change) {
+            case (.updatedOld, .update(let update)): old.map(update.paths.project)
+            case (.updatedNew, .update(let update)): new.map(update.paths.project)
+            default: nil
+            }
+        return Answer(values: part?.entries.isEmpty == false ? part?.json : nil, capacity: capacity)
     }
 }

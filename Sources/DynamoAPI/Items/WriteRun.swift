@@ -1,15 +1,18 @@
 /// Carries out the write of one item. It is a conditional write also without a condition. [A plain put erases the
 /// lineage, so a racing update cannot tell whether it took effect: a 500 without any fault.]
 final class WriteRun {
+    private typealias Verdict = Result<WriteItem.Answer, DynamoError>
+
     private let request: WriteItem
     private let key: ItemKey
     private let table: DynamoTable
     private let call: DynamoCall
-    /// The coordinator decides before its fence and after it, usually on the same item.
-    private var last: (base: Version?, decision: Result<ItemChange.Decision, DynamoError>)?
 
     init(_ request: WriteItem, _ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall) {
-        (self.request, self.key, self.table, self.call) = (request, key, table, call)
+        self.request = request
+        self.key = key
+        self.table = table
+        self.call = call
     }
 
     func start(identity: UInt64?) {
@@ -19,46 +22,54 @@ final class WriteRun {
             case .update: .patch
             case .delete: .delete
             }
+        let options = ItemService.ChangeOptions(
+            kind, identity: identity.map { OperationIdentity(hash: $0, fingerprint: 0) })
         call.items.change(
-            key, in: table.state, as: kind, identity: identity, trace: call.exchange.trace, decide: decide,
-            completion: call.then(finish))
+            key, in: table.state, by: rule, options, trace: call.exchange.trace, completion: call.then(finish))
     }
 
-    private func decide(on item: StoredItem?) -> ItemChange.Decision {
-        if last == nil || last?.base != item?.version {
-            last = (item?.version, Result { () throws(DynamoError) in try request.decide(on: item, in: table) })
+    private var rule: ItemRule<Verdict> {
+        let loopBytes = request.readsItem ? DynamoLimits.sharedLoopBytes - call.exchange.body.count : .max
+        return ItemRule(loopBytes: loopBytes) { [request, table] item in
+            do throws(DynamoError) {
+                let (decision, answer) = try request.decide(on: item, in: table)
+                return (decision, .success(answer))
+            } catch {
+                return (.nothing, .failure(error))
+            }
         }
-        return (try? last?.decision.get()) ?? .nothing
     }
 
-    private func finish(_ outcome: ItemService.Changed) throws(DynamoError) {
+    private func finish(_ outcome: ItemService.Changed<Verdict>) {
         switch outcome {
-        case .written(let old, let new): try answer(try request.values(old: old, new: new), old: old, new: new)
-        case .unchanged:
-            _ = try last?.decision.get()
-            try answer(nil, old: nil, new: nil)
-        case .repeated(let new): try answerRetry(new)
+        case .written(let verdict, _), .unchanged(let verdict, _): send(verdict)
+        case .repeated(_, let item): answerRetry(item)
         }
     }
 
     /// A retry whose values are gone runs again, as it would in DynamoDB. [With the current item in their place: two
     /// clients get the same number from a counter.]
-    private func answerRetry(_ new: StoredItem?) throws(DynamoError) {
+    private func answerRetry(_ new: StoredItem?) {
         switch (request.returned, new) {
         case (.nothing, _), (.allNew, _?), (.updatedNew, _?):
-            try answer(try request.values(old: nil, new: new), old: nil, new: new)
+            let work = { @Sendable [request, table] in
+                Verdict { () throws(DynamoError) in try request.repeatedAnswer(new, in: table) }
+            }
+            call.compute(bytes: new?.value.count ?? 0, work, then: send)
         default:
             call.routes.metrics.countReexecution()
             start(identity: nil)
         }
     }
 
-    private func answer(_ values: [UInt8]?, old: StoredItem?, new: StoredItem?) throws(DynamoError) {
-        var capacity = ConsumedCapacity(request.detail, of: table)
-        capacity?.addWrite(from: try old?.attributes(), to: try new?.attributes())
-        call.answer {
-            if let values { $0.member("Attributes", json: values) }
-            $0.capacity(capacity)
+    private func send(_ verdict: Verdict) {
+        switch verdict {
+        case .failure(let error): call.fail(error)
+        case .success(let answer):
+            call.answer {
+                if let values = answer.values { $0.member("Attributes", json: values) }
+                $0.capacity(answer.capacity)
+            }
         }
     }
 }

@@ -15,6 +15,8 @@ struct RangeResult: Sendable {
         projectedNames = index.flatMap(table.projectedNames)
     }
 
+    var textBytes: Int { items.bytes.count }
+
     /// May run on any thread.
     func adding(_ entries: ArraySlice<Page.Entry>) throws(DynamoError) -> RangeResult {
         var result = self

@@ -1,6 +1,10 @@
 /// Reads pages until the answer to a Query or Scan is full, the range ends, or the time is over. [With one round:
 /// `Limit=1` behind deleted items returns nothing, and an application takes its queue for empty.]
 final class RangeRun {
+    private static let adviceForLocalIndex: String =
+        ": a consistent read of a local index reads all items of the partition key; leave out ConsistentRead, or use "
+        + "more partition keys"
+
     private var result: RangeResult
     private let call: DynamoCall
     private var pager: Pager?
@@ -31,28 +35,33 @@ final class RangeRun {
         let take = { [self] (part: Pager.Part) in
             call.compute(
                 bytes: part.items.valueBytes, { window.adding(part.items) },
-                then: { [self] window in
+                then: { [self, before = window.entries.valueBytes] window in
+                    call.exchange.account(window.entries.valueBytes - before)
                     guard part.progress == .complete || window.isSettled else { return fill(window) }
                     add(window.entries[...], isLast: !window.hasMore) {
                         self.answer(cursor: window.entries.last?.key.bytes)
                     }
                 })
         }
-        pager?.next(completion: call.then(take))
+        pager?.next { [self] part in
+            guard case .failure(let error) = part, case .scanTooLong = error else { return call.then(take)(part) }
+            call.fail(Failure(.overloaded, Failure(error).message + Self.adviceForLocalIndex))
+        }
     }
 
     private func add(_ entries: ArraySlice<Page.Entry>, isLast: Bool, orElse proceed: @escaping () -> Void) {
         call.compute(bytes: entries.valueBytes) { [result] in
             Result { () throws(DynamoError) in try result.adding(entries) }
         } then: { [self] in
+            let before = result.textBytes
             do throws(DynamoError) { result = try $0.get() } catch { return call.fail(error) }
-            if isLast || result.end != nil { answer(cursor: result.end) } else { proceed() }
+            if isLast || result.end != nil { return answer(cursor: result.end) }
+            // While memory is short, the answer ends early, as it does at 1 MB.
+            guard let last = entries.last, result.textBytes > before, !call.exchange.reserve(result.textBytes - before)
+            else { return proceed() }
+            answer(cursor: last.key.bytes)
         }
     }
 
     private func answer(cursor: [UInt8]?) { call.answer { result.write(to: &$0, cursor: cursor) } }
-}
-
-extension Collection<Page.Entry> {
-    var valueBytes: Int { reduce(0) { $0 + $1.item.value.count } }
 }

@@ -6,6 +6,7 @@ package import Replication
 package struct RequestCause: Sendable {
     /// A request that fails sooner has not waited for anything worth naming.
     private static let promptNanoseconds: UInt64 = 10_000_000
+    private static let notableDeletedRows: Int = 100
 
     let notes: RequestNotes
     let nanoseconds: UInt64
@@ -57,7 +58,7 @@ package struct RequestCause: Sendable {
         let total = Self.text(nanoseconds)
         if let failure, nanoseconds < Self.promptNanoseconds { return "failed after \(total): \(failure)" }
         let time = "\(total), of which \(Self.text(longest?.nanoseconds ?? nanoseconds)) \(activity)"
-        let clauses = ([time] + troubles).joined(separator: "; ")
+        let clauses = ([time] + troubles + history).joined(separator: "; ")
         return failure.map { "failed after \(clauses); the error was: \($0)" } ?? clauses
     }
 
@@ -68,6 +69,7 @@ package struct RequestCause: Sendable {
         case .processing: "working on \(node)"
         case .replica: "waiting for \(node)"
         case .admission: "waiting for \(node) (full queue)"
+        case .memory: "waiting for \(node) (memory for large answers)"
         case .eventLoop: "waiting for \(node) (event loop)"
         case .sendQueue: "waiting for \(node) (send queue)"
         case .network: "waiting for \(node) (network)"
@@ -76,6 +78,10 @@ package struct RequestCause: Sendable {
         case .diskSync: "waiting for \(node) (disk sync)"
         case .read: "waiting for \(node) (read)"
         }
+    }
+
+    private var history: [String] {
+        notes.deletedRows < Self.notableDeletedRows ? [] : ["it passed \(notes.deletedRows) deleted rows"]
     }
 
     /// One clause for each replica that has failed, or that was silent for much of the time.

@@ -100,7 +100,7 @@ final class API: RequestHandler {
         }
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
-        if isStarting, route.needsCluster || node.member.isFounding, !route.isInternal, !streamsBody(of: exchange.head) {
+        if isStarting, waitsForStart(route), !streamsBody(of: exchange.head) {
             return hold(exchange) { self.handle(exchange, context, route) }
         }
         handle(exchange, context, route)
@@ -130,6 +130,10 @@ final class API: RequestHandler {
         if node.member.isFounding || node.member.isMeetingPeers && node.loop.nowMilliseconds < end { return true }
         startEnd = nil
         return false
+    }
+
+    private func waitsForStart(_ route: Route) -> Bool {
+        !route.isInternal && (route.needsCluster || node.member.isFounding)
     }
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
@@ -313,6 +317,7 @@ final class API: RequestHandler {
             do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
         } then: { [self] body throws(Failure) in
             exchange.body = body
+            exchange.account(body.count)
             do throws(Failure) { try dispatch(exchange, route) } catch { failUnlessOutdated(exchange, route, error) }
         }
     }

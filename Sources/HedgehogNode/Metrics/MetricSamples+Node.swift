@@ -18,6 +18,8 @@ extension MetricSamples {
         counter(.httpConnectionsRefused, value: counters.refusedConnections)
         gauge(.httpRequestsInFlight, value: Int64(counters.requestsInFlight))
         gauge(.httpHeldBodyBytes, value: Int64(counters.heldBodyBytes))
+        gauge(.httpFlightBytes, value: Int64(counters.flightBytes))
+        counter(.httpMemoryWaits, value: counters.memoryWaits)
         counter(.httpAcceptFailures, value: counters.acceptFailures)
         counter(.httpIdleTimeouts, value: counters.idleTimeouts)
         counter(.httpEvictions, value: counters.evictedConnections)
@@ -36,6 +38,7 @@ extension MetricSamples {
     mutating func members(_ services: NodeServices) {
         let members = services.member.members
         arrears(services.member.arrears(of: services.configuration.nodeID))
+        counter(.feedLogReads, value: services.items.logReadCount)
         gauge(.coordinatorRunning, value: Int64(services.member.operationsRunning))
         gauge(.coordinatorWaitingWriteBytes, value: Int64(services.member.waitingWriteBytes))
         for window in services.member.replicaWindows {
@@ -97,6 +100,7 @@ extension MetricSamples {
         gauge(.rocksDBLevelZeroFiles, value: Int64(gauges.levelZeroFiles))
         gauge(.rocksDBTableFileBytes, value: Int64(gauges.tableFileBytes))
         gauge(.rocksDBPendingCompactionBytes, value: Int64(gauges.pendingCompactionBytes))
+        counter(.rocksDBPassedDeletions, value: gauges.passedDeletions)
         counter(.rocksDBCompactionPause, value: gauges.compactionPauseNanoseconds)
         gauge(.rocksDBBackgroundErrors, value: Int64(gauges.backgroundErrors))
         gauge(.threadPoolQueueDepth, value: Int64(services.workers.waitingCount))

@@ -5,6 +5,7 @@ extension HTTPServerLimits {
         var limits = self
         limits.maximumConnections = configuration.maximumConnections
         limits.idleMilliseconds = configuration.idleTimeoutMilliseconds
+        limits.flightBytes = configuration.memory.flightBytes
         return limits
     }
 }

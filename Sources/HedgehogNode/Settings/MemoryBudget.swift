@@ -8,8 +8,6 @@ struct MemoryBudget: Equatable, Sendable {
     private static let largestPartBytes: Int = 64 << 20
 
     let bytes: Int
-    /// False for a share that leaves the allocator ample room.
-    let isStrict: Bool
 
     init(from sources: SettingSources, on machine: Machine = .current) throws(ConfigurationError) {
         func share(_ percent: Int) -> Int { max(machine.memoryBytes * percent / 100, Self.range.lowerBound) }
@@ -18,9 +16,10 @@ struct MemoryBudget: Equatable, Sendable {
             if text.hasSuffix("%"), let percent = Int(text.dropLast()), 1...90 ~= percent { return share(percent) }
             return ByteSize(text).flatMap { Self.range.contains($0.bytes) ? $0.bytes : nil }
         }
-        isStrict = bytes > share(Self.standardPercent) || sources.text(.memory)?.value.hasSuffix("%") == false
     }
 
+    /// The total for requests and answers in flight, which comes on top of the budget.
+    var flightBytes: Int { min(max(bytes / 4, 32 << 20), 256 << 20) }
     var writeBufferBytes: Int { min(bytes / 4, Self.largestPartBytes) }
     var itemCacheBytes: Int { min(bytes / 8, Self.largestPartBytes) }
 

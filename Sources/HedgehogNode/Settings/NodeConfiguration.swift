@@ -173,8 +173,6 @@ package struct NodeConfiguration: Sendable {
         access.tokens != nil && access.isEnforced && cluster.secret == nil && tls?.requiresPeerCertificate != true
     }
 
-    package var hasStrictMemory: Bool { memory.isStrict }
-
     /// Whether the memory of the process holds secrets, and so must not get into a core dump.
     package var holdsSecrets: Bool {
         cluster.secret != nil || access.tokens != nil || tls != nil || tracing.hasCredentials

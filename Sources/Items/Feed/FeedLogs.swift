@@ -49,7 +49,9 @@ struct FeedLogs {
 
     var lagMicroseconds: UInt64 {
         logs.values.map { log in
-            let next = log.page?.entries?.first { $0.position >= log.cursor.position }
+            let entries = log.page?.entries ?? []
+            let hasPassedAll = entries.last?.position == log.cursor.position
+            let next = hasPassedAll ? entries.last : entries.first { $0.position >= log.cursor.position }
             return next.flatMap { log.page?.end.subtractingToZero($0.position) } ?? 0
         }.max() ?? 0
     }

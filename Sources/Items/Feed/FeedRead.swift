@@ -32,22 +32,27 @@ final class FeedRead {
     private var roster: any Roster { service.host.coordinator.services.roster }
 
     func start() {
-        let wantsDigests = token.cursors.values.contains { $0.isDoubted.contains(true) }
+        let trace = query.isWaiting ? .none : caller.beginStep()
+        guard query.prefix.isEmpty else {
+            return service.logReads.share(query.table, after: token, trace: trace, completion: examine)
+        }
         // Each log has its share of the keys, and some that the others name, too.
         let share = query.limit * roster.record.quorums.replicas / roster.record.memberIndexes.count
-        let limit = query.prefix.isEmpty ? min(share + 16, LogRequest.maximumEntries) : LogRequest.maximumEntries
-        service.host.coordinator.logs(of: query.table, trace: query.isWaiting ? .none : caller.beginStep()) { [token] in
-            LogRequest(after: token.cursors[$0.low]?.position ?? 0, limit: limit, wantsDigests: wantsDigests)
-        } completion: { [self] in
-            switch $0 {
-            case .success(let pages): chooseKeys(of: FeedLogs(pages, after: token, roster))
-            case .failure(let obstacle): completion(.failure(service.error(obstacle, query.table)))
-            }
+        let limit = min(share + 16, LogRequest.maximumEntries)
+        service.logReads.read(query.table, after: token, limit: limit, trace: trace, completion: examine)
+    }
+
+    private func examine(_ result: Result<SharedLogReads.Round, Coordinator.Obstacle>) {
+        token.epoch = roster.record.epoch
+        switch result {
+        case .failure(let obstacle): completion(.failure(service.error(obstacle, query.table)))
+        case .success(let round) where query.prefix.isEmpty || round.hasKey(withPrefix: query.prefix):
+            chooseKeys(of: round.logs)
+        case .success(let round): answer(after: round.passed)
         }
     }
 
     private func chooseKeys(of logs: FeedLogs) {
-        token.epoch = roster.record.epoch
         let entries = logs.keys(chance: service.host.randomNumber())
         if !entries.isEmpty { delivered = Set(token.delivered) }
         var places: [ItemKey: Int] = [:]
@@ -114,6 +119,10 @@ final class FeedRead {
         logs.advance { key, version in
             isNeedless(key, version) ? .seen : rows[key].map { $0.version >= version ? .seen : .readOlder } ?? .unread
         }
+        answer(after: logs)
+    }
+
+    private func answer(after logs: FeedLogs) {
         guard logs.firstUncovered(isAnswering: false) == nil else { return completion(.failure(.changesGone(.tooOld))) }
         let changes = wanted.compactMap { key, versions, _ -> Page.Entry? in
             guard let row = rows[key], row.version >= versions.lowerBound else { return nil }

@@ -11,7 +11,7 @@ package struct FeedQuery {
     package var prefix: [UInt8] = []
     package var limit: Int = LogRequest.maximumEntries
     package var includesItems: Bool = false
-    /// Whether the request has already found nothing. Its further looks then do not slow repairs down as clients do.
+    /// Whether the request has already found nothing. Its further looks then have no spans.
     package var isWaiting: Bool = false
 
     package init(_ table: TableState, from start: Start) { (self.table, self.start) = (table, start) }
@@ -29,6 +29,25 @@ extension ItemService {
     package func token(parsing text: [UInt8], of table: TableState) throws(FeedToken.Flaw) -> FeedToken {
         let record = host.coordinator.services.roster.record
         return try FeedToken(parsing: text, feed: feed(of: table), partitions: record.partitions)
+    }
+
+    package var logReadCount: UInt64 { logReads.roundCount }
+
+    package func ownLogEnd(of table: TableID) -> UInt64? { host.coordinator.services.store.logEnd(of: table) }
+
+    /// Finds the keys that this node's own log has after a position, sorted, and the position of the last. The keys are
+    /// nil if any key may have changed.
+    package func ownChanges(
+        in table: TableID, after position: UInt64, completion: @escaping ([ItemKey]?, UInt64?) -> Void
+    ) {
+        let request = LogRequest(after: position, limit: LogRequest.maximumEntries)
+        host.coordinator.services.store.log(of: table, request) { [self] page in
+            guard let entries = try? page.get().entries, let last = entries.last else {
+                return completion(nil, ownLogEnd(of: table))
+            }
+            let keys = entries.compactMap { if case .key(let key, _) = $0.content { key } else { nil } }
+            completion(keys.count == entries.count ? keys.sorted() : nil, last.position)
+        }
     }
 
     private func feed(of table: TableState) -> UInt64 {

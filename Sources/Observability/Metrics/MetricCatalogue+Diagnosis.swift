@@ -23,12 +23,19 @@ extension MetricFamily {
         "Estimated time until this node has its hints; -1 while it is behind and there is no estimate.", unit: .seconds)
     package static let queuedRequests: MetricFamily = gauge(
         "hedgehog_pressure_queued_requests",
-        "Mean number of this node's requests that wait in queues. Above 8 at any member, background work pauses.")
+        "Mean number of this node's requests that wait in queues. Above 16 at any member, background work pauses.")
     package static let backgroundPauses: MetricFamily = counter(
         "hedgehog_background_pause_seconds_total",
         "Time for which repairs, copies, backfills, expiry and the scrub have paused for clients.", unit: .seconds)
     package static let httpEvictions: MetricFamily = counter(
         "hedgehog_http_connections_evicted_total", "Idle connections that were closed for new ones at the limit.")
+    package static let httpFlightBytes: MetricFamily = gauge(
+        "hedgehog_http_flight_bytes", "Memory for the bodies, results and unsent answers of all requests.")
+    package static let httpMemoryWaits: MetricFamily = counter(
+        "hedgehog_http_memory_waits_total", "Times that a large request has waited for that memory.")
+    package static let rocksDBPassedDeletions: MetricFamily = counter(
+        "hedgehog_rocksdb_passed_deletions_total",
+        "Markers of removed rows that scans and queries have passed over. Long runs of them are compacted.")
     package static let storageIndexBytes: MetricFamily = gauge(
         "hedgehog_storage_index_bytes",
         "Estimated bytes of the secondary indexes on this node: compressed on disk, and uncompressed until a flush.",

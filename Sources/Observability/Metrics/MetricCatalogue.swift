@@ -16,6 +16,7 @@ extension MetricFamily {
     ]
     private static let connections = [
         httpConnections, httpConnectionsAccepted, httpConnectionsRefused, httpRequestsInFlight, httpHeldBodyBytes,
+        httpEvictions, httpFlightBytes, httpMemoryWaits,
         httpAcceptFailures, httpIdleTimeouts, httpWriteStalls, httpExchangesCut, tlsHandshakes, tlsCertificateExpiry,
     ]
     private static let replication = [
@@ -28,7 +29,7 @@ extension MetricFamily {
     ]
     private static let repair = [
         readRepairs, antiEntropyComparisons, antiEntropyKeys, divergentKeys,
-        replicaBehind, replicaBehindWrites, replicaCatchUp, queuedRequests, backgroundPauses, httpEvictions,
+        replicaBehind, replicaBehindWrites, replicaCatchUp, queuedRequests, backgroundPauses,
         divergenceKnown, divergenceAge, tombstonesPurged,
         purgeBlockedPartitions, recovering, recoveryPartitionsWhole, recoveryPartitions,
     ]
@@ -59,6 +60,7 @@ extension MetricFamily {
     private static let rocksDB = [
         rocksDBMemtableBytes, rocksDBBlockCacheBytes, rocksDBIndexAndFilterBytes, rocksDBLevelZeroFiles,
         rocksDBTableFileBytes, rocksDBPendingCompactionBytes, rocksDBCompactionPause, rocksDBBackgroundErrors,
+        rocksDBPassedDeletions,
     ]
 }
 

@@ -27,6 +27,7 @@ final class FeedResponse {
     private var sentAt: UInt64
     private var readAt: UInt64
     private var lagMicroseconds: UInt64 = 0
+    private var grantedBytes: Int?
 
     init(_ exchange: Exchange, _ query: FeedQuery, as form: Form, _ routes: FeedRoutes) {
         (self.exchange, self.query, self.form, self.routes) = (exchange, query, form, routes)
@@ -36,13 +37,19 @@ final class FeedResponse {
 
     private var now: UInt64 { routes.loop.nowMilliseconds }
 
-    /// The node's own log wakes a reader at once. The timer finds changes in partitions that the node does not hold.
-    /// All timers fire together, so that their calls share messages.
+    var prefix: [UInt8] { query.prefix }
+
     func start() {
-        let period: UInt64 = routes.items.host.localCount == nil ? 100 : 500
-        timer.start(afterMilliseconds: period - now % period, repeatMilliseconds: period, tick)
+        startTimer()
         exchange.onAbandoned = end
         read()
+    }
+
+    /// The node's own log wakes a reader at once. The timer finds changes in partitions that the node does not hold.
+    /// All timers fire together, so that the readers share their rounds. Timers that repeat would drift apart.
+    private func startTimer() {
+        let period: UInt64 = routes.items.host.localCount == nil ? 100 : 500
+        timer.start(afterMilliseconds: period - now % period, repeatMilliseconds: 0, tick)
     }
 
     func wake() {
@@ -52,6 +59,7 @@ final class FeedResponse {
 
     private func tick() {
         guard mayGoOn() else { return }
+        startTimer()
         if state == .blocked { routes.note(lagMicroseconds: lagMicroseconds + (now - readAt) * 1_000) }
         if state == .waiting { read() }
     }
@@ -72,11 +80,27 @@ final class FeedResponse {
         routes.items.changes(query, for: exchange) { [self] in
             guard mayGoOn() else { return }
             switch $0.mapError(Failure.init) {
-            case .success(let page): take(page)
+            case .success(let page): reserveMemory(for: page)
             case .failure(let failure):
                 let isPassing = failure.status == .serviceUnavailable && now - readAt < Self.silenceMilliseconds
                 if isStreaming, isPassing { state = .waiting } else { fail(failure) }
             }
+        }
+    }
+
+    /// A page for which there is no memory is dropped, and read again when there is.
+    private func reserveMemory(for page: FeedPage) {
+        let bytes = grantedBytes ?? page.changes.valueBytes
+        if grantedBytes.take() != nil || exchange.reserve(bytes) {
+            // From now on the page counts as an unsent answer.
+            exchange.account(-bytes)
+            return take(page)
+        }
+        exchange.awaitMemory(bytes) { [self] isGranted in
+            guard state != .ended else { return }
+            guard isGranted else { return fail(Failure(.noMemory)) }
+            grantedBytes = bytes
+            read()
         }
     }
 

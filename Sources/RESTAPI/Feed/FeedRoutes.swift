@@ -6,8 +6,7 @@ package final class FeedRoutes {
     let items: ItemService
     let access: AccessControl
     let loop: EventLoop
-    /// The readers of each table, with the end of this node's own log when they were last woken.
-    private var readers: [TableID: (end: UInt64?, open: [FeedResponse])] = [:]
+    private var readers: [TableID: TableReaders] = [:]
     private var isHooked: Bool = false
     /// The greatest lag of the last periods, by their numbers.
     private var lags: [UInt64: UInt64] = [:]
@@ -18,7 +17,7 @@ package final class FeedRoutes {
         (self.items, self.access, self.loop) = (items, access, loop)
     }
 
-    package var readerCount: Int { readers.values.reduce(0) { $0 + $1.open.count } }
+    package var readerCount: Int { readers.values.reduce(0) { $0 + $1.count } }
     package var lagMicroseconds: UInt64 { max(lags[period] ?? 0, lags[period &- 1] ?? 0) }
     private var period: UInt64 { loop.nowMilliseconds / Self.lagPeriodMilliseconds }
 
@@ -30,7 +29,8 @@ package final class FeedRoutes {
         if !isHooked { loop.addIterationHook { [weak self] _ in self?.wakeReaders() } }
         isHooked = true
         let response = FeedResponse(exchange, query, as: form, self)
-        readers[table.id, default: (logEnd(of: table.id), [])].open.append(response)
+        if readers[table.id] == nil { readers[table.id] = TableReaders(table.id, items, loop: loop) }
+        readers[table.id]?.add(response)
         response.start()
     }
 
@@ -47,22 +47,15 @@ package final class FeedRoutes {
     }
 
     func remove(_ response: FeedResponse, of table: TableID) {
-        readers[table]?.open.removeAll { $0 === response }
-        if readers[table]?.open.isEmpty == true { readers[table] = nil }
+        readers[table]?.remove(response)
+        if readers[table]?.count == 0 { readers[table] = nil }
     }
 
     func note(lagMicroseconds lag: UInt64) {
         if lag > lags[period] ?? 0 { lags = [period &- 1: lags[period &- 1] ?? 0, period: lag] }
     }
 
-    private func logEnd(of table: TableID) -> UInt64? { items.host.coordinator.services.store.logEnd(of: table) }
-
-    private func wakeReaders() {
-        for (table, (end, open)) in readers where logEnd(of: table) != end {
-            readers[table]?.end = logEnd(of: table)
-            loop.enqueue { for response in open { response.wake() } }
-        }
-    }
+    private func wakeReaders() { for table in readers.values { table.wake() } }
 
     private func query(of exchange: Exchange, _ table: TableState) throws(Failure) -> FeedQuery {
         let parameters = exchange.context.query

@@ -97,14 +97,28 @@ class ChangeGroup {
     /// Answers the leading changes that leave `item` as it is. If one is left, calls `proceed` with its decision; with
     /// nil if an attempt of it is undecided. Requires: W replicas hold `item`, which was read after `admit`.
     final func prepare(on item: StoredItem?, then proceed: @escaping (SharedWrite.Prepared?) -> Void) {
-        searchReceipts(before: item) { [self] in
-            while let change = changes.first {
-                guard change.sent.isEmpty else { return proceed(nil) }
-                let answer = change.earlierRequest(in: item)
-                let decision = answer == nil ? change.decide(on: item) : .nothing
-                if decision != .nothing { return storeReceipts(of: item) { proceed((change, decision)) } }
-                change.finish(answer ?? .unchanged(item?.live))
+        searchReceipts(before: item) { [self] in decideLeading(on: item, then: proceed) }
+    }
+
+    private func decideLeading(on item: StoredItem?, then proceed: @escaping (SharedWrite.Prepared?) -> Void) {
+        while let change = changes.first {
+            guard change.sent.isEmpty else { return proceed(nil) }
+            let answer = change.earlierRequest(in: item)
+            guard answer != nil || change.isReady(for: item) else {
+                return prepareFirst(for: item) { self.decideLeading(on: item, then: proceed) }
             }
+            let decision = answer == nil ? change.decide(on: item) : .nothing
+            if decision != .nothing { return storeReceipts(of: item) { proceed((change, decision)) } }
+            change.finish(answer ?? .unchanged(item?.live))
+        }
+    }
+
+    /// Lets the first change decide away from the loop. Another one may be the first when `proceed` is called.
+    final func prepareFirst(for item: StoredItem?, then proceed: @escaping () -> Void) {
+        let mark = context.notebook.begin(.phase(.processing), in: ticket)
+        changes.first?.goal.change.preparation?.prepare(for: item?.live) { [self, turn] in
+            context.notebook.end(mark)
+            if turn == self.turn, hasTimeLeft() { proceed() }
         }
     }
 

@@ -168,6 +168,9 @@ extension FencedWrite {
     /// Computes the item that the conditional write stores, and sends it to the replicas. `base` is the key's current
     /// item; nil if there is none.
     private func write(_ version: Version, replacing base: StoredItem?) {
+        guard changes.first?.isReady(for: base) ?? true else {
+            return prepareFirst(for: base) { self.write(version, replacing: base) }
+        }
         for change in changes { change.context.note(.base(base?.version)) }
         var write = SharedWrite(of: self, on: base, from: version, in: fenceRound?.newerTable ?? replicas.table, nil)
         let item = write.beginAttempt()

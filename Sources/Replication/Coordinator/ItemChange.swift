@@ -17,6 +17,8 @@ package struct ItemChange {
     /// never repeats it.
     let millisecondsUnread: UInt64?
     let lifetime: Lifetime
+    /// Set if `decide` would take long for a large item.
+    package var preparation: (any DecisionPreparation)?
 
     package init(
         identity: OperationIdentity, millisecondsUnread: UInt64? = nil, lifetime: Lifetime = .kept,
@@ -42,6 +44,13 @@ package struct ItemChange {
             StoredItem(version: version, isTombstone: false, value: value, lineage: lineage, expiry: $0)
         }
     }
+}
+
+/// Makes a decision ahead of time, away from the event loop.
+package protocol DecisionPreparation: AnyObject {
+    /// Whether `ItemChange.decide` is quick for this item.
+    func isReady(for item: StoredItem?) -> Bool
+    func prepare(for item: StoredItem?, completion: @escaping () -> Void)
 }
 
 /// Finds out whether a client's request to change an item has taken effect already, because the client sent it before,

@@ -31,6 +31,10 @@ package struct OperationContext {
         return OperationContext(services: services, trace: trace)
     }
 
+    func countDeleted(in pages: [Page?]) {
+        notebook.countDeleted(in: pages, copies: roster.record.quorums.replicas, for: trace.ticket)
+    }
+
     package func note(_ moment: @autoclosure () -> ClusterMoment) {
         tracer.note(moment(), in: trace)
     }

@@ -155,6 +155,8 @@ final class PendingChange: Operation {
             Unavailable(reason: reason, acks: group?.acks ?? 0, required: replicas.size(of: .write), outcome: outcome))
     }
 
+    func isReady(for item: StoredItem?) -> Bool { goal.change.preparation?.isReady(for: item?.live) ?? true }
+
     func decide(on item: StoredItem?) -> ItemChange.Decision {
         let decision = goal.change.decide(item?.live)
         if !isLocal { context.note(.evaluated(writes: decision != .nothing)) }

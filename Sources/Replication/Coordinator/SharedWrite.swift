@@ -18,6 +18,8 @@ struct SharedWrite {
     init(of group: ChangeGroup, on base: StoredItem?, from version: Version, in table: TableState, _ first: Prepared?) {
         (self.group, self.base, self.version) = (group, base, version)
         for change in group.changes where hasRoom {
+            // A change of a large item decides on a worker, and so waits for the next write.
+            guard answers.isEmpty || change.isReady(for: item ?? base) else { break }
             answers.append((change, apply(change, first?.change === change ? first?.decision : nil, in: table)))
         }
     }

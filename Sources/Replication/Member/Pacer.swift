@@ -81,7 +81,7 @@ package enum PaceLimits {
     static let weightOfLatest: Double = 0.25
     /// So many requests may be queued before background work pauses. Commits and messages gather their batches from
     /// queues, so these are not empty even when there is time to spare.
-    package static let toleratedRequests: Int = 8
+    package static let toleratedRequests: Int = 16
     /// Each so many further requests add the time of one step to a pause.
     package static let requestsPerFactor: Int = 4
     /// Background work keeps a tenth of the time.

@@ -128,6 +128,13 @@ extension Notebook {
         add(Wait(.phase(phase), since: period.start), until: period.end, .ok, to: ticket)
     }
 
+    /// Notes the tombstones in the members' pages of a scan, which has about `copies` of each.
+    func countDeleted(in pages: [Page?], copies: Int, for ticket: NotesTicket) {
+        guard let slot = slot(ticket) else { return }
+        let counts = pages.compactMap { $0?.entries.count(where: \.item.isTombstone) }
+        slots[slot].notes.deletedRows += max(counts.max() ?? 0, counts.reduce(0, +) / copies)
+    }
+
     /// Notes that a write was not sent to a dead member.
     func addDown(_ member: MemberIndex, _ kind: CallKind, to ticket: NotesTicket) {
         let now = now

@@ -27,6 +27,8 @@ package struct RequestNotes: Sendable {
     package private(set) var shares: [Share] = []
     /// The number of waits that are missing from `waits`.
     package private(set) var omittedCount: Int = 0
+    /// The tombstones that the scans of the request have read.
+    package internal(set) var deletedRows: Int = 0
     private var accountedUntil: UInt64 = 0
     private var nextNumber: UInt32 = 0
     private var endedCount: Int = 0
@@ -38,6 +40,7 @@ package struct RequestNotes: Sendable {
         waits.removeAll(keepingCapacity: waits.capacity <= 2 * Self.keptWaits)
         shares.removeAll(keepingCapacity: true)
         omittedCount = 0
+        deletedRows = 0
         accountedUntil = start
         endedCount = 0
     }

@@ -67,6 +67,7 @@ final class QuorumScan: Operation {
         case .uncovered(let reason): fail(reason, answers: pages.count { $0 != nil })
         case .covered:
             if context.scheduler.expire(self, ifPast: deadline) { return }
+            context.countDeleted(in: pages)
             compare(pages)
             unvisited = rows.indices
             readOpenRows()

@@ -38,6 +38,7 @@ final class ScanOperation: Operation {
         round = nil
         switch result {
         case .covered:
+            context.countDeleted(in: pages)
             let valid = pages.enumerated().compactMap { index, page in
                 page.map { context.roster.valid($0, of: MemberIndex(index)) }
             }

@@ -27,6 +27,7 @@ extension Committer {
         if !health.isShortOfSpace, health.disk.hasRoom(leavingQuarters: 2 * CommitCommand.allQuarters) {
             compactions.reset()
             engine.commitThreadDatabase?.paceCompactions(nowNanoseconds: now)
+            if health.fault == nil, let open = engine.commitThreadDatabase { open.passedDeletions.tick(open) }
         }
         // After a compaction has found no space, RocksDB compacts nothing more until the database is reopened.
         if harmlessErrors > 0 { compactions.countUnknown() }

@@ -23,15 +23,24 @@ package struct StoreReader: Sendable {
     /// the page may lack rows.
     package func page(_ request: PageRequest) throws(StoreError) -> Page {
         let page = try engine.read { database throws(StoreError) in
-            if let id = request.index {
-                guard let index = request.table.options.index(id) else { throw .indexIncomplete }
-                return try database.page(of: index, request, engine.damage)
+            let family: Family = request.index == nil ? .items : .secondary
+            return try database.passedDeletions.counting(in: family) { () throws(StoreError) in
+                try scan(request, in: database)
+            } range: {
+                request.rows(upTo: $0.next)
             }
-            var scan = PageScan(request)
-            return try scan.page(database)
         }
         try engine.requireNotDropped(request.table.id)
         return page
+    }
+
+    private func scan(_ request: PageRequest, in database: Database) throws(StoreError) -> Page {
+        if let id = request.index {
+            guard let index = request.table.options.index(id) else { throw .indexIncomplete }
+            return try database.page(of: index, request, engine.damage)
+        }
+        var scan = PageScan(request)
+        return try scan.page(database)
     }
 
     /// Requires: `start` comes from `Store.takeExpiry`.
@@ -83,6 +92,21 @@ package struct StoreReader: Sendable {
             var scan = HintScan(limit: limit, maximumBytes: maximumBytes)
             return try scan.hints(of: target, after: place, database)
         }
+    }
+}
+
+extension PageRequest {
+    /// The bounds of the rows that a page has covered if it has ended at `next`.
+    fileprivate func rows(upTo next: ItemKey?) -> (lower: [UInt8], upper: [UInt8]) {
+        let range = KeyRange(of: self)
+        let lower = reverse ? next?.bytes ?? range.lower : range.lower
+        let upper = reverse ? range.upper : next?.bytes ?? range.upper
+        guard let index else {
+            let end = upper.map { RowKey.item(table.id, $0) } ?? RowKey.range(of: table.id).upper
+            return (RowKey.item(table.id, lower), end)
+        }
+        let place = IndexPlace(table.id, index)
+        return (SecondaryRow.key(place, lower), upper.map { SecondaryRow.key(place, $0) } ?? SecondaryRow.end(place))
     }
 }
 

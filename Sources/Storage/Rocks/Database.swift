@@ -48,6 +48,7 @@ final class Database {
     /// has not been called yet.
     private var areCompactionsPaused: Bool
     let pacer = CompactionPacer()
+    let passedDeletions: PassedDeletions = PassedDeletions()
     /// RocksDB's sequence number at the last call of `paceCompactions`.
     private var pacedSequence: UInt64?
 
@@ -269,6 +270,29 @@ final class Database {
             }
         }
         return isUnfinished
+    }
+
+    /// Moves the deletions between two keys one step towards the rows that they delete, without waiting. A failure
+    /// shows as a background error. Only the thread that writes to the database may call this method.
+    func clearDeletions(in family: Family, lower: [UInt8], upper: [UInt8]) {
+        guard !damagedFamilies.contains(family), !areCompactionsPaused, !isStuck,
+            countFiles(of: family, atLevel: 0) < StorageLimits.levelZeroFilesToMerge,
+            property("rocksdb.num-immutable-mem-table", of: family) == 0
+        else { return }
+        // RocksDB looks for deletions in its last level only when a snapshot is released.
+        _ = snapshot()
+        _ = try? rocks { error in
+            lower.withCharacters { lower, lowerCount in
+                upper.withCharacters {
+                    rocksdb_suggest_compact_range_cf(pointer, handle(family), lower, lowerCount, $0, $1, error)
+                }
+            }
+        }
+        guard property("rocksdb.num-deletes-active-mem-table", of: family) > 0 else { return }
+        let options = rocksdb_flushoptions_create()
+        defer { rocksdb_flushoptions_destroy(options) }
+        rocksdb_flushoptions_set_wait(options, 0)
+        _ = try? rocks { rocksdb_flush_cf(pointer, options, handle(family), $0) }
     }
 
     /// The number of table files that a column family has in one level of RocksDB's tree, which shows whether there is

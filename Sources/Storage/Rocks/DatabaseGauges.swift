@@ -17,6 +17,7 @@ extension Database {
         gauges.levelZeroFiles = families.reduce(0) { $0 + countFiles(of: $1, atLevel: 0) }
         gauges.pendingCompactionBytes = sum("rocksdb.estimate-pending-compaction-bytes")
         gauges.compactionPauseNanoseconds = pacer.pausedNanoseconds
+        gauges.passedDeletions = passedDeletions.total
         gauges.backgroundErrors = backgroundErrors
     }
 }

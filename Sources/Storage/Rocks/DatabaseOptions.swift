@@ -94,6 +94,10 @@ final class FamilyOptions {
         rocksdb_options_set_block_based_table_factory(pointer, table)
         // Makes RocksDB compact a table file soon if many of its rows are deletions, as after partitions have moved to
         // another node. By default, their disk space would be freed only after many more writes.
+        if family == .secondary, !sizes.isSmall {
+            let rows = StorageLimits.deletionRunRows
+            rocksdb_options_add_compact_on_deletion_collector_factory(pointer, rows, rows / 16 * 15)
+        }
         if [.items, .index, .secondary].contains(family) {
             rocksdb_options_add_compact_on_deletion_collector_factory(
                 pointer, StorageLimits.deletionWindowRows, StorageLimits.deletionsPerWindow)

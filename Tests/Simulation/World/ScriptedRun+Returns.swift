@@ -13,20 +13,21 @@ extension ScriptedRun {
         wait(for: item.put("new", at: a))
         run(milliseconds: 5_000)
         network.holds = { $0.isPut || $0.isComparison }
-        network.heal()
+        network.reconnectAll()
         wait(until: "the member hears from its peers") { c.member?.members.allSatisfy { $0.state == .alive } == true }
         expectEventually("new", item, at: c, "a replica that is behind has answered alone")
         wait(for: otherItem.put("own", at: c, .eventual))
         expectEventually("own", otherItem, at: c, "a client does not read its own write")
         cut(c, from: a, b)
         expectEventually("old", item, at: c, "a member that is alone does not answer")
-        network.heal()
+        network.reconnectAll()
         network.holds = nil
         network.release()
         wait(until: "the member has caught up") { nodes.allSatisfy { $0.member?.arrears(of: c.id) == nil } }
     }
 
-    private func expectEventually(_ value: String, _ item: ScriptedRequests, at node: SimulatedNode, _ failure: String) {
+    private func expectEventually(_ value: String, _ item: ScriptedRequests, at node: SimulatedNode, _ failure: String)
+    {
         var answer: Coordinator.ReadAnswer?
         node.process?.enqueue {
             let subject = item.subject

@@ -32,6 +32,10 @@ final class SimulatedItemHost: ItemHost {
 }
 
 final class PatientCaller: Caller {
+    func reserve(_ bytes: Int) -> Bool { true }
+    func awaitMemory(_ bytes: Int, completion: @escaping (Bool) -> Void) { preconditionFailure("memory was granted") }
+    func account(_ bytes: Int) {}
+
     let isOpen = true
     let trace = RequestTrace.none
 

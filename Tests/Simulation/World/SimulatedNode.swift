@@ -112,7 +112,7 @@ final class SimulatedNode {
     private func tick(_ process: SimulatedProcess, _ member: ClusterNode) {
         process.after(Int(ClusterNode.tickMilliseconds) * 1000, isTimer: true) { [self] in
             // Simulated clients take no notes, so their running operations stand for a queue that slows repairs down.
-            member.pacer.countQueued(nanoseconds: member.operationsRunning > 0 ? 120_000_000 : 0)
+            member.pacer.countQueued(nanoseconds: member.operationsRunning > 0 ? 160_000_000 : 0)
             member.tick()
             tick(process, member)
         }

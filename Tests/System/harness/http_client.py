@@ -137,10 +137,13 @@ class Connection:
             self._more(len(self.buffer))
 
     def _exactly(self, count, before):
+        pieces = []
         while len(self.buffer) < count:
-            self._more(before + len(self.buffer))
+            pieces.append(self.buffer)
+            count, before, self.buffer = count - len(self.buffer), before + len(self.buffer), b""
+            self._more(before)
         found, self.buffer = self.buffer[:count], self.buffer[count:]
-        return found
+        return b"".join([*pieces, found])
 
     def receive_chunk(self):
         """Returns the next chunk of a body; the last one is empty."""

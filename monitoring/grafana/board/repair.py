@@ -78,7 +78,7 @@ def arrears(board):
         ),
         series(
             "Pressure: requests in queues",
-            "Above 8 at any member, repairs and other background work pause for clients.",
+            "Above 16 at any member, repairs and other background work pause for clients.",
             "short",
             per("node_id", "hedgehog_pressure_queued_requests{@}"),
         ),

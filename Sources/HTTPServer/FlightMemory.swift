@@ -1,0 +1,137 @@
+internal import Reactor
+
+/// The one total for the bodies, results and unsent answers of all requests. Loop thread only.
+///
+/// Requests grow freely until half of the total is taken. Beyond that, a request that wants more than `freeBytes` waits
+/// in line. Those that wait may hold much already, so one of them, the leader, may finish in the other half.
+/// [Otherwise: 40 batches have each read a part of their items, and all wait for each other.] So a single request of
+/// any size succeeds, and small requests never wait.
+final class FlightMemory {
+    /// The memory of one connection.
+    final class Share {
+        /// The body of the present request, and what its handler has reserved.
+        fileprivate(set) var requestBytes: Int = 0
+        fileprivate var unsentBytes: Int = 0
+        fileprivate var bytes: Int { requestBytes + unsentBytes }
+    }
+
+    private struct Waiter {
+        let share: Share
+        let bytes: Int
+        let since: UInt64
+        let completion: (Bool) -> Void
+    }
+
+    static let freeBytes: Int = 64 << 10
+
+    private(set) var usedBytes: Int = 0
+    private(set) var waitCount: UInt64 = 0
+    private let halfBytes: Int
+    private let patienceMilliseconds: UInt64
+    private let loop: EventLoop
+    private var waiters: [Waiter] = []
+    private var leader: Share?
+    private var isServingScheduled: Bool = false
+
+    init(_ limits: HTTPServerLimits, loop: EventLoop) {
+        halfBytes = limits.flightBytes / 2
+        patienceMilliseconds = limits.requestMilliseconds
+        self.loop = loop
+    }
+
+    var isShort: Bool { usedBytes >= halfBytes }
+
+    /// Counts memory that is taken already, or with a negative number memory that was freed.
+    func add(_ bytes: Int, to share: Share) {
+        share.requestBytes += bytes
+        usedBytes += bytes
+        guard bytes < 0 else { return }
+        if leader === share, share.requestBytes <= Self.freeBytes { leader = nil }
+        serveSoon()
+    }
+
+    func set(unsentBytes bytes: Int, of share: Share) {
+        guard bytes != share.unsentBytes else { return }
+        usedBytes += bytes - share.unsentBytes
+        share.unsentBytes = bytes
+        serveSoon()
+    }
+
+    /// Takes the memory and returns true if the request need not wait for it.
+    func reserve(_ bytes: Int, for share: Share) -> Bool {
+        let isFree = share.requestBytes + bytes <= Self.freeBytes || leader === share
+        guard isFree || waiters.isEmpty && admit(share) else { return false }
+        add(bytes, to: share)
+        return true
+    }
+
+    /// `completion` later gets true if the memory was taken, and false if that took too long.
+    func wait(for bytes: Int, _ share: Share, completion: @escaping (Bool) -> Void) {
+        waitCount += 1
+        waiters.append(Waiter(share: share, bytes: bytes, since: loop.nowMilliseconds, completion: completion))
+        serveSoon()
+    }
+
+    /// Frees what a request has held. Its waits fail later, so that their owners clean up.
+    func endRequest(of share: Share) {
+        while !waiters.isEmpty, let index = waiters.firstIndex(where: { $0.share === share }) {
+            let completion = waiters.remove(at: index).completion
+            loop.enqueue { completion(false) }
+        }
+        if share.requestBytes != 0 { add(-share.requestBytes, to: share) }
+    }
+
+    func tick() {
+        while let first = waiters.first, loop.nowMilliseconds >= first.since + patienceMilliseconds {
+            waiters.removeFirst().completion(false)
+        }
+    }
+
+    private func admit(_ share: Share) -> Bool {
+        guard isShort else { return true }
+        guard leader == nil else { return false }
+        var stuck = [ObjectIdentifier(share): share.bytes]
+        for waiter in waiters { stuck[ObjectIdentifier(waiter.share)] = waiter.share.bytes }
+        if usedBytes - stuck.values.reduce(0, +) < halfBytes { leader = share }
+        return leader != nil
+    }
+
+    private func serveSoon() {
+        guard !waiters.isEmpty, !isServingScheduled else { return }
+        isServingScheduled = true
+        loop.enqueue { self.serve() }
+    }
+
+    private func serve() {
+        isServingScheduled = false
+        while let first = waiters.first {
+            // A batch of several tables waits once for each.
+            guard let index = admit(first.share) ? 0 : waiters.firstIndex(where: { $0.share === leader }) else {
+                return
+            }
+            let waiter = waiters.remove(at: index)
+            add(waiter.bytes, to: waiter.share)
+            waiter.completion(true)
+        }
+    }
+}
+
+// Memory that a handler needs for its answer. All of it is freed when the request ends.
+extension Exchange {
+    package var isMemoryShort: Bool { connection?.server.memory.isShort ?? false }
+
+    /// Takes the memory and returns true if the request need not wait for it.
+    package func reserve(_ bytes: Int) -> Bool {
+        connection.map { $0.server.memory.reserve(bytes, for: $0.share) } ?? true
+    }
+
+    /// `completion` gets false if the wait took too long, or the request has ended.
+    package func queueForMemory(_ bytes: Int, completion: @escaping (Bool) -> Void) {
+        if let connection { connection.server.memory.wait(for: bytes, connection.share, completion: completion) }
+    }
+
+    /// Counts memory that is taken already, or with a negative number memory that was freed.
+    package func account(_ bytes: Int) {
+        if let connection { connection.server.memory.add(bytes, to: connection.share) }
+    }
+}

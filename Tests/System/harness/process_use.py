@@ -1,0 +1,23 @@
+"""The resources that a node has used, by the kernel's count."""
+
+import re
+from pathlib import Path
+
+
+def peak_mebibytes(node):
+    return int(re.search(r"VmHWM:\s*(\d+) kB", Path(f"/proc/{node.process.pid}/status").read_text())[1]) >> 10
+
+
+def loop_seconds(node):
+    """The processor time of the event loop's thread."""
+    return int(Path(f"/proc/{node.process.pid}/schedstat").read_text().split()[0]) / 1e9
+
+
+def all_seconds(node):
+    """The processor time of all threads, more exactly than in ticks."""
+    threads = Path(f"/proc/{node.process.pid}/task").glob("*/schedstat")
+    return sum(int(path.read_text().split()[0]) for path in threads) / 1e9
+
+
+def descriptors(node):
+    return len(list(Path(f"/proc/{node.process.pid}/fd").iterdir()))

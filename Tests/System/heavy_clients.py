@@ -1,0 +1,190 @@
+"""Legal requests that are large, slow or many. The checks count bytes, messages and shares of processor time."""
+
+import contextlib
+import json
+import socket
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+
+from harness.checks import figure, wait_until
+from harness.control import put_all
+from harness.dynamo import result_of
+from harness.dynamo_cluster import DynamoCluster, index, item, puts, values, where
+from harness.feed import Copy, Reader, feed_path, make_feed
+from harness.http_client import request
+from harness.loaded_cluster import LoadedCluster
+from harness.node_queries import metric
+from harness.process_use import all_seconds, loop_seconds, peak_mebibytes
+from harness.tables import attempt, call
+
+BUDGET, IN_FLIGHT, OVERHEAD = 64, 32, 96  # MiB
+FILL = "x" * 150_000
+KEYS = [f"key-{number:03d}" for number in range(100)]
+NUMBERS = {"L": [{"N": str(number % 10)} for number in range(90_000)]}
+WAITS = "hedgehog_http_memory_waits_total"
+
+
+@contextlib.contextmanager
+def started(test, name, **options):
+    db = DynamoCluster(test, name, **options)
+    try:
+        yield db.start()
+    finally:
+        db.end()
+
+
+def send_at_once(node, raw, clients, before_reading=lambda: None):
+    """Returns the status and the size of each answer."""
+    def read(connection):
+        with contextlib.closing(connection):
+            answer = connection.receive()
+            return answer.status, len(answer.body)
+
+    connections = [node.connect(120) for _ in range(clients)]
+    with ThreadPoolExecutor(clients) as pool:
+        for connection in connections:
+            connection.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 17)
+        list(pool.map(lambda connection: connection.send(raw), connections))
+        before_reading()
+        return Counter(pool.map(read, connections))
+
+
+def native(method, path, body=None):
+    return request(method, f"/api/v1/tables/{path}", body and json.dumps(body).encode())
+
+
+def slow_readers(test):
+    def while_full():
+        wait_until(lambda: metric(node, WAITS) > waits, "large answers wait for memory")
+        test.checks.expect(attempt(node, "GET", "large/items/small").status == 200, "a small request does not wait")
+
+    with started(test, "memory", count=1, flags=["--memory", f"{BUDGET}MiB", "--max-item-bytes", "8MiB"]) as db:
+        node = db.nodes[0]
+        make_feed([node], "large")
+        db.create("typed", id="S")
+        for key in KEYS:
+            call(node, "PUT", f"large/items/{key}", {"fill": FILL})
+            db.call("PutItem", "typed", Item=item(id=key, fill=FILL))
+        call(node, "PUT", "large/items/small", {})
+        call(node, "PUT", "large/items/wide", {"fill": FILL * 40})
+        reads = {
+            "batches": native("POST", "large/batch", {"operations": [{"op": "get", "key": key} for key in KEYS]}),
+            "BatchGetItem": db.caller().request(
+                "BatchGetItem", {"RequestItems": {"typed": {"Keys": [item(id=key) for key in KEYS]}}}),
+            "GETs": native("GET", "large/items/wide"),
+            "scans": native("GET", "large/items?prefix=wide"),
+            "feeds": native("GET", feed_path("large", prefix="wide", include="item",
+                                             since=call(node, "GET", feed_path("large", since=0)).json()["next"])),
+        }
+        for name, raw in reads.items():
+            waits = metric(node, WAITS)
+            answers = send_at_once(node, raw, 40, while_full)
+            (status, size), count = answers.most_common(1)[0]
+            db.expect((status, count) == (200, 40) and size > 6e6, f"40 slow readers of {name} get all: {answers}")
+            expect_bounded(db, name)
+        answers = send_at_once(node, native("PUT", "large/items/wide", {"fill": FILL * 20}), 80)
+        db.expect({status for status, _ in answers} == {200}, f"80 large PUTs at once succeed: {answers}")
+        expect_bounded(db, "PUTs")
+        wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
+
+
+def expect_bounded(db, name):
+    peak = peak_mebibytes(db.nodes[0])
+    db.expect(peak <= BUDGET + IN_FLIGHT + OVERHEAD, f"after {name}, the peak is {peak} MiB")
+
+
+def large_items(test):
+    with started(test, "parsing") as db:
+        node, key = db.nodes[0], item(id="0")
+        db.create("wide", id="S")
+        db.write("wide", puts(item(id=str(number), numbers=NUMBERS) for number in range(4)))
+        one = {"TableName": "wide", "Key": key, "ReturnConsumedCapacity": "TOTAL"}
+        update = {**one, "UpdateExpression": "ADD n :one", "ReturnValues": "UPDATED_NEW", **values(one=1)}
+        keys = [item(id=str(number)) for number in range(4)]
+        requests = {
+            "GetItem": {**one, "ProjectionExpression": "id"},
+            "BatchGetItem": {"RequestItems": {"wide": {"Keys": keys, "ProjectionExpression": "id"}}},
+            "UpdateItem": update,
+            "DeleteItem": {**one, "ConditionExpression": "attribute_not_exists(id)"},
+            "Scan": {"TableName": "wide", "Select": "COUNT"},
+        }
+        for operation, body in requests.items():
+            loop, whole = loop_seconds(node), all_seconds(node)
+            results = {result_of(db.caller(node).attempt(operation, body)) for _ in range(5)}
+            share = (loop_seconds(node) - loop) / (all_seconds(node) - whole)
+            db.equal(results, {"ConditionalCheckFailedException" if operation == "DeleteItem" else "ok"}, operation)
+            db.expect(share < 0.5, f"{operation} has {share:.0%} of its processor time on the loop")
+        db.call("PutItem", "wide", Item=item(id="0", fill=FILL))
+        with ThreadPoolExecutor(9) as pool:
+            answers = pool.map(lambda _: db.caller().call("UpdateItem", **update), range(45))
+        sums = sorted(int(answer["Attributes"]["n"]["N"]) for answer in answers)
+        db.equal(sums, list(range(1, 46)), "concurrent updates of a large item each get their own sum")
+
+
+def many_queries(test):
+    with contextlib.ExitStack() as stack:
+        db = LoadedCluster(test, "used", is_used=True)
+        stack.callback(db.end)
+        db.create("orders", {"GlobalSecondaryIndexes": [index("by-owner", "owner_id")]}, id="S", n="N", owner_id="S")
+        db.write("orders", puts(item(id="a", n=number, owner_id="ann") for number in range(10)))
+        query = {"TableName": "orders", "IndexName": "by-owner", **where("owner_id = :o", o="ann")}
+        with db.beside_wrk():
+            for raw in (db.caller(db.first).request("Query", query), native("GET", "shop/items?prefix=old")):
+                connections = [stack.enter_context(contextlib.closing(db.first.connect(120))) for _ in range(200)]
+                db.first.pause()
+                for connection in connections:
+                    connection.send(raw)
+                db.first.resume()
+                statuses = Counter(connection.receive().status for connection in connections)
+                db.equal(statuses, {200: 200}, "200 short lookups at once succeed")
+
+
+def local_index(test):
+    with started(test, "local", count=1) as db:
+        node = db.nodes[0]
+        db.create("events", {"LocalSecondaryIndexes": [index("by-size", "id", "bytes")]}, id="S", n="N", bytes="N")
+        rows = (json.dumps({"Item": item(id="a", n=number, bytes=number)}) for number in range(100_000))
+        (db.folder / "rows.jsonl").write_text("\n".join(rows))
+        db.equal(db.command("import", "events", db.folder / "rows.jsonl").code, 0, "the items are imported")
+        node.terminate()
+        node.flags += ["--operation-timeout-ms", "50", "--replica-timeout-ms", "40"]
+        node.start_and_wait()
+        query = {"TableName": "events", "IndexName": "by-size", "ConsistentRead": True, **where("id = :i", i="a")}
+        wait_until(lambda: b"leave out ConsistentRead" in db.caller().attempt("Query", query).body,
+                   "the error of a consistent Query names its cause")
+
+
+def feed_readers(test):
+    def cost_of_writes():
+        seconds, began = sum(map(all_seconds, db.nodes)), time.monotonic()
+        before = db.total("hedgehog_feed_log_reads_total")
+        with contextlib.closing(node.connect()) as connection:
+            for number in range(2000):
+                connection.ask("PUT", f"/api/v1/tables/feed/items/other-{number}", b"{}")
+        ticks = (time.monotonic() - began) * 10
+        return sum(map(all_seconds, db.nodes)) - seconds, db.total("hedgehog_feed_log_reads_total") - before, ticks
+
+    with started(test, "feeds") as db, contextlib.ExitStack() as stack:
+        node = db.nodes[0]
+        make_feed(db.nodes, "feed")
+        alone, _, _ = cost_of_writes()
+        readers = []
+        for number in range(250):
+            readers.append(stack.enter_context(Reader(node, feed_path("feed", feed="sse", prefix=f"own-{number}/"))))
+            readers[-1].begin()
+            call(node, "PUT", "feed/items/other", {})
+        cost_of_writes()
+        beside, rounds, ticks = cost_of_writes()
+        figure(f"a write costs {beside / alone:.2f} times as much beside 250 readers", "3 times", beside <= 3 * alone)
+        db.expect(0 < rounds < 25 * ticks, f"250 readers share {rounds:.0f} reads of the logs")
+        put_all(db.nodes[1], "feed", {f"own-{number}/a": {} for number in range(250)})
+        copies = [Copy("feed") for _ in readers]
+        for reader, copy in zip(readers, copies, strict=True):
+            reader.follow(copy, lambda copy=copy: copy.last)
+        db.equal([list(copy.last) for copy in copies], [[f"own-{number}/a"] for number in range(250)],
+                 "each reader gets the change of its prefix")
+
+
+def run(test):
+    test.run_cases(slow_readers, large_items, many_queries, local_index, feed_readers, given=[test])
