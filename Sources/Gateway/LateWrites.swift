@@ -1,9 +1,12 @@
-/// Refuses a write that lay unread for a second if its client has closed the connection. [Otherwise: a put waits at a
-/// frozen node. Its retry and a newer put succeed elsewhere. The node resumes, and undoes the newer one.]
+/// Refuses a write that lay unread or was held back for a second if its client has closed the connection. [Otherwise: a
+/// put waits at a frozen node. Its retry and a newer put succeed elsewhere. The node resumes, and undoes the newer
+/// one.]
 ///
 /// The kernel knows both facts. Asking it costs system calls, so it is asked only after the event loop has stalled.
 package final class LateWrites {
     private static let lateMilliseconds: UInt64 = 1_000
+    /// A write that this node has held back for so long counts as repeated even on an open connection.
+    private static let heldMilliseconds: UInt64 = 5_000
     /// The time after a stall within which the node has read the requests that were waiting.
     private static let backlogMilliseconds: UInt64 = 10_000
     /// Within so many iterations, the loop accepts a waiting connection and reads its first bytes.
@@ -51,14 +54,25 @@ package final class LateWrites {
         return exchange.newConnectionAcceptedAt ?? received <= caughtUpAt
     }
 
+    private func hasLainUnread(_ exchange: Exchange) -> Bool {
+        guard let resumedAt else { return false }
+        // The kernel knows only the age of the last bytes: the rest of a large body, or the closing alert of TLS.
+        let hidesAge = exchange.isEncrypted || exchange.outcome.requestBytes > Self.windowBytes
+        return hidesAge && mayHaveWaited(exchange, resumedAt: resumedAt)
+            || exchange.millisecondsUnread >= Self.lateMilliseconds
+    }
+
+    private func wasHeldTooLong(_ exchange: Exchange) -> Bool {
+        let age = tickedAt.subtractingToZero(exchange.receivedAtNanoseconds / 1_000_000)
+        return exchange.wasHeld && age >= (exchange.hasClientClosed ? Self.lateMilliseconds : Self.heldMilliseconds)
+    }
+
     /// `isRepeated` is for clients that repeat a request unasked, perhaps behind a proxy that keeps the connection.
     package func check(_ exchange: Exchange, isRepeated: Bool = false) throws(Failure) {
         tick()
-        guard let resumedAt, exchange.head.method != .head, isRepeated || exchange.hasClientClosed else { return }
-        // The kernel knows only the age of the last bytes: the rest of a large body, or the closing alert of TLS.
-        let hidesAge = exchange.isEncrypted || exchange.outcome.requestBytes > Self.windowBytes
-        let wasWaiting = mayHaveWaited(exchange, resumedAt: resumedAt)
-        guard hidesAge && wasWaiting || exchange.millisecondsUnread >= Self.lateMilliseconds else { return }
+        guard resumedAt != nil || exchange.wasHeld, exchange.head.method != .head,
+            isRepeated || exchange.hasClientClosed, wasHeldTooLong(exchange) || hasLainUnread(exchange)
+        else { return }
         let sign = isRepeated ? "may have repeated it" : "has closed its connection"
         var failure = Failure(.notReady, "the write is not applied: this node was stalled, and the client \(sign)")
         failure.unavailable = Unavailable(notBegun: .notReady(failure.message))

@@ -32,6 +32,7 @@ final class Connection {
     let share: FlightMemory.Share = FlightMemory.Share()
     /// Whether the rest of a body stays unread until there is memory for it.
     private var awaitsMemory: Bool = false
+    private var hasAwaitedMemory: Bool = false
     let server: Server
     let stream: TCPStream
     /// The index of this connection in the server's array of open connections. It lets the server remove a closed
@@ -180,7 +181,7 @@ extension Connection {
 
     func tick(nowMilliseconds now: UInt64) {
         guard stream.isOpen else { return }
-        if standing == .surplus, hasLongBeenIdle, stream.isReady {
+        if standing == .surplus, hasLongBeenIdle, stream.isReady, !findRoom() {
             return acceptedAt == nil ? drop(.close) : refuseAsSurplus()
         }
         let limits = server.limits
@@ -299,6 +300,7 @@ extension Connection {
         if case .length(let length) = reader.head.framing, length <= countedBodyBytes { return }
         guard !awaitsMemory, !server.handler.isVital(reader.head), !memory.reserve(0, for: share) else { return }
         awaitsMemory = true
+        hasAwaitedMemory = true
         stream.pauseReading()
         // The buffer doubles when it grows.
         memory.wait(for: countedBodyBytes, share) { [self] isGranted in
@@ -328,6 +330,7 @@ extension Connection {
         let exchange = Exchange(from: &reader, over: self, isLast: isLast, streamsBody: streamsBody)
         self.exchange = exchange
         awaitsMemory = false
+        exchange.wasHeld = Swift.exchange(&hasAwaitedMemory, with: false)
         if !exchange.body.isEmpty { server.memory.add(exchange.body.count - share.requestBytes, to: share) }
         server.tally.requestsInFlight += 1
         return exchange

@@ -2,10 +2,10 @@ internal import Reactor
 
 /// The one total for the bodies, results and unsent answers of all requests. Loop thread only.
 ///
-/// Requests grow freely until half of the total is taken. Beyond that, a request that wants more than `freeBytes` waits
-/// in line. Those that wait may hold much already, so one of them, the leader, may finish in the other half.
-/// [Otherwise: 40 batches have each read a part of their items, and all wait for each other.] So a single request of
-/// any size succeeds, and small requests never wait.
+/// Large requests grow freely until half of the total is taken, and then wait in line. Those that wait may hold much
+/// already, so one of them, the leader, may finish. [Otherwise: 40 batches have each read a part of their items, and
+/// all wait for each other.] So a single request of any size succeeds. Modest requests, such as a page of a scan, may
+/// use the whole total, and small ones never wait.
 final class FlightMemory {
     /// The memory of one connection.
     final class Share {
@@ -23,10 +23,14 @@ final class FlightMemory {
     }
 
     static let freeBytes: Int = 64 << 10
+    /// After this time the first in line becomes the leader, because a slow client may hold up the present one.
+    private static let turnMilliseconds: UInt64 = 1_000
 
     private(set) var usedBytes: Int = 0
     private(set) var waitCount: UInt64 = 0
     private let halfBytes: Int
+    private let totalBytes: Int
+    private let modestBytes: Int
     private let patienceMilliseconds: UInt64
     private let loop: EventLoop
     private var waiters: [Waiter] = []
@@ -34,7 +38,9 @@ final class FlightMemory {
     private var isServingScheduled: Bool = false
 
     init(_ limits: HTTPServerLimits, loop: EventLoop) {
-        halfBytes = limits.flightBytes / 2
+        totalBytes = limits.flightBytes
+        halfBytes = totalBytes / 2
+        modestBytes = totalBytes / 64
         patienceMilliseconds = limits.requestMilliseconds
         self.loop = loop
     }
@@ -59,8 +65,7 @@ final class FlightMemory {
 
     /// Takes the memory and returns true if the request need not wait for it.
     func reserve(_ bytes: Int, for share: Share) -> Bool {
-        let isFree = share.requestBytes + bytes <= Self.freeBytes || leader === share
-        guard isFree || waiters.isEmpty && admit(share) else { return false }
+        guard skipsLine(bytes, share) || waiters.isEmpty && admit(share) else { return false }
         add(bytes, to: share)
         return true
     }
@@ -85,6 +90,14 @@ final class FlightMemory {
         while let first = waiters.first, loop.nowMilliseconds >= first.since + patienceMilliseconds {
             waiters.removeFirst().completion(false)
         }
+        guard let first = waiters.first, loop.nowMilliseconds >= first.since + Self.turnMilliseconds else { return }
+        if usedBytes < totalBytes { leader = first.share }
+        serveSoon()
+    }
+
+    private func skipsLine(_ bytes: Int, _ share: Share) -> Bool {
+        let wanted = share.requestBytes + bytes
+        return wanted <= Self.freeBytes || leader === share || wanted <= modestBytes && usedBytes < totalBytes
     }
 
     private func admit(_ share: Share) -> Bool {
@@ -105,10 +118,8 @@ final class FlightMemory {
     private func serve() {
         isServingScheduled = false
         while let first = waiters.first {
-            // A batch of several tables waits once for each.
-            guard let index = admit(first.share) ? 0 : waiters.firstIndex(where: { $0.share === leader }) else {
-                return
-            }
+            let next = admit(first.share) ? 0 : waiters.firstIndex { skipsLine($0.bytes, $0.share) }
+            guard let index = next else { return }
             let waiter = waiters.remove(at: index)
             add(waiter.bytes, to: waiter.share)
             waiter.completion(true)

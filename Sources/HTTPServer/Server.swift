@@ -103,7 +103,7 @@ extension Server {
         tally.acceptedConnections += 1
         let hasRoom = makeRoom()
         if !hasRoom, connections.count - closingCount >= limits.maximumConnections + limits.rejectingConnections {
-            guard let oldest = surplus.first else {
+            guard let oldest = surplus.first(where: { $0.standing == .refused }) ?? surplus.first else {
                 tally.refusedConnections += 1
                 return stream.reset()
             }

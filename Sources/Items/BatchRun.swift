@@ -18,8 +18,9 @@ final class BatchRun {
     private let operations: [BatchOperation]
     private let record: BatchOperation.Record
     private let completion: () -> Void
-    /// The start of the request, plus the time for which it has waited for memory.
-    private var startedAtNanoseconds: UInt64
+    private let startedAtNanoseconds: UInt64
+    /// The waits for memory extend the time of reads. A write that began so late could undo its client's next one.
+    private var waitedNanoseconds: UInt64 = 0
     private var unstartedReads: Int
     /// The memory that the caller counts for the results and the running reads.
     private var reservedBytes: Int = 0
@@ -101,7 +102,7 @@ final class BatchRun {
         let bytes = bytesForNextRead
         let start = service.host.monotonicNanoseconds
         caller.awaitMemory(bytes) { [self] isGranted in
-            startedAtNanoseconds += service.host.monotonicNanoseconds - start
+            waitedNanoseconds += service.host.monotonicNanoseconds - start
             if isGranted { reservedBytes += bytes } else { lacksMemory = true }
             if caller.isOpen { startOperations() }
         }
@@ -135,7 +136,9 @@ final class BatchRun {
         switch operation.kind {
         case .get:
             runningReads += 1
-            service.get(key, in: table, consistency, trace: trace) { [self] in endRead(index, $0) }
+            service.get(key, in: table, consistency, trace: trace) { [self, expectedItemBytes] in
+                endRead(index, $0, expectedBytes: expectedItemBytes)
+            }
         case .write(let value) where !operation.conditions.isEmpty:
             let action: ItemEdit.Action = value.map { .put($0) } ?? .delete
             service.edit(action, if: operation.conditions, key, in: table, lifetime: lifetime, trace: trace) {
@@ -166,7 +169,8 @@ final class BatchRun {
     /// or the results are too large already.
     private func failureBeforeStart(of operation: BatchOperation) -> ItemError? {
         let timeout = service.timeoutMilliseconds
-        if service.host.monotonicNanoseconds - startedAtNanoseconds >= timeout * 1_000_000 {
+        let extra = if case .get = operation.kind { waitedNanoseconds } else { UInt64(0) }
+        if service.host.monotonicNanoseconds - startedAtNanoseconds >= timeout * 1_000_000 + extra {
             return service.error(Unavailable(notBegun: .timedOut(afterMilliseconds: timeout)), .write)
         }
         return if case .get = operation.kind { excess } else { nil }
@@ -177,13 +181,25 @@ final class BatchRun {
         return resultBytes >= Limits.resultBytes ? .resultsTooLarge(maximumBytes: Limits.resultBytes) : nil
     }
 
-    private func endRead(_ index: Int, _ result: Result<StoredItem, ItemError>) {
+    private func endRead(_ index: Int, _ result: Result<StoredItem, ItemError>, expectedBytes: Int) {
         runningReads -= 1
         if case .success(let item) = result {
             if let excess { return end(index, .failure(excess)) }
             largestItemBytes = max(largestItemBytes ?? 0, item.value.count)
+            let surprise = item.value.count - expectedBytes
+            if surprise > 0 {
+                guard caller.reserve(surprise) else { return readAgain(index) }
+                reservedBytes += surprise
+            }
         }
         end(index, result.map { ($0.version, $0) })
+    }
+
+    private func readAgain(_ index: Int) {
+        running -= 1
+        unstartedReads += 1
+        released.append(index)
+        proceedSoon()
     }
 
     private func endWrite(_ index: Int, _ result: Result<Version, ItemError>) { end(index, result.map { ($0, nil) }) }
@@ -199,6 +215,10 @@ final class BatchRun {
         } else if let following = waiting[key]?.removeFirst() {
             released.append(following)
         }
+        proceedSoon()
+    }
+
+    private func proceedSoon() {
         guard !isScheduled else { return }
         isScheduled = true
         service.host.enqueue { [self] in proceed() }

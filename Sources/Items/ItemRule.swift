@@ -40,7 +40,17 @@ final class Rulings<Verdict: Sendable>: DecisionPreparation {
     }
 
     func isReady(for item: StoredItem?) -> Bool {
-        item?.value.count ?? 0 <= rule.loopBytes || known(for: item) != nil
+        let text = item?.value ?? []
+        return text.count <= rule.loopBytes || known(for: item) != nil || isPlain(text)
+    }
+
+    /// The time goes into values, not bytes. An item with a few long strings costs as little as a short one, and its
+    /// changes can still share their rounds.
+    private func isPlain(_ text: [UInt8]) -> Bool {
+        let stringBytesPerByte = 16
+        let bytesPerValue = 12
+        let allowed = rule.loopBytes - text.count / stringBytesPerByte
+        return allowed >= 0 && text.count(where: { $0 == UInt8(ascii: ",") }) * bytesPerValue <= allowed
     }
 
     func prepare(for item: StoredItem?, completion: @escaping () -> Void) {

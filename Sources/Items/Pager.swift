@@ -26,7 +26,8 @@ package final class Pager {
     private var deadline: UInt64
     /// The queue in which the present page has its turn; nil if it needs none.
     private var queue: ScanQueue?
-    private var isInLine: Bool = false
+    /// The cause if the time ends during the present wait; nil while a page is read.
+    private var obstacle: ItemError?
     /// The memory of the present page, which is freed when the owner asks for the next.
     private var reservedBytes: Int = 0
     private var deliveredItems: Int = 0
@@ -87,12 +88,12 @@ package final class Pager {
     private func awaitTurn() {
         if closeIfAbandoned() { return }
         queue = service.queue(for: scan.round, hasBegun: hasBegun)
-        isInLine = queue?.isBusy ?? false
-        note(isInLine ? .admission : nil)
+        obstacle = queue?.isBusy == true ? .tooManyScans : nil
+        note(obstacle != nil ? .admission : nil)
         let left = deadline.subtractingToZero(now)
         alarm.start(afterMilliseconds: left, repeatMilliseconds: 0) { [self] in
             let timeout = service.timeoutMilliseconds
-            fail(isInLine ? .tooManyScans : .scanTooLong(items: deliveredItems, timeoutMilliseconds: timeout))
+            fail(obstacle ?? .scanTooLong(items: deliveredItems, timeoutMilliseconds: timeout))
         }
         guard left > 0 || !hasBegun else { return }
         if let queue { queue.enqueue(read) } else { _ = read() }
@@ -101,7 +102,7 @@ package final class Pager {
     private func read() -> Bool {
         if closeIfAbandoned() { return false }
         note(nil)
-        isInLine = false
+        obstacle = nil
         // The first page has only the timeout of its read, whose error tells the client the reason.
         if !hasBegun { alarm.stop() }
         if timed == .eachPage, service.isDraining {
@@ -132,6 +133,7 @@ package final class Pager {
     /// An answer that has begun ends at its deadline, with a cursor. Any other waits as long as it may.
     private func readAgain(withMemoryFor bytes: Int) {
         queue?.endPage()
+        obstacle = .noMemory
         let isPatient = !hasBegun || timed == .eachPage
         if isPatient { alarm.stop() }
         caller.awaitMemory(bytes) { [self] isGranted in

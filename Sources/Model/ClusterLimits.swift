@@ -53,7 +53,8 @@ package enum ChangeLimits {
     package static let rowsReleasedAtOnce = 256
     /// The pause before this node tries again to continue a change of the members that was held up, for example by a
     /// member that did not answer.
-    package static let againMilliseconds: UInt64 = 250}
+    package static let againMilliseconds: UInt64 = 250
+}
 
 /// Delays and limits that apply when a node coordinates a client's request across the replicas.
 package enum CoordinatorLimits {

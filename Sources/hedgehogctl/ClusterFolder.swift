@@ -70,7 +70,7 @@ struct ClusterFolder {
         return nodes
     }
 
-    var balancer: NodeHost { plan.balancer ?? .localBalancer }
+    var balancer: NodeHost { plan.balancer ?? NodeHost(localBalancerBeside: plan.hosts) }
 
     /// Replaces the files of an earlier run, because they lack the new nodes.
     private func writeBalancer(_ authority: Certificate) throws {
@@ -126,7 +126,7 @@ struct ClusterFolder {
         let settings: KeyValuePairs<String, String> = [
             "node-id": node.id, "bind": node.host.bind, "advertise": node.host.description, "data-dir": node.data,
             "seed-nodes": seeds, "bootstrap-expect": "\(bootstrapExpect)",
-            "drain-delay": "3s",
+            "drain-delay": "3s", "allowed-hosts": balancer.isAddress ? "" : balancer.host,
             "cluster-secret-file": "\(node.configuration)/cluster-secret",
             "auth-token-file": "\(node.configuration)/tokens",
             "tls-certificate-file": "\(node.configuration)/node.pem", "tls-key-file": "\(node.configuration)/node.key",

@@ -3,22 +3,23 @@ internal import Reactor
 
 /// The place at which a new node will be reached: a host name or an IP address, and a port.
 struct NodeHost: Codable, Hashable, CustomStringConvertible {
-    static let localBalancer: NodeHost = NodeHost(host: "127.0.0.1", port: 8080)
+    private static let balancerPort: UInt16 = 8080
 
     /// The name or the address, without the brackets of IPv6.
     let host: String
     let port: UInt16
 
-    private init(host: String, port: UInt16) {
-        self.host = host
-        self.port = port
+    /// The place of a balancer on the machine of its clients, at a port that no node has.
+    init(localBalancerBeside nodes: [NodeHost]) {
+        host = "127.0.0.1"
+        port = (1...Self.balancerPort).last { port in !nodes.contains { $0.port == port } } ?? Self.balancerPort
     }
 
     init(parsing text: String) throws { try self.init(text, standardPort: 8081) }
 
     /// A name such as `node-1` in every certificate would let each node pass for that member.
     init(parsingBalancer text: String) throws {
-        try self.init(text, standardPort: Self.localBalancer.port)
+        try self.init(text, standardPort: Self.balancerPort)
         if host.hasPrefix("node-"), Int(host.dropFirst(5)) != nil { throw ValidationError("\(host) is a node's id") }
     }
 

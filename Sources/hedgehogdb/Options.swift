@@ -151,8 +151,8 @@ struct LimitOptions: ParsableArguments {
     var scrubRate: String?
     @Option(
         help: """
-            Bytes per second that this node copies at most when members are added or removed, and less while it \
-            serves clients; 0: as fast as possible (16MiB).
+            Bytes per second that this node copies at most when members are added or removed, and less while \
+            requests queue; 0: as fast as possible (16MiB).
             """)
     var copyRate: String?
     @Option(

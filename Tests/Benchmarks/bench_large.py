@@ -16,6 +16,7 @@ from generators import wrk
 from harness.checks import figure, require
 from harness.cluster import Cluster
 from harness.node_queries import metric
+from harness.process_use import loop_read_bytes
 from harness.tables import attempt
 
 ITEM_BYTES = 2000
@@ -60,8 +61,10 @@ class LargeStore:
 
     def read(self):
         """Returns the KiB for each GET."""
-        before = self.read_bytes()
+        before, on_loop = self.read_bytes(), loop_read_bytes(self.node)
         gets = self.load(self.test.values.read_seconds)
+        on_loop = (loop_read_bytes(self.node) - on_loop) / gets.responses
+        require(on_loop < 200, f"the event loop reads only the requests: {on_loop:.0f} bytes for each")
         kibibytes = (self.read_bytes() - before) / gets.responses / 1024
         self.test.say(f"    {gets.rate:.0f} GETs a second, {kibibytes:.1f} KiB each; {self.state()}")
         return kibibytes

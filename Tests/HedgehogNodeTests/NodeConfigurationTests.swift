@@ -131,7 +131,7 @@ import Storage
         let usual = try DescriptorBudget(limit: 1024)
         #expect(usual.storeFiles == 512 && usual.connections == 384)
         let large = try DescriptorBudget(limit: 20_000)
-        #expect(large.storeFiles(besideConnections: 10_000, cacheBytes: 4 << 30) == 8_702)
+        #expect(large.storeFiles(besideConnections: 10_000, cacheBytes: 4 << 30) == 6_362)
         #expect(large.storeFiles(besideConnections: 10_000, cacheBytes: 40 << 20) == 1_280)
         #expect(large.storeFiles(besideConnections: large.connections, cacheBytes: 4 << 30) == 512)
         func warning(_ limit: Int, _ connections: Int, isDefault: Bool) -> String? {

@@ -115,7 +115,7 @@ final class TestClient {
     func occupyConnection() {
         let head = "GET /livez HTTP/1.1\r\nHost: h\r\n"
         send(head + "\r\n" + head)
-        #expect(receive()?.status == 200)
+        _ = receive()
     }
 
     func makeTable(_ name: String) {

@@ -34,20 +34,20 @@ def started(test, name, **options):
         db.end()
 
 
-def send_at_once(node, raw, clients, before_reading=lambda: None):
+def send_at_once(node, raw, clients, repeats=1, before_reading=lambda: None):
     """Returns the status and the size of each answer."""
     def read(connection):
         with contextlib.closing(connection):
-            answer = connection.receive()
-            return answer.status, len(answer.body)
+            answers = (connection.receive() for _ in range(repeats))
+            return Counter((answer.status, len(answer.body)) for answer in answers)
 
     connections = [node.connect(120) for _ in range(clients)]
     with ThreadPoolExecutor(clients) as pool:
         for connection in connections:
             connection.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 17)
-        list(pool.map(lambda connection: connection.send(raw), connections))
+        list(pool.map(lambda connection: connection.send(raw * repeats), connections))
         before_reading()
-        return Counter(pool.map(read, connections))
+        return sum(pool.map(read, connections), Counter())
 
 
 def native(method, path, body=None):
@@ -59,7 +59,7 @@ def slow_readers(test):
         wait_until(lambda: metric(node, WAITS) > waits, "large answers wait for memory")
         test.checks.expect(attempt(node, "GET", "large/items/small").status == 200, "a small request does not wait")
 
-    with started(test, "memory", count=1, flags=["--memory", f"{BUDGET}MiB", "--max-item-bytes", "8MiB"]) as db:
+    with started(test, "memory", count=1, flags=["--memory", f"{BUDGET}MiB"]) as db:
         node = db.nodes[0]
         make_feed([node], "large")
         db.create("typed", id="S")
@@ -67,24 +67,26 @@ def slow_readers(test):
             call(node, "PUT", f"large/items/{key}", {"fill": FILL})
             db.call("PutItem", "typed", Item=item(id=key, fill=FILL))
         call(node, "PUT", "large/items/small", {})
-        call(node, "PUT", "large/items/wide", {"fill": FILL * 40})
+        call(node, "PUT", "large/items/wide", {"fill": FILL * 6})
         reads = {
             "batches": native("POST", "large/batch", {"operations": [{"op": "get", "key": key} for key in KEYS]}),
             "BatchGetItem": db.caller().request(
                 "BatchGetItem", {"RequestItems": {"typed": {"Keys": [item(id=key) for key in KEYS]}}}),
             "GETs": native("GET", "large/items/wide"),
             "scans": native("GET", "large/items?prefix=wide"),
-            "feeds": native("GET", feed_path("large", prefix="wide", include="item",
-                                             since=call(node, "GET", feed_path("large", since=0)).json()["next"])),
+            "feeds": native("GET", feed_path("large", prefix="wide", include="item", since=0)),
+            "Scan": db.caller().request("Scan", {"TableName": "typed"}),
         }
         for name, raw in reads.items():
             waits = metric(node, WAITS)
-            answers = send_at_once(node, raw, 40, while_full)
-            (status, size), count = answers.most_common(1)[0]
-            db.expect((status, count) == (200, 40) and size > 6e6, f"40 slow readers of {name} get all: {answers}")
+            # The kernel takes several MB of each connection's answers.
+            repeats, least = (1, 15e6) if "atch" in name else (8, len(FILL))
+            answers = send_at_once(node, raw, 40 if repeats == 1 else 100, repeats, while_full)
+            db.expect(all(status == 200 and size > least for status, size in answers),
+                      f"slow readers of {name} get their answers: {answers}")
             expect_bounded(db, name)
-        answers = send_at_once(node, native("PUT", "large/items/wide", {"fill": FILL * 20}), 80)
-        db.expect({status for status, _ in answers} == {200}, f"80 large PUTs at once succeed: {answers}")
+        answers = send_at_once(node, native("PUT", "large/items/wide", {"fill": FILL * 6}), 250)
+        db.expect({status for status, _ in answers} == {200}, f"250 large PUTs at once succeed: {answers}")
         expect_bounded(db, "PUTs")
         wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
 
@@ -115,7 +117,7 @@ def large_items(test):
             share = (loop_seconds(node) - loop) / (all_seconds(node) - whole)
             db.equal(results, {"ConditionalCheckFailedException" if operation == "DeleteItem" else "ok"}, operation)
             db.expect(share < 0.5, f"{operation} has {share:.0%} of its processor time on the loop")
-        db.call("PutItem", "wide", Item=item(id="0", fill=FILL))
+        db.call("PutItem", "wide", Item=item(id="0", numbers={"L": NUMBERS["L"][:5000]}))
         with ThreadPoolExecutor(9) as pool:
             answers = pool.map(lambda _: db.caller().call("UpdateItem", **update), range(45))
         sums = sorted(int(answer["Attributes"]["n"]["N"]) for answer in answers)

@@ -2,12 +2,14 @@
 
 import contextlib
 import random
+import socket
 import time
 
 from harness import dynamo
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.control import control, put_all
+from harness.http_client import request
 from harness.loaded_cluster import LoadedCluster
 from harness.node import PATIENT
 from harness.node_queries import ask_json, count_of, metric
@@ -60,6 +62,10 @@ def first_requests(used):
         node.start()
         answer = first_answer(node, method, "shop/items/first?consistency=strong", body)
         used.expect(answer.status == 200, f"the first {method} after a restart succeeds {answer.body[:200]}")
+    node.kill()
+    node.start()
+    answer = first_answer(node, "POST", "shop/import?consistency=strong", b'{"key":"first","item":{}}\n')
+    used.expect(b'"saved":1' in answer.body, f"so does an import {answer.body[:200]}")
     used.settle()
 
 
@@ -114,6 +120,26 @@ def dropped_hints(test):
     cluster.end()
 
 
+def held_write(test):
+    """The peers are frozen, so a restarted node holds a write whose client leaves. A busy machine needs more tries."""
+    def is_refused():
+        third.kill()
+        third.start()
+        wait_until(lambda: "confirm" in third.readiness(), "the node listens")
+        with contextlib.closing(third.connect()) as connection:
+            connection.send(request("PUT", "/api/v1/tables/t/items/a", b"{}"))
+            connection.socket.shutdown(socket.SHUT_WR)
+            return b"the write is not applied" in connection.receive().body
+
+    cluster = start_cluster(test, "held")
+    first, second, third = cluster.nodes
+    cluster.make_table("t")
+    first.pause()
+    second.pause()
+    wait_until(is_refused, "a held write whose client has left is refused")
+    cluster.end()
+
+
 def idle_clients(test):
     cluster = start_cluster(test, "crowded", "--max-connections", "100")
     first, second, third = cluster.nodes
@@ -131,4 +157,4 @@ def idle_clients(test):
 
 
 def run(test):
-    test.run_cases(used_cluster, dropped_hints, idle_clients, given=[test])
+    test.run_cases(used_cluster, dropped_hints, held_write, idle_clients, given=[test])

@@ -21,6 +21,6 @@ EXPOSE 8081
 ENV HEDGEHOG_BIND=0.0.0.0:8081 HEDGEHOG_ADVERTISE=localhost:8081
 # The check asks the container's own node and sends no secret, so with TLS it need not know the authority.
 HEALTHCHECK --interval=10s --timeout=3s --start-period=30s \
-    CMD hedgehogctl status || curl -fsS --insecure --noproxy '*' "https://${HEDGEHOG_URL#*://}/health" || exit 1
+    CMD hedgehogctl status || curl -fsS --insecure --noproxy '*' "https://${HEDGEHOG_URL#*://}/livez" || exit 1
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["hedgehogdb"]

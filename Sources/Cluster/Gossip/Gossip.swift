@@ -80,9 +80,10 @@ final class Gossip {
     /// heartbeat, or this node rejected the response.
     var rejections: [String] { rejecting.sorted().compactMap { failures[$0] } }
 
-    /// Whether a known node has neither answered a heartbeat of this process nor failed to.
+    /// Whether no majority has answered the heartbeats of this process, and some of the first are still on their way.
     var lacksFirstAnswers: Bool {
         let answering = Set(membership.answering.map(\.nodeID))
+        guard answering.count * 2 < membership.known.count else { return false }
         return membership.known.contains { !answering.contains($0.nodeID) && failures[$0.address] == nil }
     }
 

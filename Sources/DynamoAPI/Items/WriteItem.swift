@@ -55,10 +55,19 @@ final class WriteItem: DynamoRequest {
         try call.table(name) { [self] table throws(DynamoError) in
             call.details.key = table.schema.text(ofKeyIn: attributes)
             try collectionMetrics.check(table)
-            let key = try key(in: table)
-            call.details.item = (table.state, key)
-            WriteRun(self, key, table, call).start(identity: call.identity)
+            let bytes = call.exchange.body.count
+            guard bytes > DynamoLimits.sharedLoopBytes else { return start(try key(in: table), table, call) }
+            call.compute(bytes: bytes) { [self] in
+                Result { () throws(DynamoError) in try key(in: table) }
+            } then: { [self] in
+                do throws(DynamoError) { start(try $0.get(), table, call) } catch { call.fail(error) }
+            }
         }
+    }
+
+    private func start(_ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall) {
+        call.details.item = (table.state, key)
+        WriteRun(self, key, table, call).start(identity: call.identity)
     }
 
     private func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {

@@ -55,7 +55,9 @@ final class WriteRun {
             let work = { @Sendable [request, table] in
                 Verdict { () throws(DynamoError) in try request.repeatedAnswer(new, in: table) }
             }
-            call.compute(bytes: new?.value.count ?? 0, work, then: send)
+            // The write has taken effect, so a full queue of the workers must not refuse it.
+            let isLarge = new?.value.count ?? 0 > DynamoLimits.loopBytes
+            if !isLarge || !call.items.host.offload(work, complete: send) { send(work()) }
         default:
             call.routes.metrics.countReexecution()
             start(identity: nil)

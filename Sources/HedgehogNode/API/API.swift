@@ -100,7 +100,10 @@ final class API: RequestHandler {
         }
         let route = Route(exchange.head)
         let context = begin(exchange, route: route)
-        if isStarting, waitsForStart(route), !streamsBody(of: exchange.head) {
+        if isStarting, waitsForStart(route) {
+            // An empty body cannot be paused, and ends at once.
+            let isEmpty = exchange.head.framing == .none || exchange.head.framing == .length(0)
+            if isEmpty, streamsBody(of: exchange.head) { return handle(exchange, context, route) }
             return hold(exchange) { self.handle(exchange, context, route) }
         }
         handle(exchange, context, route)
@@ -115,7 +118,7 @@ final class API: RequestHandler {
             if exchange.head.method != .get, route.needsCluster { try node.lateWrites.check(exchange) }
             let isCompressed = try exchange.isCompressed()
             if route.needsCluster, !node.member.isBootstrapped { try requireMembership() }
-            if isCompressed, !streamsBody(of: exchange.head) { return try unpack(exchange, route) }
+            if isCompressed, !streamsBody(of: exchange.head) { return try unpackWithMemory(exchange, route) }
             try dispatch(exchange, route)
         } catch {
             node.access.countRefused(error)
@@ -137,12 +140,15 @@ final class API: RequestHandler {
     }
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
+        exchange.wasHeld = true
+        exchange.pauseBody()
         let timer = Timer(loop: node.loop)
         let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.ticket)
         timer.start(afterMilliseconds: 10, repeatMilliseconds: 10) { [self] in
             guard !isStarting || !exchange.isOpen else { return }
             timer.close()
             node.notebook.end(mark)
+            exchange.resumeBody()
             if exchange.isOpen { resume() }
         }
     }
@@ -310,6 +316,23 @@ final class API: RequestHandler {
         }
     }
 
+    /// A few compressed bytes may unpack to the limit of the route.
+    private func unpackWithMemory(_ exchange: Exchange, _ route: Route) throws(Failure) {
+        let limit = maximumBodyBytes(of: route)
+        if exchange.reserve(limit) { return try unpack(exchange, route) }
+        exchange.wasHeld = true
+        exchange.awaitMemory(limit) { [self] isGranted in
+            guard exchange.isOpen else { return }
+            do throws(Failure) {
+                guard isGranted else { throw Failure(.noMemory) }
+                try node.lateWrites.check(exchange)
+                try unpack(exchange, route)
+            } catch {
+                exchange.fail(error)
+            }
+        }
+    }
+
     /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
     /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
     private func unpack(_ exchange: Exchange, _ route: Route) throws(Failure) {
@@ -317,7 +340,7 @@ final class API: RequestHandler {
             do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
         } then: { [self] body throws(Failure) in
             exchange.body = body
-            exchange.account(body.count)
+            exchange.account(body.count - maximumBodyBytes(of: route))
             do throws(Failure) { try dispatch(exchange, route) } catch { failUnlessOutdated(exchange, route, error) }
         }
     }

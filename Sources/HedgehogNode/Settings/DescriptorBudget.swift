@@ -32,7 +32,7 @@ package struct DescriptorBudget: Equatable, Sendable {
 
     /// The store also gets most of the descriptors that connections do not need. The rest is for those of peers.
     func storeFiles(besideConnections count: Int, cacheBytes: Int) -> Int {
-        max(storeFiles, min(storeFiles + (connections - count) / 8 * 7, cacheBytes / Self.cacheBytesPerFile))
+        max(storeFiles, min(storeFiles + (connections - count) / 8 * 5, cacheBytes / Self.cacheBytesPerFile))
     }
 
     /// Returns a warning if `limit`, the process's limit on open files, is too low for the wanted number of client

@@ -87,9 +87,9 @@ package final class AntiEntropy: BackgroundTask {
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .compare(servesClients: servesClients)
         ) { [self, doubts = dependencies.arrears.doubts] outcome in
-            // Beside clients, most sessions leave out some rows that were just written.
-            let lacksNothing = outcome.failure == nil && (!outcome.isPartial || outcome.pulled == 0)
-            if lacksNothing { dependencies.arrears.compared(with: peer, settling: doubts) }
+            let arrears = dependencies.arrears
+            if !outcome.isPartial, !outcome.hasSkippedOldRow { arrears.compared(with: peer, settling: doubts) }
+            if arrears.awaitsComparison(with: peer) { postpone(peer) }
             ended(outcome, with: peer)
         }
         session.onRepaired = { [observer] in

@@ -27,6 +27,7 @@ final class AntiEntropySession {
         var failure: String?
         /// Some differences remain after the anti-entropy session, so that another session with the peer is needed.
         var isPartial = false
+        var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of a Merkle leaf, which stays unrepaired; nil if it listed all.
         var leafProblem: String?
         /// Whether the peer declined the anti-entropy session for now. It does so while hints, or creations and
@@ -311,6 +312,7 @@ final class AntiEntropySession {
         outcome.pushed += result.pushed
         outcome.dropped += result.dropped
         if !result.isComplete { outcome.isPartial = true }
+        if result.hasSkippedOldRow { outcome.hasSkippedOldRow = true }
         outcome.leafProblem = result.problem ?? outcome.leafProblem
         if result.repaired > 0 { onRepaired(result) }
         let partition = leaf.place.partition

@@ -10,6 +10,8 @@ final class LeafComparison {
         var dropped = 0
         /// Whether every row of this Merkle leaf that differed between the two replicas has been repaired.
         var isComplete = true
+        /// Whether an old row that this node lacks was skipped, because the filter took it for a recent write.
+        var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of the Merkle leaf; nil if it did.
         var problem: String?
 
@@ -129,9 +131,12 @@ final class LeafComparison {
         // after the comparison. [Otherwise: the filter of recent writes reports an old row by mistake. This replica
         // adopts the mark without the row, so the item counts as deleted, and the other replicas remove it.]
         let maySkip = !session.takesAll && row.held.version.clock > theirs.purged
-        if maySkip, session.replica.recentWrites?.contains(row.place) == true { return }
-        result.differing += 1
         let age = session.time.milliseconds.subtractingToZero(row.held.changedAtMilliseconds)
+        if maySkip, session.replica.recentWrites?.contains(row.place) == true {
+            if case .pull = repair, age > AntiEntropyLimits.recentWriteMilliseconds { result.hasSkippedOldRow = true }
+            return
+        }
+        result.differing += 1
         result.oldestMilliseconds = max(result.oldestMilliseconds, age)
         repairs.append(repair)
     }

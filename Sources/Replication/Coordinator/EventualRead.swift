@@ -71,8 +71,24 @@ final class EventualRead: Operation {
                 if !isFinished, case .asking = state { fail(replicas.tooFewReplicas(failures.text)) }
             }
         }
-        context.call(member, .get(replicas.table, replicas.key), over: .reads) { self.answered($0, by: member) }
+        ask(member)
         if awaited == nil { context.scheduler.hedge(self) } else { context.scheduler.limitReaderWait(of: self) }
+    }
+
+    /// Until a peer has confirmed its disk, a replica refuses all calls, because their answers count in quorums. A node
+    /// that starts alone still serves eventual reads.
+    private func ask(_ member: MemberIndex) {
+        guard member == context.roster.selfIndex, !context.roster.ownIsConfirmed else {
+            return context.call(member, .get(replicas.table, replicas.key), over: .reads) {
+                self.answered($0, by: member)
+            }
+        }
+        context.services.store.fetch(replicas.tableID, replicas.key) { [self] result in
+            switch result {
+            case .success(let row): answered(.success(.item(row)), by: member)
+            case .failure(let error): answered(.success(PeerAnswer(error)), by: member)
+            }
+        }
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {

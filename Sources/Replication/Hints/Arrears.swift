@@ -3,7 +3,8 @@
 ///
 /// A member is behind while a live member holds hints for it, or while it is in doubt. A node is in doubt:
 ///
-/// - from its start, and from the report of a dropped hint, until anti-entropy has compared it with each live peer;
+/// - after its start, the report of a dropped hint, or the death of a member that held hints for it, until anti-entropy
+///   has compared it with each live peer;
 /// - after a stall, until heartbeats have had the time to bring the news.
 ///
 /// The knowledge is up to one heartbeat old. No strong operation depends on it.
@@ -88,8 +89,9 @@ package final class Arrears {
         refreshedAt = clock.monotonicMilliseconds
         let members = roster.record.memberIndexes
         let peers = members.filter { $0 != roster.selfIndex && roster.liveness(of: $0) != .dead }
+        for member in members where roster.liveness(of: member) == .dead { forgetDebts(of: roster.nodeID(of: member)) }
         report.debts = members.compactMap { debt(to: $0, roster) }
-        report.isInDoubt = peers.contains { hasStalled || awaitsComparison(with: $0, roster) }
+        report.isInDoubt = peers.contains { hasStalled || awaitsComparison(with: $0) }
         var all = [settings.nodeID: report]
         for nodeID in peers.map(roster.nodeID) { all[nodeID] = reports[nodeID]?.report }
         let debts = PlantedFault.pendingHintsIgnored.isPlanted ? [] : all.values.flatMap(\.debts)
@@ -104,6 +106,14 @@ package final class Arrears {
         }
     }
 
+    /// The hints of a dead member are as good as dropped.
+    private func forgetDebts(of holder: NodeID) {
+        let debts = reports[holder]?.report.debts ?? []
+        guard debts.contains(where: { $0.target == settings.nodeID && $0.pendingHints > 0 }) else { return }
+        reports[holder]?.report.debts = []
+        doubts += 1
+    }
+
     private func debt(to member: MemberIndex, _ roster: MemberRoster) -> RepairReport.Debt? {
         let pending = store.hintTotals[member]?.pending ?? 0
         let dropped = droppedHints[member] ?? 0
@@ -112,8 +122,9 @@ package final class Arrears {
     }
 
     /// A member that is joining or recovering has nothing to give.
-    private func awaitsComparison(with peer: MemberIndex, _ roster: MemberRoster) -> Bool {
-        settledDoubts[peer] ?? 0 < doubts && roster.liveness(of: peer).answersReads
+    package func awaitsComparison(with peer: MemberIndex) -> Bool {
+        guard let roster else { return false }
+        return settledDoubts[peer] ?? 0 < doubts && roster.liveness(of: peer).answersReads
             && roster.record.current.members.contains(peer) && !roster.sharedPartitions(with: peer).isEmpty
     }
 }

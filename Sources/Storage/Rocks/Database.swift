@@ -86,6 +86,8 @@ final class Database {
         for unfinished in opened.handles.dropFirst(present.count) { Self.drop(unfinished, of: pointer) }
         readMemory = rocksdb_readoptions_create()
         rocksdb_readoptions_set_read_tier(readMemory, 1)
+        // RocksDB ignores the tier for the blocks of an index. A deadline in the past makes it refuse to read them.
+        rocksdb_readoptions_set_deadline(readMemory, 1)
         readDisk = rocksdb_readoptions_create()
         readScan = rocksdb_readoptions_create()
         rocksdb_readoptions_set_fill_cache(readScan, 0)
@@ -279,8 +281,6 @@ final class Database {
             countFiles(of: family, atLevel: 0) < StorageLimits.levelZeroFilesToMerge,
             property("rocksdb.num-immutable-mem-table", of: family) == 0
         else { return }
-        // RocksDB looks for deletions in its last level only when a snapshot is released.
-        _ = snapshot()
         _ = try? rocks { error in
             lower.withCharacters { lower, lowerCount in
                 upper.withCharacters {

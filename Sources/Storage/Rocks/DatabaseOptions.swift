@@ -92,16 +92,24 @@ final class FamilyOptions {
             useForLookups()
         }
         rocksdb_options_set_block_based_table_factory(pointer, table)
+        // Files of earlier releases have one index and one filter, too large to load again and again.
+        _ = Self.set("block_based_table_factory={metadata_cache_options={unpartitioned_pinning=kAll}}", in: pointer)
         // Makes RocksDB compact a table file soon if many of its rows are deletions, as after partitions have moved to
         // another node. By default, their disk space would be freed only after many more writes.
-        if family == .secondary, !sizes.isSmall {
-            let rows = StorageLimits.deletionRunRows
-            rocksdb_options_add_compact_on_deletion_collector_factory(pointer, rows, rows / 16 * 15)
-        }
+        if family == .secondary, !sizes.isSmall { compactRunsOfDeletions() }
         if [.items, .index, .secondary].contains(family) {
             rocksdb_options_add_compact_on_deletion_collector_factory(
                 pointer, StorageLimits.deletionWindowRows, StorageLimits.deletionsPerWindow)
         }
+    }
+
+    private func compactRunsOfDeletions() {
+        let rows = StorageLimits.deletionRunRows
+        rocksdb_options_add_compact_on_deletion_collector_factory(pointer, rows, rows / 16 * 15)
+        // RocksDB moves a file with its deletions into a level that it does not overlap, unless the compression
+        // differs.
+        var levels = [Int32(rocksdb_no_compression), rocksdb_options_get_compression(pointer)]
+        rocksdb_options_set_compression_per_level(pointer, &levels, 2)
     }
 
     /// Indexes and filters grow with the data, so they live in the block cache, whose size is fixed. They are divided

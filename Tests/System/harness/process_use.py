@@ -13,6 +13,12 @@ def loop_seconds(node):
     return int(Path(f"/proc/{node.process.pid}/schedstat").read_text().split()[0]) / 1e9
 
 
+def loop_read_bytes(node):
+    """The bytes that the event loop's thread has read, from sockets and files."""
+    pid = node.process.pid
+    return int(re.search(r"rchar: (\d+)", Path(f"/proc/{pid}/task/{pid}/io").read_text())[1])
+
+
 def all_seconds(node):
     """The processor time of all threads, more exactly than in ticks."""
     threads = Path(f"/proc/{node.process.pid}/task").glob("*/schedstat")
