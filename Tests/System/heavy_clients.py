@@ -75,7 +75,7 @@ def slow_readers(test):
             "GETs": native("GET", "large/items/wide"),
             "scans": native("GET", "large/items?prefix=wide"),
             "feeds": native("GET", feed_path("large", prefix="wide", include="item", since=0)),
-            "Scan": db.caller().request("Scan", {"TableName": "typed"}),
+            "Scan": db.caller().request("Scan", {"TableName": "typed", "Limit": 100}),
         }
         for name, raw in reads.items():
             waits = metric(node, WAITS)

@@ -120,8 +120,9 @@ extension ItemService {
         (request.prefix, request.limit, request.keysOnly) = (query.prefix, query.limit, !query.includesItems)
         request.after = token.scanned == [] ? nil : token.scanned
         let level: Consistency = PlantedFault.feedScanEventual.isPlanted ? .eventual : .strong
-        host.coordinator.page(request, level, trace: caller.beginStep()) { [self] in
-            switch $0 {
+        let take = { [self] (answer: Coordinator.PageAnswer) in
+            lookups.endPage()
+            switch answer {
             case .page(let page):
                 var next = token
                 next.scanned = page.next?.bytes
@@ -129,6 +130,11 @@ extension ItemService {
             case .noTable: completion(.failure(.noTable(query.table.name)))
             case .unavailable(let unavailable): completion(.failure(error(unavailable, .read)))
             }
+        }
+        // The queue bounds the memory of the pages that are being read. The number of readers bounds the queue.
+        lookups.enqueue { [host, request] in
+            if caller.isOpen { host.coordinator.page(request, level, trace: caller.beginStep(), completion: take) }
+            return caller.isOpen
         }
     }
 
