@@ -46,7 +46,7 @@ package final class DynamoCall {
         bytes: Int, _ work: @escaping @Sendable () -> Value, then proceed: @escaping (Value) -> Void
     ) {
         guard bytes > DynamoLimits.loopBytes else { return proceed(work()) }
-        if !items.host.offload(work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
+        if !items.offload(work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
             fail(Failure.tooBusy)
         }
     }

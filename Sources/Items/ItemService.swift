@@ -6,7 +6,7 @@ package final class ItemService {
     package let maximumItemBytes: Int
     /// Whether the node is shutting down, which ends the requests that have no time limit.
     package var isDraining: Bool = false
-    package let host: any ItemHost
+    let host: any ItemHost
     let timeoutMilliseconds: UInt64
     let scans: ScanQueue = ScanQueue()
     /// The first pages of queries, which mostly need no other. They do not wait behind scans.
@@ -25,6 +25,18 @@ package final class ItemService {
                 // [Otherwise: a node that waits for no peer counts all tables in one loop iteration.]
                 host.coordinator.liveCounts(table, trace: .none) { counts in host.enqueue { completion(counts) } }
             })
+    }
+
+    /// Whether this node has a current replica of every partition.
+    package var holdsAllItems: Bool { host.localCount != nil }
+
+    package func randomNumber() -> UInt64 { host.randomNumber() }
+
+    /// Runs `work` on a worker thread and then `complete` on the loop. Returns false if too many jobs wait.
+    package func offload<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void
+    ) -> Bool {
+        host.offload(work, complete: complete)
     }
 
     /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.

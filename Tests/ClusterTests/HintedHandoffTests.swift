@@ -361,19 +361,19 @@ extension ReplicaGroup {
     @Test("A replay pass stops when the target does not answer, and the next pass continues a second later")
     func stops() {
         group.dead = [2]
-        group.putMany(400)
+        group.putMany(600)
         group.dead = []
         group.lost = { [group] message in
-            message.isWrite && message.to == 2 && group.putsDelivered >= 128 ? .timedOut : nil
+            message.isWrite && message.to == 2 && group.putsDelivered >= 512 ? .timedOut : nil
         }
         group.tickHandoff(900)
-        #expect(group.putsDelivered == 128)
-        #expect(group.hints().count == 272)
+        #expect(group.putsDelivered == 512)
+        #expect(group.hints().count == 88)
         #expect(group.replays.map(\.isComplete) == [false])
         group.lost = { _ in nil }
         group.tickHandoff(1_000)
         #expect(group.hints().isEmpty)
-        #expect(group.totals(2).delivered == 400)
+        #expect(group.totals(2).delivered == 600)
         #expect(group.replays.map(\.isComplete) == [false, true])
     }
 

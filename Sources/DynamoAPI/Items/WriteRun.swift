@@ -57,7 +57,7 @@ final class WriteRun {
             }
             // The write has taken effect, so a full queue of the workers must not refuse it.
             let isLarge = new?.value.count ?? 0 > DynamoLimits.loopBytes
-            if !isLarge || !call.items.host.offload(work, complete: send) { send(work()) }
+            if !isLarge || !call.items.offload(work, complete: send) { send(work()) }
         default:
             call.routes.metrics.countReexecution()
             start(identity: nil)

@@ -43,7 +43,7 @@ struct CreateTable: DynamoRequest {
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) {
-        let identity = Array((call.identity ?? call.items.host.randomNumber()).hex.utf8)
+        let identity = Array((call.identity ?? call.items.randomNumber()).hex.utf8)
         let inUse = DynamoError(.resourceInUse, "Table already exists: \(name)")
         call.items.createTable(name, options: options + [.note(Self.requestNote, identity)], trace: call.exchange.trace)
         {

@@ -48,7 +48,7 @@ final class FeedResponse {
     /// The node's own log wakes a reader at once. The timer finds changes in partitions that the node does not hold.
     /// All timers fire together, so that the readers share their rounds. Timers that repeat would drift apart.
     private func startTimer() {
-        let period: UInt64 = routes.items.host.localCount == nil ? 100 : 500
+        let period: UInt64 = routes.items.holdsAllItems ? 500 : 100
         timer.start(afterMilliseconds: period - now % period, repeatMilliseconds: 0, tick)
     }
 

@@ -41,12 +41,12 @@ final class IndexClient {
         switch random.below(100) {
         case ..<25: write(random.below(Self.keys), table, items)
         case ..<45: get(subject(random.below(Self.keys), table), read, items)
-        case ..<55: list(PageRequest(table: table), read, items)
+        case ..<55: list(PageRequest(table: table), read, member)
         case ..<65:
             var request = PageRequest(table: table)
             (request.prefix, request.neighbour) = (IndexedTable.group.bytes, IndexedTable.group)
-            list(request, read, items)
-        case ..<95 where !table.options.indexes.isEmpty: query(table, read, items)
+            list(request, read, member)
+        case ..<95 where !table.options.indexes.isEmpty: query(table, read, member)
         default:
             let name = random.pick(["a", "b"])
             items.configure(
@@ -91,29 +91,29 @@ final class IndexClient {
         }
     }
 
-    private func query(_ table: TableState, _ read: IndexChecker.Read, _ items: ItemService) {
+    private func query(_ table: TableState, _ read: IndexChecker.Read, _ member: ClusterNode) {
         var read = read
         let first = random.below(Self.cities)
         let cities = first..<random.within(first + 1...Self.cities)
         read.cities = cities
-        list(PageRequest(of: random.pick(table.options.indexes), in: table, cities), read, items)
+        list(PageRequest(of: random.pick(table.options.indexes), in: table, cities), read, member)
     }
 
-    private func list(_ request: PageRequest, _ read: IndexChecker.Read, _ items: ItemService) {
+    private func list(_ request: PageRequest, _ read: IndexChecker.Read, _ member: ClusterNode) {
         var request = request
         (request.limit, request.reverse) = (random.within(1...Self.keys), random.chance(30))
-        readPages(request, after: [], read, items)
+        readPages(request, after: [], read, member)
     }
 
     private func readPages(
-        _ request: PageRequest, after earlier: [Page.Entry], _ read: IndexChecker.Read, _ items: ItemService
+        _ request: PageRequest, after earlier: [Page.Entry], _ read: IndexChecker.Read, _ member: ClusterNode
     ) {
-        items.host.coordinator.page(request, .strong, trace: .none) { [self] answer in
+        member.coordinator.page(request, .strong, trace: .none) { [self] answer in
             guard case .page(let page) = answer else { return }
             var following = request
             following.after = page.next?.bytes
             let entries = earlier + page.entries
-            guard page.next == nil else { return readPages(following, after: entries, read, items) }
+            guard page.next == nil else { return readPages(following, after: entries, read, member) }
             world.note("indexed \(read) found \(entries.map(\.item.text))")
             for subject in (0..<Self.keys).map({ subject($0, request.table) })
             where subject.key.bytes.starts(with: request.prefix) {
