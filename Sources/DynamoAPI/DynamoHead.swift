@@ -7,8 +7,8 @@ package struct DynamoHead {
     let invocation: ArraySlice<UInt8>?
 
     /// Returns nil unless the request is `POST /` with `X-Amz-Target`.
-    package init?(_ head: RequestHead) {
-        guard head.method == .post, head.matches(head.path, "/") else { return nil }
+    package init?(_ head: RequestHead, atAnyPath: Bool = false) {
+        guard head.method == .post, atAnyPath || head.matches(head.path, "/") else { return nil }
         var (target, invocation): (ArraySlice<UInt8>?, ArraySlice<UInt8>?)
         head.forEachField { name, value in
             if head.matches(name, lowercase: "x-amz-target") { target = head.bytes[value] }

@@ -39,6 +39,12 @@ package final class DynamoRoutes {
         run(call, (.failure(error), nil))
     }
 
+    /// An SDK cannot show an error of the native API.
+    package func refusePath(_ exchange: Exchange, _ head: DynamoHead) {
+        DynamoCall(exchange, head, self).fail(
+            DynamoError.invalid("The endpoint must have no path: give the SDK only the scheme, the host and the port"))
+    }
+
     package func handle(_ exchange: Exchange, _ head: DynamoHead) {
         let (call, body, signature) = (DynamoCall(exchange, head, self), exchange.body, signature(of: exchange.head))
         var operation: Result<DynamoOperation, DynamoError> =

@@ -12,6 +12,8 @@ struct RequestSignature: Sendable {
     private let signature: Digest
     /// The canonical request without its last line, the digest of the body.
     private let canonicalHead: [UInt8]
+    /// The place of the host's port in `canonicalHead`. Some clients, such as aiodynamo, sign the host without it.
+    private var port: Range<Int>?
 
     init(_ head: RequestHead, _ tokens: AccessTokens, nowMilliseconds now: UInt64) throws(DynamoError) {
         guard head.has(.authorization) else {
@@ -46,7 +48,11 @@ struct RequestSignature: Sendable {
         var text = Array("POST\n/\n\n".utf8)
         for name in names {
             text += "\(name):".utf8
-            text += fields.removeValue(forKey: name) ?? []
+            let value = fields.removeValue(forKey: name) ?? []
+            text += value
+            if name == "host", value.last != UInt8(ascii: "]"), let colon = value.lastIndex(of: UInt8(ascii: ":")) {
+                port = (text.count - value.count + colon)..<text.count
+            }
             text.append("\n")
         }
         canonicalHead = text + [UInt8(ascii: "\n")] + list + [UInt8(ascii: "\n")]
@@ -56,12 +62,20 @@ struct RequestSignature: Sendable {
     func verify(_ body: [UInt8]) throws(DynamoError) -> AccessToken {
         var request = canonicalHead
         Digest(of: body[...]).appendHex(to: &request)
-        let text = "\(Self.algorithm)\n\(date)\n\(scope.joined(separator: "/"))\n\(Digest(of: request[...]))"
-        guard key.sign(text, scope: scope) != signature else { return client }
+        if isSignature(of: request) { return client }
+        if let port {
+            request.removeSubrange(port)
+            if isSignature(of: request) { return client }
+        }
         throw DynamoError(
             .invalidSignature,
             "The request signature we calculated does not match the signature you provided. Check the secret access "
                 + "key, and that no proxy changes the Host field.")
+    }
+
+    private func isSignature(of request: [UInt8]) -> Bool {
+        let text = "\(Self.algorithm)\n\(date)\n\(scope.joined(separator: "/"))\n\(Digest(of: request[...]))"
+        return key.sign(text, scope: scope) == signature
     }
 
     /// Returns the region for which a client has signed, whether or not signatures are checked.

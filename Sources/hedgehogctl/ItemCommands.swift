@@ -31,7 +31,7 @@ struct ItemOptions: ParsableArguments {
 
 struct GetCommand: CallingCommand {
     static let configuration = CommandConfiguration(
-        commandName: "get", abstract: "Print one item, byte for byte as it is stored.")
+        commandName: "get", abstract: "Print one item, byte for byte; on a terminal, control characters are escaped.")
 
     @OptionGroup var item: ItemOptions
     @Flag(help: "Print the item's version first, in a line of its own, for --if-match.") var withVersion = false

@@ -22,10 +22,16 @@ func printableKey(_ key: String) -> String {
 /// An item as one line without control characters, which is the same JSON value.
 func printableJSON(_ item: ArraySlice<UInt8>) -> [UInt8] {
     let line = item.contains { $0 < 0x20 } ? compactJSON(item) : Array(item)
-    guard line.contains(where: { $0 >= 0x7F }) else { return line }
+    return escapingWideControls(line)
+}
+
+/// Escapes the control characters that a JSON string may hold as they are. Lines and tabs stay.
+func escapingWideControls(_ text: [UInt8]) -> [UInt8] {
+    guard text.contains(where: { $0 >= 0x7F }) else { return text }
     var escaped: [UInt8] = []
-    for scalar in String(decoding: line, as: UTF8.self).unicodeScalars {
-        if scalar.isObeyedByTerminals { escaped += scalar.escapedForJSON.utf8 } else { escaped += scalar.utf8 }
+    for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+        let isControl = scalar.value >= 0x7F && scalar.isObeyedByTerminals
+        if isControl { escaped += scalar.escapedForJSON.utf8 } else { escaped += scalar.utf8 }
     }
     return escaped
 }

@@ -63,7 +63,9 @@ struct ServerOptions: ParsableArguments {
     /// environment variable names. Returns nil if neither is given.
     private func token(_ variable: String?) throws -> String? {
         guard let path = tokenFile ?? variable, !path.isEmpty else { return nil }
-        let line = try CredentialFile.read(path).prefix { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }
+        var line = try CredentialFile.read(path).prefix { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }
+        line = line.drop(while: " \t".utf8.contains)
+        while let last = line.last, " \t".utf8.contains(last) { line.removeLast() }
         guard !line.isEmpty, line.allSatisfy({ (0x21...0x7E).contains($0) }) else {
             throw CredentialError("the first line of \(path) is not a token; `hedgehogctl token` makes one")
         }

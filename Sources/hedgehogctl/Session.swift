@@ -54,11 +54,13 @@ final class Session {
     func show<Text: Collection>(
         _ answer: some Collection<UInt8>, list: String? = nil, asText text: () throws -> Text
     ) throws where Text.Element == UInt8 {
-        switch format {
-        case .table: try output.write(text())
-        case .json: try output.write(answer)
-        case .jsonl: try output.write(jsonLines(of: answer, list: list))
-        }
+        let bytes: [UInt8] =
+            switch format {
+            case .table: Array(try text())
+            case .json: Array(answer)
+            case .jsonl: Array(jsonLines(of: answer, list: list))
+            }
+        try output.write(Terminal.isOutput ? escapingWideControls(bytes) : bytes)
     }
 
     /// Returns the address of a member of the cluster, with `http` or `https` as in the address that the user gave.

@@ -63,6 +63,7 @@ import Testing
         let allowed = preflight["Access-Control-Allow-Headers"]?.split(separator: ", ").map(String.init) ?? []
         #expect(Set(allowed).isSuperset(of: ["Authorization", "Content-Type", "If-Match", "Idempotency-Key"]))
         #expect(allowed.contains("Content-Encoding"))
+        #expect(Set(allowed).isSuperset(of: ["Amz-Sdk-Invocation-Id", "X-Amz-Date", "X-Amz-Target"]))
         let change = client.ask("POST", "/api/v1/tables", [Self.page], Array(#"{"name":"t"}"#.utf8))
         #expect(change?.status == 201)
         #expect(change?["Access-Control-Expose-Headers"]?.contains("Retry-After") == true)

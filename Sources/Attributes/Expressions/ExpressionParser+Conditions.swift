@@ -31,12 +31,18 @@ extension ExpressionParser {
     private mutating func single() throws(DynamoError) -> AttributeCondition {
         if try takeOperator("NOT") { return .not(try nested { parser throws(DynamoError) in try parser.single() }) }
         let start = position
-        guard take("(") else { return try test() }
+        guard !beginsWithOperand, take("(") else { return try test() }
         let inner = try nested { parser throws(DynamoError) in try parser.alternatives() }
         guard lastGroup != (start + 1)..<position else { throw error("The expression has redundant parentheses;") }
         try expect(")")
         lastGroup = start..<position
         return inner
+    }
+
+    /// Whether the next parentheses hold an operand and no condition, as in `(size(a)) = :n`.
+    private var beginsWithOperand: Bool {
+        let following = tokenAfterGroup.lazy.map(\.uppercased)
+        return !following.isEmpty && Self.comparisons.contains { following.elementsEqual($0.rawValue.utf8) }
     }
 
     private mutating func test() throws(DynamoError) -> AttributeCondition {

@@ -1,7 +1,7 @@
 /// Parses one expression by recursive descent. This file has the tokens, paths and operands, which all kinds share.
 ///
 ///     path    = name { "." name | "[" digits "]" }
-///     operand = path | ":" word | function "(" operand { "," operand } ")"
+///     operand = path | ":" word | function "(" operand { "," operand } ")" | "(" operand ")"
 package struct ExpressionParser {
     let parameter: String
     private let text: ArraySlice<UInt8>
@@ -44,6 +44,18 @@ package struct ExpressionParser {
             return nil
         }
         return token.first?.isLetter == true ? token.shown : nil
+    }
+
+    /// The token after the parenthesis that closes the next one; empty if none opens, or the text ends first.
+    var tokenAfterGroup: ArraySlice<UInt8> {
+        var depth = 0
+        for index in tokens.indices.dropFirst(position).dropLast() {
+            let sign = text[tokens[index].lowerBound]
+            if sign == UInt8(ascii: "(") { depth += 1 }
+            if sign == UInt8(ascii: ")") { depth -= 1 }
+            if depth <= 0 { return index > position ? text[tokens[index + 1]] : [] }
+        }
+        return []
     }
 
     /// Takes a sign, or a keyword in any case.
@@ -133,6 +145,11 @@ package struct ExpressionParser {
     }
 
     mutating func operand() throws(DynamoError) -> Operand {
+        if !isUpdate, take("(") {
+            let inner = try nested { parser throws(DynamoError) in try parser.operand() }
+            try expect(")")
+            return inner
+        }
         guard let function else { return token.first == UInt8(ascii: ":") ? .value(try value()) : .path(try path()) }
         switch function {
         case "size" where !isUpdate:

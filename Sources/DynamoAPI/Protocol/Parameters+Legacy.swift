@@ -11,6 +11,8 @@ extension Parameters {
         case delete = "DELETE"
     }
 
+    /// Unlike an expression, the legacy `IN` is not limited to 100 values. Each item is compared with all of them.
+    private static let maximumValues: Int = 16_384
     private static let tests: [String: AttributeCondition.Test] = [
         "EQ": .equal, "NE": .unequal, "LT": .less, "LE": .lessOrEqual, "GT": .greater, "GE": .greaterOrEqual,
         "BETWEEN": .between, "IN": .among, "NOT_NULL": .exists, "NULL": .isMissing, "CONTAINS": .contains,
@@ -54,7 +56,7 @@ extension Parameters {
     }
 
     private func values() throws(DynamoError) -> [AttributeValue] {
-        try list("AttributeValueList")?.map(AttributeValue.init(json:)) ?? []
+        try list("AttributeValueList", count: 0...Self.maximumValues)?.map(AttributeValue.init(json:)) ?? []
     }
 
     private func expectation(of path: DocumentPath) throws(DynamoError) -> AttributeCondition {
@@ -83,7 +85,7 @@ extension Parameters {
             throw violation("ComparisonOperator", word, must: "satisfy enum value set: [\(all)]")
         }
         let operands = [Operand.path(path)] + values.map(Operand.value)
-        guard test.arity.contains(operands.count) else {
+        guard test.arity.contains(operands.count) || test == .among && !values.isEmpty else {
             throw .invalidValue("Invalid number of argument(s) for the \(word) ComparisonOperator")
         }
         let unfit = [.contains, .among].contains(test) ? ["SS", "NS", "BS", "L", "M"] : []

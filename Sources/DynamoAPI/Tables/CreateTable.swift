@@ -68,6 +68,8 @@ extension Parameters {
         }
         try object("SSESpecification") { given throws(DynamoError) in
             if try given.flag("Enabled") == true { throw .notServed("encryption at rest (SSESpecification)") }
+            _ = given["SSEType"]
+            _ = given["KMSMasterKeyId"]
         }
     }
 }

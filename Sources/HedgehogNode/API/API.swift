@@ -99,6 +99,10 @@ final class API: RequestHandler {
             return dynamo.handle(exchange, head)
         }
         let route = Route(exchange.head)
+        if case .unknown = route, let head = DynamoHead(exchange.head, atAnyPath: true) {
+            begin(exchange, head.route, head.counterpart)
+            return dynamo.refusePath(exchange, head)
+        }
         let context = begin(exchange, route: route)
         if isStarting, waitsForStart(route) {
             // An empty body cannot be paused, and ends at once.
@@ -357,7 +361,8 @@ final class API: RequestHandler {
             fields.appendList("Access-Control-Allow-Methods", of: methods)
             fields.append("Access-Control-Allow-Headers: Authorization, Content-Encoding, Content-Type, ")
             fields.append("Idempotency-Key, If-Match, If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, ")
-            fields.append("Last-Event-ID, baggage, traceparent, tracestate\r\n")
+            fields.append("Last-Event-ID, baggage, traceparent, tracestate, Amz-Sdk-Invocation-Id, Amz-Sdk-Request, ")
+            fields.append("X-Amz-Content-Sha256, X-Amz-Date, X-Amz-Security-Token, X-Amz-Target, X-Amz-User-Agent\r\n")
             fields.append("Access-Control-Max-Age: 86400\r\n")
         }
     }

@@ -46,7 +46,8 @@ def control(node, *arguments, output=None):
 def on_terminal(node, *arguments):
     """Returns what a short command writes to a terminal."""
     ours, theirs = pty.openpty()
-    subprocess.run([CONTROL, *map(str, arguments), "--url", node.url], stdout=theirs, stderr=theirs, timeout=SECONDS)
+    address = ["--url", node.url] if node else []
+    subprocess.run([CONTROL, *map(str, arguments), *address], stdout=theirs, stderr=theirs, timeout=SECONDS)
     os.write(theirs, b"\0")
     text = b""
     while not text.endswith(b"\0"):
