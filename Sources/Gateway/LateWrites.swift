@@ -63,14 +63,13 @@ package final class LateWrites {
     }
 
     private func wasHeldTooLong(_ exchange: Exchange) -> Bool {
-        let age = tickedAt.subtractingToZero(exchange.receivedAtNanoseconds / 1_000_000)
-        return exchange.wasHeld && age >= (exchange.hasClientClosed ? Self.lateMilliseconds : Self.heldMilliseconds)
+        exchange.heldMilliseconds >= (exchange.hasClientClosed ? Self.lateMilliseconds : Self.heldMilliseconds)
     }
 
     /// `isRepeated` is for clients that repeat a request unasked, perhaps behind a proxy that keeps the connection.
     package func check(_ exchange: Exchange, isRepeated: Bool = false) throws(Failure) {
         tick()
-        guard resumedAt != nil || exchange.wasHeld, exchange.head.method != .head,
+        guard resumedAt != nil || exchange.heldMilliseconds > 0, exchange.head.method != .head,
             isRepeated || exchange.hasClientClosed, wasHeldTooLong(exchange) || hasLainUnread(exchange)
         else { return }
         let sign = isRepeated ? "may have repeated it" : "has closed its connection"

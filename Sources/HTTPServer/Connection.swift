@@ -32,7 +32,7 @@ final class Connection {
     let share: FlightMemory.Share = FlightMemory.Share()
     /// Whether the rest of a body stays unread until there is memory for it.
     private var awaitsMemory: Bool = false
-    private var hasAwaitedMemory: Bool = false
+    private var heldMilliseconds: UInt64 = 0
     let server: Server
     let stream: TCPStream
     /// The index of this connection in the server's array of open connections. It lets the server remove a closed
@@ -300,11 +300,12 @@ extension Connection {
         if case .length(let length) = reader.head.framing, length <= countedBodyBytes { return }
         guard !awaitsMemory, !server.handler.isVital(reader.head), !memory.reserve(0, for: share) else { return }
         awaitsMemory = true
-        hasAwaitedMemory = true
+        let since = server.loop.nowMilliseconds
         stream.pauseReading()
         // The buffer doubles when it grows.
         memory.wait(for: countedBodyBytes, share) { [self] isGranted in
             guard stream.isOpen, Swift.exchange(&awaitsMemory, with: false) else { return }
+            heldMilliseconds += server.loop.nowMilliseconds - since
             if isGranted || !state.isReceiving { return handle(.settle) }
             reject(.bodyBudgetExceeded(limitBytes: server.limits.flightBytes))
             countBody(0)
@@ -330,7 +331,7 @@ extension Connection {
         let exchange = Exchange(from: &reader, over: self, isLast: isLast, streamsBody: streamsBody)
         self.exchange = exchange
         awaitsMemory = false
-        exchange.wasHeld = Swift.exchange(&hasAwaitedMemory, with: false)
+        exchange.heldMilliseconds = Swift.exchange(&heldMilliseconds, with: 0)
         if !exchange.body.isEmpty { server.memory.add(exchange.body.count - share.requestBytes, to: share) }
         server.tally.requestsInFlight += 1
         return exchange

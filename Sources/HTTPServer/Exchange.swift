@@ -45,8 +45,8 @@ package final class Exchange {
     package let isEncrypted: Bool
     /// An object that the request handler attaches to keep its own data about the request. The server does not use it.
     package var attachment: AnyObject?
-    /// Whether this node has made the request wait before it began, so that its client may have given up.
-    package var wasHeld: Bool = false
+    /// How long this node has made the request wait before it began. Its client may have given up meanwhile.
+    package var heldMilliseconds: UInt64 = 0
     package private(set) var outcome: Outcome
 
     /// Receives the parts of a streamed request body, on the loop. The last one is `end` or `failed`. No part comes

@@ -84,6 +84,9 @@ final class FlightMemory {
             loop.enqueue { completion(false) }
         }
         if share.requestBytes != 0 { add(-share.requestBytes, to: share) }
+        guard leader === share else { return }
+        leader = nil
+        serveSoon()
     }
 
     func tick() {

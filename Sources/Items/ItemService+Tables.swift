@@ -79,6 +79,8 @@ extension ItemService {
     /// Like `countReplicas`, with a function that returns the total of a table if it is known.
     package func countTables(for caller: any Caller, completion: @escaping Completion<(TableID) -> TableSize?>) {
         if let count = host.localCount { return completion(.success(count)) }
+        // A node that is behind would otherwise count alone, and its clients expect to see their own writes.
+        if host.coordinator.services.arrears.isOwnBehind { tableCounter.dropCache() }
         countReplicas(for: caller) { completion($0.map { counts in { counts[$0]?.total } }) }
     }
 

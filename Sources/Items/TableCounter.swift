@@ -56,6 +56,9 @@ package final class TableCounter {
         if served.isEmpty { beginRound() }
     }
 
+    /// Makes the next round count all tables anew.
+    func dropCache() { expiresAt = 0 }
+
     private func beginRound() {
         began = now()
         if began >= expiresAt { counts = [:] }

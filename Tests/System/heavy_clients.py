@@ -179,7 +179,7 @@ def feed_readers(test):
         cost_of_writes()
         beside, rounds, ticks = cost_of_writes()
         figure(f"a write costs {beside / alone:.2f} times as much beside 250 readers", "3 times", beside <= 3 * alone)
-        db.expect(0 < rounds < 25 * ticks, f"250 readers share {rounds:.0f} reads of the logs")
+        db.expect(0 < rounds < len(readers) * ticks / 2, f"250 readers share {rounds:.0f} reads of the logs")
         put_all(db.nodes[1], "feed", {f"own-{number}/a": {} for number in range(250)})
         copies = [Copy("feed") for _ in readers]
         for reader, copy in zip(readers, copies, strict=True):

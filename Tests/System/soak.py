@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.checks import figure, require
 from harness.dynamo_cluster import SHORT_GRACE, DynamoCluster, deletes, index, item, puts, values, where
-from harness.feed import Copy, make_feed
+from harness.feed import Copy
 from harness.node_queries import tombstones_of
 from harness.process_use import all_seconds, descriptors
 from harness.tables import build_index, call
@@ -82,7 +82,7 @@ def run(test):
     db = DynamoCluster(test, "soak", flags=[*SHORT_GRACE, "--memory", "64MiB", "--access-log", "errors"]).start()
     db.create("jobs", {"GlobalSecondaryIndexes": [index("by-phase", "phase", "n")]}, id="S", n="N", phase="S")
     db.set_ttl("jobs", True)
-    make_feed(db.nodes, "sessions", ttl=5, changes_retention=60)
+    call(db.nodes[0], "POST", "", {"name": "sessions", "ttl": 5, "changes": True, "changes_retention": 60})
     build_index(db.nodes, "sessions", "by-user", ["/user"])
     stopping = threading.Event()
     with ThreadPoolExecutor() as pool:

@@ -144,7 +144,7 @@ final class API: RequestHandler {
     }
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
-        exchange.wasHeld = true
+        let since = node.loop.nowMilliseconds
         exchange.pauseBody()
         let timer = Timer(loop: node.loop)
         let mark = node.notebook.begin(.phase(.admission), in: exchange.trace.ticket)
@@ -152,6 +152,7 @@ final class API: RequestHandler {
             guard !isStarting || !exchange.isOpen else { return }
             timer.close()
             node.notebook.end(mark)
+            exchange.heldMilliseconds += node.loop.nowMilliseconds - since
             exchange.resumeBody()
             if exchange.isOpen { resume() }
         }
@@ -320,13 +321,18 @@ final class API: RequestHandler {
         }
     }
 
-    /// A few compressed bytes may unpack to the limit of the route.
+    /// The most that the body can unpack to.
+    private func unpackedLimit(_ exchange: Exchange, _ route: Route) -> Int {
+        let highestDeflateRatio = 1_032
+        return min(maximumBodyBytes(of: route), exchange.body.count * highestDeflateRatio)
+    }
+
     private func unpackWithMemory(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        let limit = maximumBodyBytes(of: route)
+        let limit = unpackedLimit(exchange, route)
         if exchange.reserve(limit) { return try unpack(exchange, route) }
-        exchange.wasHeld = true
-        exchange.awaitMemory(limit) { [self] isGranted in
+        exchange.awaitMemory(limit) { [self, since = node.loop.nowMilliseconds] isGranted in
             guard exchange.isOpen else { return }
+            exchange.heldMilliseconds += node.loop.nowMilliseconds - since
             do throws(Failure) {
                 guard isGranted else { throw Failure(.noMemory) }
                 try node.lateWrites.check(exchange)
@@ -340,11 +346,12 @@ final class API: RequestHandler {
     /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
     /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
     private func unpack(_ exchange: Exchange, _ route: Route) throws(Failure) {
+        let reserved = unpackedLimit(exchange, route)
         try exchange.parseBody(loopBytes: 0) { [limit = maximumBodyBytes(of: route)] body throws(Failure) in
             do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
         } then: { [self] body throws(Failure) in
             exchange.body = body
-            exchange.account(body.count - maximumBodyBytes(of: route))
+            exchange.account(body.count - reserved)
             do throws(Failure) { try dispatch(exchange, route) } catch { failUnlessOutdated(exchange, route, error) }
         }
     }

@@ -88,7 +88,7 @@ package final class AntiEntropy: BackgroundTask {
             mode: .compare(servesClients: servesClients)
         ) { [self, doubts = dependencies.arrears.doubts] outcome in
             let arrears = dependencies.arrears
-            if !outcome.isPartial, !outcome.hasSkippedOldRow { arrears.compared(with: peer, settling: doubts) }
+            if !outcome.mayLackRows, !outcome.hasSkippedOldRow { arrears.compared(with: peer, settling: doubts) }
             if arrears.awaitsComparison(with: peer) { postpone(peer) }
             ended(outcome, with: peer)
         }

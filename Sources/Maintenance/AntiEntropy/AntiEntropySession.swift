@@ -26,7 +26,10 @@ final class AntiEntropySession {
         /// Why the anti-entropy session failed; nil if it did not.
         var failure: String?
         /// Some differences remain after the anti-entropy session, so that another session with the peer is needed.
-        var isPartial = false
+        var isPartial: Bool { mayLackRows || hasUnrepairedLeaf }
+        /// Whether this node may still lack a row or a purge of the peer.
+        var mayLackRows: Bool = false
+        var hasUnrepairedLeaf: Bool = false
         var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of a Merkle leaf, which stays unrepaired; nil if it listed all.
         var leafProblem: String?
@@ -278,14 +281,14 @@ final class AntiEntropySession {
             return take(rest)
         }
         LocalPurge(store, partition: next.partition, mark: next.purged) { [self] answer in
-            if answer == .stored { compareLeaves(next) } else { outcome.isPartial = true }
+            if answer == .stored { compareLeaves(next) } else { outcome.mayLackRows = true }
             take(rest)
         }.start()
     }
 
     private func compareLeaves(_ theirs: PartitionLeaves, mayStream: Bool = true) {
         guard !takesAll || !theirs.isRecovering else {
-            outcome.isPartial = true
+            outcome.mayLackRows = true
             return
         }
         let different = differentLeaves(theirs)
@@ -311,7 +314,8 @@ final class AntiEntropySession {
         outcome.pulledBytes += result.pulledBytes
         outcome.pushed += result.pushed
         outcome.dropped += result.dropped
-        if !result.isComplete { outcome.isPartial = true }
+        if !result.isComplete { outcome.hasUnrepairedLeaf = true }
+        if result.mayLackRows { outcome.mayLackRows = true }
         if result.hasSkippedOldRow { outcome.hasSkippedOldRow = true }
         outcome.leafProblem = result.problem ?? outcome.leafProblem
         if result.repaired > 0 { onRepaired(result) }
@@ -339,12 +343,12 @@ final class AntiEntropySession {
         guard !takesAll, !theirs.isRecovering, theirs.purged > store.mark(of: partition).purged else { return }
         // A replica that is recovering a lost disk does not purge tombstones yet. After a purge, a key without a row
         // counts as deleted, and this replica may still lack old rows.
-        guard replica.policy.votes else { return outcome.isPartial = true }
+        guard replica.policy.votes else { return outcome.mayLackRows = true }
         if PlantedFault.markNotAdopted.isPlanted { return }
         adoptingMarks += 1
         let adopted = { [self] (answer: PeerAnswer) in
             adoptingMarks -= 1
-            if answer != .stored { outcome.isPartial = true }
+            if answer != .stored { outcome.mayLackRows = true }
             advance()
         }
         store.submit(Purge(partition: partition, mark: theirs.purged, rows: [])) { [self] result in
@@ -379,7 +383,7 @@ final class AntiEntropySession {
     private func finish(_ failure: String? = nil) {
         guard let completion = completion.take() else { return }
         outcome.failure = failure
-        if failure != nil { outcome.isPartial = true }
+        if failure != nil { outcome.mayLackRows = true }
         leaves = []
         completion(outcome)
     }
@@ -427,7 +431,7 @@ extension AntiEntropySession {
             if case .success(.leaves(let theirs)) = answer, theirs.map(\.partition) == [partition] {
                 compareLeaves(theirs[0], mayStream: false)
             } else {
-                outcome.isPartial = true
+                outcome.mayLackRows = true
             }
             streamsInFlight -= 1
             advance()

@@ -10,6 +10,8 @@ final class LeafComparison {
         var dropped = 0
         /// Whether every row of this Merkle leaf that differed between the two replicas has been repaired.
         var isComplete = true
+        /// Whether this node may still lack a row of the peer. A row that the peer has refused does not count.
+        var mayLackRows: Bool = false
         /// Whether an old row that this node lacks was skipped, because the filter took it for a recent write.
         var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of the Merkle leaf; nil if it did.
@@ -149,11 +151,12 @@ final class LeafComparison {
             perform(next, of: table)
         }
         guard inFlight == 0, repairs.isEmpty else { return }
-        if hasMore, result.isComplete { list() } else { finish(complete: !hasMore) }
+        if hasMore, !result.mayLackRows { list() } else { finish(complete: !hasMore) }
     }
 
     private func finish(complete: Bool) {
-        result.isComplete = result.isComplete && complete
+        if !complete { result.mayLackRows = true }
+        if result.mayLackRows { result.isComplete = false }
         if !repairedRows.isEmpty {
             session.tracer.repaired(repairedRows, with: session.peer, startNanoseconds: startNanoseconds)
         }
@@ -248,7 +251,10 @@ extension LeafComparison {
                 // The peer refused the row that this node sent, because a conditional write of the same item is under
                 // way. This is not a failure if anti-entropy is running only to copy the peer's rows to this node.
                 case .success(.fenced) where session.takesAll: settled(true)
-                default: settled(false)
+                case .success:
+                    result.isComplete = false
+                    settled(true)
+                case .failure: settled(false)
                 }
             }
         }
@@ -271,7 +277,7 @@ extension LeafComparison {
 
     private func settled(_ isDone: Bool) {
         inFlight -= 1
-        if !isDone { result.isComplete = false }
+        if !isDone { result.mayLackRows = true }
         advance()
     }
 }

@@ -18,7 +18,7 @@ package final class OperationServices {
     let maximumTableNames: Int
     package let replicaTimeoutMilliseconds: UInt64
     let readRepair: ReadRepair
-    let arrears: Arrears
+    package let arrears: Arrears
     package let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
     /// The replicas for which an eventually consistent operation has given up waiting. Eventually consistent writes do

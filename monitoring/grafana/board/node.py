@@ -140,6 +140,7 @@ def connections(board):
                 total(rate("hedgehog_http_exchanges_cut_total"), "response incomplete"),
                 total(rate("hedgehog_http_write_stalls_total"), "response not read"),
                 total(rate("hedgehog_http_idle_timeouts_total"), "idle"),
+                total(rate("hedgehog_http_connections_evicted_total"), "idle, to make room"),
             ],
         ),
         series(
@@ -151,6 +152,22 @@ def connections(board):
                 Target(quantile(0.95, "hedgehog_http_response_bytes"), "response p95"),
                 total("hedgehog_http_held_body_bytes{@}", "bodies arriving"),
             ],
+        ),
+    )
+    board.add(
+        12,
+        7,
+        series(
+            "Memory of requests in flight",
+            "Bodies, results and unsent answers. Their total is a quarter of --memory, within 32 to 256 MiB.",
+            "bytes",
+            per("node_id", "hedgehog_http_flight_bytes{@}"),
+        ),
+        series(
+            "Waits for memory",
+            "Large requests per second that waited, because half of the total for requests in flight was taken.",
+            "ops",
+            per("node_id", rate("hedgehog_http_memory_waits_total")),
         ),
     )
 

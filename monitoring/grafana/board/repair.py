@@ -83,6 +83,22 @@ def arrears(board):
             per("node_id", "hedgehog_pressure_queued_requests{@}"),
         ),
     )
+    board.add(
+        12,
+        6,
+        series(
+            "Nodes that are behind",
+            "1 while a node lacks writes, or has not yet compared its rows with its peers after a start.",
+            "none",
+            per("node_id", "hedgehog_replica_behind{@}"),
+        ),
+        series(
+            "Pauses of background work",
+            "Seconds per second for which repairs, copies, backfills, expiry and the scrub have paused for clients.",
+            "none",
+            per("node_id", rate("hedgehog_background_pause_seconds_total")),
+        ),
+    )
 
 
 def hints(board):

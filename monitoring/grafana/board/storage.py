@@ -192,10 +192,13 @@ def reads(board):
         7,
         series(
             "Reads by source",
-            "Item reads answered from memory on the event loop, or from disk by a worker thread.",
+            "Item reads answered from memory on the event loop, or from disk by a worker thread. Passed deletions are "
+            "removed rows that scans stepped over; a long run of them starts a compaction.",
             "ops",
-            per("source", rate("hedgehog_storage_reads_total")),
-            stack=True,
+            [
+                per("source", rate("hedgehog_storage_reads_total")),
+                per("job", rate("hedgehog_rocksdb_passed_deletions_total"), "passed deletions"),
+            ],
         ),
         series(
             "Duration of disk reads",

@@ -187,9 +187,9 @@ def feed(board: Board) -> None:
         ),
         series(
             "Changes sent",
-            "Changes per second that each node sends to readers, over all tables.",
+            "Changes per second that each node sends to readers, over all tables, and the reads of the logs for them.",
             "ops",
-            per_node(rate("hedgehog_feed_changes_total")),
+            [per_node(rate("hedgehog_feed_changes_total")), total(rate("hedgehog_feed_log_reads_total"), "log reads")],
         ),
         series(
             "Feed lag",
