@@ -120,7 +120,8 @@ let package = Package(
         .target(name: "Attributes", dependencies: ["Model"], swiftSettings: pureSettings),
         .target(name: "Replication", dependencies: ["Base", "Model", collections], swiftSettings: pureSettings),
         .target(name: "Maintenance", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
-        .target(name: "Cluster", dependencies: ["Base", "Maintenance"], swiftSettings: pureSettings),
+        .target(name: "Transactions", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
+        .target(name: "Cluster", dependencies: ["Base", "Maintenance", "Transactions"], swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
         .target(name: "Compression", dependencies: ["CZlib"], swiftSettings: edgeSettings),
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
@@ -136,7 +137,7 @@ let package = Package(
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
         // A node and its APIs
-        .target(name: "Items", dependencies: ["Document", "Replication"], swiftSettings: pureSettings),
+        .target(name: "Items", dependencies: ["Document", "Replication", "Transactions"], swiftSettings: pureSettings),
         .target(
             name: "Telemetry",
             dependencies: ["Attributes", "Compression", "HTTP", "HTTPClient", "Observability", "Replication", "CBuild"],

@@ -5,6 +5,10 @@ package struct DynamoError: Error, Equatable, Sendable {
         case serialization = "SerializationException"
         case unknownOperation = "UnknownOperationException"
         case conditionFailed = "ConditionalCheckFailedException"
+        case transactionCanceled = "TransactionCanceledException"
+        case transactionInProgress = "TransactionInProgressException"
+        case tokenMismatch = "IdempotentParameterMismatchException"
+        case transactionConflict = "TransactionConflictException"
         case resourceNotFound = "ResourceNotFoundException"
         case tableNotFound = "TableNotFoundException"
         case resourceInUse = "ResourceInUseException"
@@ -23,6 +27,8 @@ package struct DynamoError: Error, Equatable, Sendable {
     package let message: String
     /// The typed JSON of the item for which a condition was false, if the client has asked for it.
     package var item: [UInt8]?
+    /// For each action of a cancelled transaction, its error.
+    package var reasons: [DynamoError?] = []
     private var isCountedInWrites: Bool = false
 
     package init(_ kind: Kind, _ message: String) { (self.kind, self.message) = (kind, message) }

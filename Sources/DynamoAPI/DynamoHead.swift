@@ -35,7 +35,6 @@ package struct DynamoHead {
         let feature =
             switch name {
             case _ where target.starts(with: "DynamoDBStreams".utf8): "Streams"
-            case "TransactGetItems", "TransactWriteItems": "transactions"
             case "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction": "PartiQL"
             default: "this operation"
             }

@@ -13,13 +13,17 @@ final class DynamoMetrics {
     init(_ registry: MetricRegistry) {
         (self.registry, reexecutions) = (registry, registry.counter(.dynamoReexecutions))
         let onItems: [DynamoOperation] = [
-            .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem,
+            .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem, .transactGetItems,
+            .transactWriteItems,
         ]
         let ofTables: [DynamoError.Kind] = [.unknownOperation, .tableNotFound, .resourceInUse, .limitExceeded]
-        let errors = DynamoError.Kind.allCases.filter { !ofTables.contains($0) }
+        let errors = DynamoError.Kind.allCases.filter { !ofTables.contains($0) && $0 != .transactionConflict }
         for operation in DynamoOperation.allCases {
             _ = counter(operation, nil)
-            for error in onItems.contains(operation) ? errors : [.validation] { _ = counter(operation, error) }
+            for error in onItems.contains(operation) ? errors : [.validation]
+            where !error.isOfTransactions || operation.counterpart == .transaction {
+                _ = counter(operation, error)
+            }
         }
         _ = counter(nil, .unknownOperation)
     }

@@ -60,6 +60,19 @@ package final class AccessControl {
         tolerate(failure, exchange)
     }
 
+    /// Checks the rights of a request whose body tells what it needs.
+    package func require(_ role: Role, on tables: [TableName], _ exchange: Exchange) throws(Failure) {
+        guard let client = exchange.context.client else { return }
+        do throws(Failure) {
+            if client.role < role { return try enforce(.roleMissing(role, client), exchange) }
+            if tables.allSatisfy({ client.mayUse(table: Array($0.description.utf8)) }) { return }
+            try enforce(.tableForbidden(client), exchange)
+        } catch {
+            countRefused(error)
+            throw error
+        }
+    }
+
     private func client(_ head: RequestHead, _ tokens: AccessTokens) -> AccessToken? {
         guard case .single(let range) = head.values(of: .authorization) else { return nil }
         let value = head.bytes[range]

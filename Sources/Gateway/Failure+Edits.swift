@@ -20,9 +20,17 @@ extension Failure {
         Failure(.invalidBody, #"\#(rule); an example is {"pointer":"/visits","by":1,"initial":0}"#)
     }
 
+    static var transactionTooLarge: Failure {
+        var failure = Failure(
+            .bodyTooLarge,
+            "the items of the transaction have more than \(TransactionLimits.valueBytes) bytes; nothing was changed")
+        failure.limitBytes = TransactionLimits.valueBytes
+        return failure
+    }
+
     static let idempotencyKeyReused = Failure(
         .idempotencyKeyReused,
-        "another request with the same Idempotency-Key has changed this item; use a new key for each change, and send "
+        "another request with the same Idempotency-Key has taken effect; use a new key for each change, and send "
             + "the same body when you repeat a request")
 
     /// The error for a conditional write that cannot be applied to the present item, for example because a condition is

@@ -17,6 +17,15 @@ package final class RequestDetails {
         fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue
     }
 
+    package func noteTransaction<Value>(on items: [CommitRecord.Item], _ result: Result<Value, ItemError>) {
+        // Any item stands for the transaction, but a conflict belongs to one that has caused it.
+        var position = items.indices.randomElement()
+        if case .failure(.transactionConflict(let positions, _)) = result {
+            position = positions.randomElement() ?? position
+        }
+        item = position.map { (items[$0].table, items[$0].key) }
+    }
+
     func subject(showsKeys: Bool) -> RequestSubject {
         let limit = ObservabilityLimits.spanKeyBytes
         let shown = showsKeys ? key.map { $0.count > limit ? Array($0.prefix(limit)) : $0 } : nil

@@ -36,7 +36,7 @@ package struct ItemEdit: Sendable {
     typealias Verdict = Result<Int64?, Refusal>
 
     /// A patch or an increment that looks at more bytes is applied on a worker thread.
-    private static let loopBytes: Int = 64 << 10
+    static let loopBytes: Int = 64 << 10
 
     func rule(bodyBytes: Int) -> ItemRule<Verdict> {
         let loopBytes =

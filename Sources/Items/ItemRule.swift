@@ -7,6 +7,9 @@ package struct ItemRule<Verdict: Sendable>: Sendable {
     let loopBytes: Int
     let decide: @Sendable (StoredItem?) -> Ruling
 
+    /// Whether it writes whatever the item is, so that the item need not be read first.
+    package var alwaysWrites: Bool = false
+
     package init(loopBytes: Int, decide: @escaping @Sendable (StoredItem?) -> Ruling) {
         self.loopBytes = loopBytes
         self.decide = decide
@@ -66,7 +69,7 @@ final class Rulings<Verdict: Sendable>: DecisionPreparation {
         latest.flatMap { $0.base == item?.version ? $0.ruling : nil }
     }
 
-    private func ruling(on item: StoredItem?) -> ItemRule<Verdict>.Ruling {
+    func ruling(on item: StoredItem?) -> ItemRule<Verdict>.Ruling {
         let ruling = known(for: item) ?? rule.decide(item)
         latest = (item?.version, ruling)
         return ruling

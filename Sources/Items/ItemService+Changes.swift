@@ -34,6 +34,7 @@ extension ItemService {
             identity: options.identity ?? OperationIdentity(hash: host.randomNumber(), fingerprint: 0),
             millisecondsUnread: options.millisecondsUnread, lifetime: options.lifetime, decide: rulings.decision)
         change.preparation = rulings
+        change.start = rule.alwaysWrites ? .fence : .guess
         host.coordinator.change(key, in: table, change, trace: trace) { [self] answer in
             host.count(options.kind, answer)
             conclude(answer, rulings, table) { [self] in

@@ -5,7 +5,7 @@ extension ItemService {
     package var optionsRefusal: ItemError? { refusal(below: .tableOptions, of: "table options, expiry and indexes") }
     package var keySchemaRefusal: ItemError? { refusal(below: .keySchemas, of: "the tables of the DynamoDB API") }
 
-    private func refusal(below level: FeatureLevel, of features: String) -> ItemError? {
+    func refusal(below level: FeatureLevel, of features: String) -> ItemError? {
         guard host.coordinator.services.roster.record.level < level else { return nil }
         let obstacles = host.obstacles(to: level)
         let text =

@@ -1,3 +1,5 @@
+internal import Transactions
+
 /// The one way from an API to items and tables. It calls the coordinator, counts each operation, and knows no protocol.
 /// Loop thread only. Requires: the cluster is bootstrapped.
 package final class ItemService {
@@ -15,6 +17,7 @@ package final class ItemService {
     var batchItemBytes: [TableID: Int] = [:]
     let logReads: SharedLogReads
     let tableCounter: TableCounter
+    let transactions: TransactionQueue = TransactionQueue()
 
     package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64) {
         (self.host, self.maximumItemBytes, self.timeoutMilliseconds) = (host, maximumItemBytes, timeoutMilliseconds)

@@ -231,6 +231,10 @@ package enum FenceLimits {
 /// traffic, such as reads or writes. Requests that still wait to be sent are limited by `WriteLimits.laneBytes`.
 package enum LinkLimits {
     package static let batchesInFlightPerLane = 2
+    /// The same for reads and writes at a distant member, where a call would wait long for one of two batches to
+    /// return. A member is distant if the quickest of its recent round trips has taken `distantNanoseconds`.
+    package static let distantBatchesInFlight: Int = 12
+    package static let distantNanoseconds: UInt64 = 2_000_000
     package static let callsPerBatch = 256
     /// Requests to one peer are batched into one message until their total size reaches this number of bytes. The last
     /// request may bring the message above this size.

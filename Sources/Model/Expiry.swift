@@ -47,7 +47,7 @@ extension StoredItem {
 
     /// Returns the item as a page lists it: without its lineage, and perhaps with less of its value.
     package func listed(with value: [UInt8]) -> StoredItem {
-        StoredItem(version: version, isTombstone: isTombstone, value: value, expiry: expiry)
+        StoredItem(version: version, isTombstone: isTombstone, value: value, expiry: expiry, intent: intent)
     }
 
     /// Whether a program below the feature level `tableOptions` could not read the item.
@@ -77,7 +77,7 @@ extension HeldVersion {
 
     /// [By its version alone, the tombstone of an item that lived long is purged before all replicas have it.]
     package func isPurged(at mark: HybridTimestamp) -> Bool {
-        guard isTombstone, version.clock <= mark else { return false }
+        guard isTombstone, !hasIntent || PlantedFault.intentPurged.isPlanted, version.clock <= mark else { return false }
         return changedAtMilliseconds <= mark.milliseconds || PlantedFault.expiryPurgedByVersion.isPlanted
     }
 

@@ -115,7 +115,7 @@ extension StoredItem {
     package var equivalentVersions: [Version] {
         guard let lineage else { return [version] }
         var versions: [Version] = []
-        for step in lineage.steps.reversed() {
+        for step in lineage.latestSteps.reversed() {
             versions.append(step.version)
             if step.identity != .rewrite { return versions }
         }

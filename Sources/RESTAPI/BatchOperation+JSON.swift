@@ -94,7 +94,7 @@ extension BatchOperation {
 
     /// Parses the JSON field `name` (`if_match` or `if_none_match`) of one operation in a batch request. Its value is
     /// `*`, an item's version in hexadecimal, or a list of ETags. Returns nil if the field is absent.
-    private static func condition(
+    static func condition(
         _ name: String, _ members: [String: ArraySlice<UInt8>]
     ) throws(Failure) -> VersionConditions.Versions? {
         guard let text = members[name] else { return nil }

@@ -97,6 +97,10 @@ extension JSONIncrement {
                 throw .invalidIncrement(#"it has the members "pointer", "by" and "initial", each at most once"#)
             }
         }
+        try self.init(members: members)
+    }
+
+    init(members: [String: ArraySlice<UInt8>]) throws(Failure) {
         guard let pointer = members["pointer"].flatMap(jsonStringContent).flatMap({ JSONPointer($0) }),
             !pointer.tokens.isEmpty
         else { throw .invalidIncrement(#""pointer" is the path to a number, such as "/visits" or "/pages/0/visits""#) }

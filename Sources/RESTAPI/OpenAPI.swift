@@ -44,7 +44,7 @@ extension Route {
             .tableCount(any), .items(any), .item(table: any, key: any),
             .increment(table: any, key: any), .batch(table: any), .importItems(table: any), .exportItems(table: any),
             .touch(table: any, key: any), .indexes(table: any), .index(table: any, name: any),
-            .query(table: any, index: any), .changes(table: any),
+            .query(table: any, index: any), .changes(table: any), .transactions,
             .clusterStatus, .clusterNodes, .clusterNode(node: any), .memberChange, .clusterTableCounts,
             .memberChanges, .changePlan, .clusterItems(any), .requests, .clusterRequests,
             .findings, .clusterFindings, .top, .clusterTop,
@@ -69,7 +69,7 @@ extension Route {
         case .clusterNodes where method == .post: failures += [.notFound, .conflict, .serviceUnavailable]
         case .memberChanges: failures += [.notFound, .conflict, .preconditionFailed]
         case .changes: failures += [.conflict, .gone]
-        case .changePlan: failures += [.notFound, .conflict]
+        case .changePlan, .transactions: failures += [.notFound, .conflict]
         default: break
         }
         if [.put, .post, .patch].contains(method) { failures += [.contentTooLarge, .unsupportedMediaType] }
@@ -89,6 +89,7 @@ extension Route {
     fileprivate func conditions(of method: Method) -> [String] {
         switch self {
         case .item where method != .get, .increment, .touch: ["If-Match", "If-None-Match", "Idempotency-Key"]
+        case .transactions: ["Idempotency-Key"]
         default: []
         }
     }
@@ -148,6 +149,8 @@ extension Route {
         case .increment: ("Add to a number in an item", .sum, .increment)
         case .batch where method == .get: ("Read several items", .batchResults, nil)
         case .batch: ("Read, save and delete several items; not atomic", .batchResults, .batch)
+        case .transactions:
+            ("Read, check and write up to 100 items of any tables: all or none", .transactionResults, .transaction)
         case .importItems:
             ("Save the items of a body of any length, one JSON object a line", .importLines, .importBody)
         case .exportItems: ("All items, one JSON object a line", .exportLines, nil)

@@ -32,6 +32,8 @@ enum OpenAPISchema: String, CaseIterable {
     case count = "Count"
     case batch = "Batch"
     case batchResults = "BatchResults"
+    case transaction = "Transaction"
+    case transactionResults = "TransactionResults"
     case cluster = "Cluster"
     case replicas = "Replicas"
     case tableCounts = "TableCounts"
@@ -92,6 +94,9 @@ enum OpenAPISchema: String, CaseIterable {
         case .batch: #"{"operations":[{"op":"put","key":"ann","item":{"age":41}},{"op":"get","key":"bob"}]}"#
         case .batchResults:
             #"{"results":[{"key":"ann","status":200},{"key":"bob","status":404,"code":"item_not_found"}]}"#
+        case .transaction:
+            #"{"operations":[{"op":"increment","table":"users","key":"ann","pointer":"/age","initial":0}]}"#
+        case .transactionResults: #"{"results":[{"table":"users","key":"ann","status":200,"value":42}]}"#
         case .cluster: #"{"nodes":[{"id":"node-1","addr":"127.0.0.1:8081","state":"alive"}]}"#
         case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#
         case .tableCounts: #"{"users":{"node-1":2,"node-2":2,"node-3":-1}}"#
@@ -292,6 +297,25 @@ enum OpenAPISchema: String, CaseIterable {
             "error":{"type":"string"},"code":{"type":"string"},\
             "etag":{"type":["string","null"]},"expires_at":{"type":"string"}}}},\
             "warnings":{"type":"array","items":{"type":"string"}}}}
+            """
+        case .transaction:
+            """
+            {"type":"object","required":["operations"],"additionalProperties":false,"properties":{"operations":{\
+            "type":"array","minItems":1,"maxItems":100,"items":{"type":"object","required":["op","table","key"],\
+            "properties":{"op":{"enum":["get","check","put","delete","patch","increment"]},\
+            "table":{"type":"string"},"key":{"type":"string"},"item":{"$ref":"#/components/schemas/Item"},\
+            "patch":{"type":"object"},"upsert":{"type":"boolean"},\
+            "pointer":{"type":"string"},"by":{"type":"integer"},"initial":{"type":"integer"},\
+            "if_match":{"type":"string"},"if_none_match":{"type":"string"},"expires_at":{"type":"string"},\
+            "ttl":{"$ref":"#/components/schemas/TTL"}}}}}}
+            """
+        case .transactionResults:
+            """
+            {"type":"object","properties":{"repeated":{"type":"boolean"},"results":{"type":"array","items":{\
+            "type":"object","required":["table","key","status"],"properties":{"table":{"type":"string"},\
+            "key":{"type":"string"},"status":{"type":"integer"},"version":{"type":["string","null"]},\
+            "item":{"$ref":"#/components/schemas/Item"},"value":{"type":"integer"},"expires_at":{"type":"string"},\
+            "error":{"type":"string"},"code":{"type":"string"}}}}}}
             """
         case .cluster:
             """

@@ -8,10 +8,11 @@ extension Route {
         case .memberView(_, let view): view.route.requirement(method)
         case .replicate, .gossip: .member
         case .abortBootstrap, .acceptDataLoss, .backUp, .restore, .replayHints, .clusterNode, .memberChange: .operator
-        case .memberChanges, .changePlan, .restoreRows: .operator
+        case .memberChanges, .changePlan, .restoreRows, .snapshot: .operator
         case .clusterNodes where method == .post: .operator
         case .openAPI: .role(.metrics)
-        case .query: .role(.read)
+        // The handler of transactions asks for more if they write.
+        case .query, .transactions: .role(.read)
         default: .role(method == .get || method == .head ? .read : .write)
         }
     }
@@ -37,7 +38,7 @@ extension Route {
             .item(let table, _), .increment(let table, _), .importItems(let table), .exportItems(let table),
             .touch(let table, _), .indexes(let table), .index(let table, _), .query(let table, _), .changes(let table):
             .named(table)
-        case .tables, .openAPI, .requests, .clusterRequests, .top, .clusterTop: .checkedByHandler
+        case .tables, .openAPI, .requests, .clusterRequests, .top, .clusterTop, .transactions: .checkedByHandler
         default: .any
         }
     }

@@ -4,6 +4,7 @@ extension Route {
         switch self {
         case .tables, .table, .changes: "tables"
         case .items, .clusterItems, .item, .increment, .touch, .batch, .importItems, .exportItems, .tableCount: "items"
+        case .transactions: "items"
         case .indexes, .index, .query: "indexes"
         case .replicaNodes, .replicationBacklog, .replayHints, .traces, .requests, .clusterRequests: "debug"
         case .findings, .clusterFindings, .top, .clusterTop: "debug"
@@ -23,6 +24,7 @@ extension Route {
         case .increment: "incrementItem"
         case .touch: "touchItem"
         case .batch: method == .post ? "runBatch" : "getItems"
+        case .transactions: "runTransaction"
         case .importItems: "importItems"
         case .exportItems: "exportItems"
         case .changes: "getChanges"
@@ -56,7 +58,8 @@ extension Route {
         case .openAPI: "getOpenapi"
         case .console: "getConsole"
         case .consoleFile: "getConsoleFile"
-        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows, .unknown:
+        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows, .snapshot,
+            .unknown:
             preconditionFailure("an internal route is not in the OpenAPI document")
         }
     }

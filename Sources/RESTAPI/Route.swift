@@ -18,6 +18,7 @@ package enum Route {
     case indexes(table: Range<Int>)
     case index(table: Range<Int>, name: Range<Int>), query(table: Range<Int>, index: Range<Int>)
     case batch(table: Range<Int>)
+    case transactions
     case changes(table: Range<Int>)
     case importItems(table: Range<Int>), exportItems(table: Range<Int>)
     case clusterStatus, clusterNodes, clusterTableCounts
@@ -37,7 +38,7 @@ package enum Route {
     /// The routes to which other nodes send operations and heartbeats.
     case replicate, gossip
     /// The routes for an operator's commands to one node.
-    case abortBootstrap, acceptDataLoss, backUp, restore, restoreRows
+    case abortBootstrap, acceptDataLoss, snapshot, backUp, restore, restoreRows
     /// The route `DELETE /api/v1/cluster/nodes/{node}`, which removes a member from the cluster.
     case clusterNode(node: Range<Int>)
     /// The route with which an operator cancels, pauses or slows a change of the members that is under way.
@@ -77,7 +78,7 @@ package enum Route {
         case .index: [.get, .head, .put, .delete]
         case .item: [.get, .head, .put, .patch, .delete]
         case .increment, .importItems, .replayHints, .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp,
-            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .query:
+            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .query, .transactions, .snapshot:
             [.post]
         case .clusterNode: [.delete]
         case .memberChange: [.put, .delete]
@@ -138,11 +139,12 @@ package enum Route {
         case .indexes, .index: .indexes
         case .query: .queryIndex
         case .batch: .batch
+        case .transactions: .transaction
         case .changes: .changes
         case .importItems: .importItems
         case .exportItems: .exportItems
         case .clusterStatus, .clusterNodes, .clusterTableCounts, .memberView, .clusterNode, .memberChange,
-            .memberChanges, .changePlan, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows:
+            .memberChanges, .changePlan, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows, .snapshot:
             .cluster
         case .replicate: .replicate
         case .gossip: .gossip
@@ -202,6 +204,8 @@ package enum Route {
         case .gossip: "/internal/v1/gossip"
         case .abortBootstrap: "/internal/v1/admin/abandon-formation"
         case .acceptDataLoss: "/internal/v1/admin/accept-data-loss"
+        case .transactions: "/api/v1/transactions"
+        case .snapshot: "/internal/v1/admin/snapshot"
         case .backUp: "/internal/v1/admin/backup"
         case .restore: "/internal/v1/admin/restore"
         case .restoreRows: "/internal/v1/admin/restore-rows"
@@ -214,7 +218,8 @@ package enum Route {
         switch self {
         case .tables, .table, .tableCount, .items, .clusterItems, .item, .increment, .batch, .importItems, .exportItems,
             .clusterTableCounts, .clusterNode, .memberChange, .replicaNodes, .replicationBacklog, .replayHints, .backUp,
-            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .indexes, .index, .query, .changes:
+            .restore, .restoreRows, .memberChanges, .changePlan, .touch, .indexes, .index, .query, .changes,
+            .transactions, .snapshot:
             true
         default: false
         }
@@ -249,7 +254,7 @@ package enum Route {
     /// Whether the route is only for other nodes and `hedgehogctl`. Such routes reject requests from web pages.
     package var isInternal: Bool {
         switch self {
-        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows: true
+        case .replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows, .snapshot: true
         default: false
         }
     }
@@ -298,6 +303,7 @@ private struct Path {
         case 4 where matches(2, "admin") && matches(3, "abandon-formation"): return .abortBootstrap
         case 4 where matches(2, "admin") && matches(3, "accept-data-loss"): return .acceptDataLoss
         case 4 where matches(2, "admin") && matches(3, "backup"): return .backUp
+        case 4 where matches(2, "admin") && matches(3, "snapshot"): return .snapshot
         case 4 where matches(2, "admin") && matches(3, "restore"): return .restore
         case 4 where matches(2, "admin") && matches(3, "restore-rows"): return .restoreRows
         default: return nil
@@ -311,6 +317,7 @@ private struct Path {
         guard !segments.hasTrailingSlash else { return nil }
         switch count {
         case 3 where matches(2, "health"): return .health
+        case 3 where matches(2, "transactions"): return .transactions
         case 3 where matches(2, "metrics"): return .metrics
         case 4...5 where matches(2, "debug"): return underDebug
         default: return nil

@@ -17,6 +17,8 @@ struct MetaSnapshot: Sendable {
     /// For each key, the version below which this replica has promised to refuse writes, to protect a conditional write
     /// of that key. In a snapshot that lists only changes, version zero means that the promise is removed.
     var fences: [RowPlace: Version] = [:]
+    /// The rows with intents and the live commit records, with their attempts. As a change, zero stands for a removal.
+    var intents: [RowPlace: Version] = [:]
     /// The backfills that are under way. As a change, a complete one stands for its removal.
     var backfills: [IndexPlace: Backfill] = [:]
     /// For each table with items that expire, a time that is not after the first expiry.
@@ -34,6 +36,7 @@ struct MetaSnapshot: Sendable {
         purgeMarks.merge(changes.purgeMarks) { $1 }
         hintTotals.merge(changes.hintTotals) { $1 }
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
+        for (place, id) in changes.intents { intents[place] = id == .zero ? nil : id }
         for (place, backfill) in changes.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         for (table, expiry) in changes.expiries { noteExpiry(expiry, in: table) }
         for (table, bounds) in changes.logs { logs[table] = bounds.map(Optional.some) }

@@ -61,6 +61,7 @@ package final class Store {
     /// `deliverCompletions` calls their completion handlers.
     private var refused: [(refusal: WriteRefusal, completion: (WriteResult) -> Void)] = []
     private var isOpen = true
+    var holds: [CommitHold] = []
     private let cache: ItemCache
 
     /// Opens or creates the data directory, and blocks until the store is ready. Replays RocksDB's log, reads the table

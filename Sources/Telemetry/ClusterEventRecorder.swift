@@ -143,6 +143,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         switch event {
         case .wroteBack: coordinator.countWriteBack()
         case .fencing(let event): coordinator.fences.count(event)
+        case .transaction(let event): coordinator.transactions.count(event)
         case .optionsChanged(let table): optionsChanged(table)
         case .expired(let items): indexes.countExpired(items)
         case .backfilled(let rows): indexes.countBackfilled(rows)

@@ -10,6 +10,10 @@ internal import Darwin
 struct Backup {
     let folder: String
     let manifest: BackupManifest
+    private let checksum: String
+
+    /// A restore reads all backups of a chain side by side.
+    static let longestChain: Int = 100
 
     init(in folder: String) throws(ControlFailure) {
         let path = folder + "/" + BackupManifest.fileName
@@ -17,7 +21,31 @@ struct Backup {
             throw .damagedBackup("there is no \(path): this is not the folder of a backup, or the backup is incomplete")
         }
         self.folder = folder
-        manifest = try BackupManifest(decoding: try ItemSource.file(path).read())
+        let text = try ItemSource.file(path).read()
+        manifest = try BackupManifest(decoding: text)
+        checksum = xxh3(text).hex
+    }
+
+    var asParent: BackupManifest.Parent {
+        let resolved = realpath(folder, nil)
+        defer { free(resolved) }
+        return BackupManifest.Parent(folder: resolved.map { String(cString: $0) } ?? folder, checksum: checksum)
+    }
+
+    /// This backup and those on which it builds, newest first. A parent is looked for beside its increment, so that a
+    /// chain can be moved, and then where it was made.
+    func chain() throws(ControlFailure) -> [Backup] {
+        var chain = [self]
+        while let last = chain.last, let parent = last.manifest.parent {
+            let beside = last.folder + "/../" + (parent.folder.split(separator: "/").last ?? "")
+            let candidates = [beside, parent.folder].compactMap { try? Backup(in: $0) }
+            guard let found = candidates.first(where: { $0.checksum == parent.checksum }) else {
+                throw .damagedBackup(
+                    "it needs the earlier backup \(parent.folder), which is neither there nor beside it under that name")
+            }
+            chain.append(try Backup(in: found.asParent.folder))
+        }
+        return chain
     }
 
     /// Reads the whole backup, and passes each row to `visit`. Throws if anything in it is damaged or missing, or if it
@@ -38,7 +66,8 @@ struct Backup {
     func rows() throws(ControlFailure) -> BackupRows { try BackupRows(self) }
 }
 
-/// The rows of a backup in the order of tables and keys. Each key has one row: the newest that any node held.
+/// The rows of a backup in the order of tables and keys. Each key has one row: the newest that any node held. In
+/// a chain of backups the later one wins, whatever the versions.
 struct BackupRows {
     struct Row: Equatable {
         /// The position of the row's table in the backup's list of tables.
@@ -52,15 +81,29 @@ struct BackupRows {
     }
 
     private var parts: [PartRows] = []
+    private let isChain: Bool
 
     fileprivate init(_ backup: Backup) throws(ControlFailure) {
-        for part in backup.manifest.parts {
-            parts.append(
-                try PartRows(BackupPartReader(part, of: backup), tables: backup.manifest.tables))
+        isChain = backup.manifest.parent != nil
+        var positions = Dictionary(zip(backup.manifest.tables.map(\.name), 0...)) { first, _ in first }
+        for link in try backup.chain() {
+            // A table that one backup lacks is whole in the next.
+            let names = Set(link.manifest.tables.map(\.name))
+            positions = positions.filter { names.contains($0.key) }
+            for part in link.manifest.parts {
+                parts.append(try PartRows(BackupPartReader(part, of: link), tables: link.manifest.tables, positions))
+            }
         }
     }
 
     mutating func next() throws(ControlFailure) -> Row? {
+        while let row = try nextMerged() {
+            if !isChain || !row.entry.item.isTombstone { return row }
+        }
+        return nil
+    }
+
+    private mutating func nextMerged() throws(ControlFailure) -> Row? {
         var newest: Row?
         for part in parts {
             guard let row = part.current else { continue }
@@ -68,7 +111,7 @@ struct BackupRows {
                 newest = row
                 continue
             }
-            if !known.precedes(row), known.entry.item.version < row.entry.item.version { newest = row }
+            if !isChain, !known.precedes(row), known.entry.item.version < row.entry.item.version { newest = row }
         }
         guard let newest else { return nil }
         for index in parts.indices {
@@ -86,9 +129,11 @@ private struct PartRows {
     private var table = 0
     private(set) var current: BackupRows.Row?
 
-    init(_ reader: BackupPartReader, tables: [BackupManifest.Table]) throws(ControlFailure) {
+    init(_ reader: BackupPartReader, tables: [BackupManifest.Table], _ positions: [String: Int]) throws(ControlFailure) {
         self.reader = reader
-        let known = tables.enumerated().map { ($1.name, (index: $0, generation: $1.generation)) }
+        let known = tables.compactMap { table in
+            positions[table.name].map { (table.name, (index: $0, generation: table.generation)) }
+        }
         self.tables = Dictionary(known) { first, _ in first }
         try advance()
     }

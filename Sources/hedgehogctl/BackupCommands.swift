@@ -6,28 +6,41 @@ struct BackupCommand: ParsableCommand {
         commandName: "backup",
         abstract: "Copy tables into a new folder, while clients go on reading and writing.",
         discussion: """
-            The backup has every write that was acknowledged before it began, or a newer one of the same key. It holds \
-            each item once, compressed. If fewer nodes than the write quorum cannot be reached, it is made without \
-            them: then it has every strong write, but may lack eventual ones. Nodes with tokens or a cluster secret \
-            ask for an admin token or the secret.
+            The backup has the cluster at one instant: every write that was acknowledged before, and only whole \
+            transactions. It holds each item once, compressed. If fewer nodes than the write quorum cannot be reached, \
+            it is made without them: then it has every strong write, but may lack eventual ones. Nodes with tokens or \
+            a cluster secret ask for an admin token or the secret.
             """)
 
     @Argument(help: "The folder, which must not exist.") var folder: String
     @Option(name: .customLong("table"), help: "Only this table; may be repeated.") var tables: [String] = []
     @Flag(help: "If too many nodes are down, save what the others have, and mark the backup as partial.")
     var allowPartial: Bool = false
+    @Option(help: "Save only the differences from the backup in this folder, which a restore then needs, too.")
+    var since: String?
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
     func validate() throws { try checkNotEmpty(folder, "folder's name") }
 
+    private func earlier() throws -> Backup? {
+        guard let earlier = try since.map(Backup.init) else { return nil }
+        guard earlier.manifest.format > 1, try earlier.chain().count < Backup.longestChain else {
+            throw ControlFailure.notCarriedOut(
+                "--since needs a backup of version 0.2.0 or later, and a chain has at most \(Backup.longestChain) "
+                    + "backups; make a full one")
+        }
+        return earlier
+    }
+
     func run() throws {
         try server.run { session in
-            let manifest = try BackupRun(session, folder: folder, secret: admin.secret())
+            let manifest = try BackupRun(session, folder: folder, since: earlier(), secret: admin.secret())
                 .run(tables: tables, allowsPartial: allowPartial)
             manifest.warnOfMissingNodes()
             try session.show(manifest.summary) {
-                let size = "\(manifest.rows) items, \(sizeText(manifest.parts[0].bytes))\(manifest.partialMark)\n"
+                let items = "\(manifest.rows) items" + (since == nil ? "" : ", \(manifest.parts[0].rows) differences")
+                let size = "\(items), \(sizeText(manifest.parts[0].bytes))\(manifest.partialMark)\n"
                 return (size + "backed up \(manifest.tables.count) tables to \(printable(folder))\n").utf8
             }
         }

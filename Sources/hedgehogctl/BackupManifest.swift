@@ -31,10 +31,20 @@ struct BackupManifest: Codable, Equatable {
         var checksum = ""
     }
 
+    /// The backup to which an incremental one adds its differences.
+    struct Parent: Codable, Equatable {
+        /// Where it was when the increment was made.
+        let folder: String
+        /// The XXH3 hash of its manifest. [Otherwise: the increment is restored on another backup of that name.]
+        let checksum: String
+    }
+
     static let fileName = "manifest.json"
     static let currentFormat = 2
     /// The format of a backup that has options or items that expire.
     static let formatWithOptions: Int = 3
+    /// The format of a backup with a parent. Earlier releases refuse it, and so cannot restore it alone.
+    static let incrementalFormat: Int = 4
 
     var format = BackupManifest.currentFormat
     let cluster: String
@@ -52,6 +62,9 @@ struct BackupManifest: Codable, Equatable {
     var nodes: [String]?
     /// Whether so many nodes are missing that the backup may lack acknowledged strong writes; nil in format 1.
     var partial: Bool?
+    /// True if the backup has the cluster at one instant.
+    var snapshot: Bool?
+    var parent: Parent?
 
     var nodeIDs: [String] { nodes ?? parts.compactMap(\.node) }
 
@@ -59,6 +72,7 @@ struct BackupManifest: Codable, Equatable {
     var partialMark: String { partial == true ? "; the backup is partial" : "" }
 
     func warnOfMissingNodes() {
+        if partial == true, missing.isEmpty { Output.complain("the backup is partial: it may hold half a transaction") }
         guard !missing.isEmpty else { return }
         let names = printable(missing.joined(separator: ", "))
         Output.complain(
@@ -79,6 +93,8 @@ struct BackupManifest: Codable, Equatable {
             $0.array("nodes", nodeIDs) { $0.text($1) }
             $0.array("missing", missing) { $0.text($1) }
             $0.member("partial", partial == true)
+            $0.member("snapshot", snapshot == true)
+            if let parent { $0.member("since", parent.folder) }
         }
     }
 
@@ -122,9 +138,9 @@ struct BackupManifest: Codable, Equatable {
         guard let manifest = JSONMembers(text[...])["manifest"], text == Self.framed(Array(manifest)),
             let decoded = try? JSONDecoder().decode(BackupManifest.self, from: Data(manifest))
         else { throw .damagedBackup("\(Self.fileName) is damaged") }
-        guard (1...Self.formatWithOptions).contains(decoded.format) else {
+        guard (1...Self.incrementalFormat).contains(decoded.format) else {
             throw .damagedBackup(
-                "it has format \(decoded.format), and this version reads up to \(Self.formatWithOptions)")
+                "it has format \(decoded.format), and this version reads up to \(Self.incrementalFormat)")
         }
         self = decoded
     }

@@ -295,6 +295,16 @@ extension Call {
         return admin("backup", body, secret)
     }
 
+    static func snapshot(_ action: String, secret: ClusterSecret?, _ more: (inout JSONWriter) -> Void = { _ in }) -> Call {
+        let body = JSONWriter.line {
+            $0.member("action", action)
+            more(&$0)
+        }
+        var call = admin("snapshot", body, secret)
+        call.onlyReads = true
+        return call
+    }
+
     static func restore(_ page: [UInt8], secret: ClusterSecret?) -> Call { admin("restore", page, secret) }
 
     static func restore(_ page: [UInt8], _ policy: RestorePolicy, secret: ClusterSecret?) -> Call {

@@ -9,7 +9,7 @@ enum CommandNames {
         "del": "delete", "endpoint": "ready --all", "health": "status", "incr": "increment",
         "keys": "scan --keys-only", "ls": "list-tables", "member": "cluster-nodes", "members": "cluster-nodes",
         "nodes": "cluster-nodes", "find": "query", "rm": "delete", "set": "put", "tables": "list-tables",
-        "update": "patch", "changes": "watch", "tail": "watch",
+        "update": "patch", "changes": "watch", "tail": "watch", "txn": "transact", "transaction": "transact",
     ]
 
     private static var all: [String] {

@@ -37,6 +37,8 @@ enum ControlFailure: Error, Equatable {
     case backupIncomplete([String])
     /// Rows may have moved between the nodes while a backup read them, so that it could lack some.
     case backupDuringChange
+    case noSnapshot(reason: String, isIncrement: Bool)
+    case snapshotLost(reason: String)
     /// A backup was not restored, because these of its tables already have items in the cluster.
     case tablesNotEmpty([String])
     case noSuchTable(String, in: String, known: [String])
@@ -100,6 +102,12 @@ extension ControlFailure: CustomStringConvertible {
         case .backupIncomplete(let nodes):
             "too many nodes are missing (\(printable(nodes.joined(separator: ", ")))): the backup could lack "
                 + "acknowledged writes; repeat the command when they run, or save what is left with --allow-partial"
+        case .noSnapshot(let reason, isIncrement: true):
+            "--since needs a snapshot, and \(printable(reason)); repeat the command later, or make a full backup"
+        case .noSnapshot(let reason, isIncrement: false):
+            "there is no snapshot, so the backup could hold half a transaction: \(printable(reason)); repeat the "
+                + "command when the members run, or save what they have with --allow-partial"
+        case .snapshotLost(let reason): "the snapshot was lost: \(reason)"
         case .backupDuringChange:
             "the members or their quorums have changed meanwhile, or a rescue has not ended: the backup could lack "
                 + "items; repeat the command after `hedgehogctl watch-change`"

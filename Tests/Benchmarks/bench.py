@@ -3,8 +3,9 @@
 Prints a verdict on each target, and the rate, latencies and CPU time of each case. Fails if a request fails, but not if
 a target is not met. docs/reference/benchmarks.md describes the method; WRITE=1 writes the figures and a chart there.
 
-The groups large, busy, tls and ycsb measure large tables beside PostgreSQL and MongoDB, increments, and TLS. Each
-writes only its own section of the document.
+The groups large, busy, tls and ycsb measure large tables beside PostgreSQL and MongoDB, increments, and TLS; distant
+and transactions measure slow links beside etcd, and transactions beside MongoDB. Each writes only its own section of
+the document.
 """
 
 import json

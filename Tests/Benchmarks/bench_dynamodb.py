@@ -34,10 +34,12 @@ HEADINGS = ("requests/s", "p50 ms", "p99 ms", "CPU us")
 
 
 class Orders(Hedgehog):
-    def __init__(self, test, items):
+    def __init__(self, test, items, prepare=lambda node: None):
         super().__init__(test, 3, flags=["--access-log", "errors"])
         self.values, self.items = test.values, items - items % ORDERS_PER_CUSTOMER
         self.caller = dynamo.Caller(self.nodes[0])
+        for node in self.nodes:
+            prepare(node)
         self.start_nodes()
         dynamo.wait_for_api(self.nodes)
         self.caller.call("CreateTable", **dynamo.definition(ORDERS, customer="S", placed="N"))
@@ -62,12 +64,12 @@ class Orders(Hedgehog):
             if item.get("Item") != wanted[place] or page["Items"] != wanted:
                 raise CheckFailed(f"GetItem and Query of order {number} answered {item} and {page}")
 
-    def run_wrk(self, operation, seed, seconds=None):
+    def run_wrk(self, operation, seed, seconds=None, connections=None):
         path = os.path.join(self.folder, "requests")
-        write_requests(path, (request_for(self.nodes[0], operation, ORDERS, number)
+        write_requests(path, (request_for(self.nodes[0], operation, ORDERS, number, self.items)
                               for number in scattered(self.items, MOST_REQUESTS, seed)))
         before = self.cpu_seconds()
-        result = wrk(self.ports, path, self.values.connections, seconds or self.values.seconds_each,
+        result = wrk(self.ports, path, connections or self.values.connections, seconds or self.values.seconds_each,
                      self.generator_prefix, script="dynamodb.lua").checked()
         if not result.responses:
             raise CheckFailed(f"no {operation} was answered during a run")

@@ -1,4 +1,4 @@
--- Like requests.lua, but each request gets its own amz-sdk-invocation-id, as from an SDK.
+-- Like requests.lua, but each request gets its own amz-sdk-invocation-id and ClientRequestToken, as from an SDK.
 dofile(debug.getinfo(1, "S").source:match("^@(.*/)") .. "requests.lua")
 
 local MARK = "############"
@@ -11,9 +11,10 @@ source:close()
 function request()
     local text = prepared()
     local from, to = text:find(MARK, 1, true)
-    if not from then
-        return text
-    end
     sent = (sent + 1) % 0x1000000
-    return text:sub(1, from - 1) .. prefix .. string.format("%06x", sent) .. text:sub(to + 1)
+    while from do
+        text = text:sub(1, from - 1) .. prefix .. string.format("%06x", sent) .. text:sub(to + 1)
+        from, to = text:find(MARK, to, true)
+    end
+    return text
 end

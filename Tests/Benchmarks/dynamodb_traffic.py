@@ -48,12 +48,26 @@ PARAMETERS = {
 }
 
 
-def request_for(node, operation, table, number):
+def transaction(case, table, number, items):
+    """Returns the operation and the parameters for this order and a random other one."""
+    pair = number, (number + random.randrange(1, items)) % items
+    if case == "TransactGetItems":
+        return case, {"TransactItems": [{"Get": {"TableName": table, "Key": typed(order_key(each))}} for each in pair]}
+    actions = [{"Update": {"TableName": table, **PARAMETERS["UpdateItem"](each)}} for each in pair]
+    token = {"ClientRequestToken": INVOCATION} if case.endswith("token") else {}
+    return "TransactWriteItems", {"TransactItems": actions, **token}
+
+
+def request_for(node, operation, table, number, items):
     if operation == "strong GET":
         return request("GET", f"{ITEMS_PATH}/{key_of(number)}?consistency=strong")
     if operation == "conditional PUT":
         return request("PUT", f"{ITEMS_PATH}/{key_of(number)}", compact(order(number)), ["If-Match: *"])
-    body = json.dumps({"TableName": table, **PARAMETERS[operation](number)}).encode()
+    if operation.startswith("Transact"):
+        operation, parameters = transaction(operation, table, number, items)
+    else:
+        parameters = {"TableName": table, **PARAMETERS[operation](number)}
+    body = json.dumps(parameters).encode()
     return dynamo.encoded(dynamo.signed(dynamo.Caller(node).headers(operation), body, dynamo.DUMMY) | SDK_HEADERS, body)
 
 

@@ -5,6 +5,7 @@ import os
 import shutil
 import struct
 import subprocess
+import uuid
 
 from harness.checks import CheckFailed
 from machine import OUTPUT
@@ -39,6 +40,10 @@ def element(name, value):
         kind, body = 0x03, document(value.items())
     elif isinstance(value, list):
         kind, body = 0x04, document(enumerate(value))
+    elif isinstance(value, uuid.UUID):
+        kind, body = 0x05, INT32.pack(16) + b"\x04" + value.bytes
+    elif value >= 1 << 31:
+        kind, body = 0x12, value.to_bytes(8, "little")
     elif isinstance(value, bool):
         kind, body = 0x08, bytes([value])
     else:

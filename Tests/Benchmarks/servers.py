@@ -232,13 +232,15 @@ class Etcd(Server):
     h2load repeats one body, so each member gets requests for one key. A range is linearizable by default.
     """
 
-    def start(self, items, item_bytes):
-        peers = [f"http://127.0.0.1:{free_port()}" for _ in self.ports]
+    def start(self, items, item_bytes, public_port=lambda port: port):
+        peer_ports = [free_port() for _ in self.ports]
+        peers = [f"http://127.0.0.1:{public_port(port)}" for port in peer_ports]
         members = ",".join(f"member-{index}={peer}" for index, peer in enumerate(peers))
         for index, (port, peer) in enumerate(zip(self.ports, peers)):
             client = f"http://127.0.0.1:{port}"
             self.spawn("etcd", "--name", f"member-{index}", "--initial-cluster", members,
-                       "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+                       "--listen-peer-urls", f"http://127.0.0.1:{peer_ports[index]}",
+                       "--initial-advertise-peer-urls", peer,
                        "--listen-client-urls", client, "--advertise-client-urls", client)
         wait_until(lambda: all(map(self._is_healthy, self.ports)), f"etcd in {self.folder} elects a leader", 30)
         for port in self.ports:

@@ -3,6 +3,15 @@ import Cluster
 /// A replica that stores its rows in memory instead of on a disk. Its reads and writes complete when the test calls
 /// `settle`. To roll the simulated disk back, a test assigns an earlier copy of `state`.
 final class MemoryReplica: ReplicaStore {
+    // The simulation tests transactions and snapshots.
+    var intents: [RowPlace: Version] { [:] }
+    func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) { completion(.refused(.closing)) }
+    func releaseHold(_ token: UInt64) -> Bool { false }
+    func endSnapshot(_ token: UInt64) {}
+    func page(_: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void) {
+        completion(.failure(.snapshotEnded))
+    }
+
     struct HintAddress: Hashable {
         let target: MemberIndex
         let place: RowPlace

@@ -53,9 +53,9 @@ def boto3_client(db):
     error, response = error_of(sdk.put_item, TableName="events", Item=items[0], ConditionExpression="p = r",
                                ReturnValuesOnConditionCheckFailure="ALL_OLD")
     db.equal((error, response.get("Item")), (FALSE_CONDITION, items[0]), "a false condition raises with the item")
-    _, response = error_of(sdk.transact_write_items, TransactItems=[{"Put": {"TableName": "events", "Item": items[0]}}])
+    _, response = error_of(sdk.create_backup, TableName="events", BackupName="events")
     db.equal((response.get("Error", {}).get("Code"), response["ResponseMetadata"]["RetryAttempts"]),
-             ("UnknownOperationException", 0), "a transaction fails without retries")
+             ("UnknownOperationException", 0), "an operation that is not served fails without retries")
     _, response = error_of(client(db.next_node, signature_version=UNSIGNED).list_tables)
     db.equal(response.get("Error", {}).get("Code"), db.credentials and "MissingAuthenticationTokenException",
              "an unsigned request is served only without a token file")

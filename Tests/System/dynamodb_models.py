@@ -3,9 +3,11 @@
 from datetime import datetime, timedelta, timezone
 
 from pynamodb import attributes
-from pynamodb.exceptions import PutError
+from pynamodb.connection import Connection
+from pynamodb.exceptions import PutError, TransactWriteError
 from pynamodb.indexes import AllProjection, GlobalSecondaryIndex, KeysOnlyProjection, LocalSecondaryIndex
 from pynamodb.models import Model
+from pynamodb.transactions import TransactGet, TransactWrite
 
 from harness.dynamo import DUMMY, REGION
 from harness.dynamo_cluster import FALSE_CONDITION
@@ -54,6 +56,27 @@ def refusal_of(sighting):
     return None
 
 
+def transactions(db, model):
+    def move():
+        with TransactWrite(connection=connection) as transaction:
+            transaction.condition_check(model, "ada", START, model.grams.exists())
+            transaction.update(model.get("bo", START), [model.grams.add(-100)])
+            transaction.save(model("cy", START, grams=100))
+
+    key_id, secret = db.credentials or DUMMY
+    connection = Connection(REGION, model.Meta.host, aws_access_key_id=key_id, aws_secret_access_key=secret)
+    reasons = None
+    move()
+    try:
+        move()
+    except TransactWriteError as error:
+        reasons = [reason.code for reason in error.cancellation_reasons if reason]
+    db.equal(reasons, ["ConditionalCheckFailed"], "a cancelled transaction has its reasons")
+    with TransactGet(connection=connection) as transaction:
+        found = [transaction.get(model, name, START) for name in ("bo", "cy")]
+    db.equal([each.get().grams for each in found], [402.5, 100], "the first transaction alone has taken effect")
+
+
 def pynamodb_models(db):
     model = model_for(db)
     model.create_table(wait=True)
@@ -75,6 +98,8 @@ def pynamodb_models(db):
     current.update([model.grams.add(2.5), model.notes.set(model.notes.append(["fed"])), model.due.remove()])
     db.equal((current.grams, current.notes, current.due, current.version), (502.5, ["fed"], None, 2), "it updates")
     db.equal(refusal_of(stale), FALSE_CONDITION, "optimistic locking refuses a stale copy")
+    transactions(db, model)
+    current.refresh()
     current.delete()
     db.equal(model.count("bo"), 0, "it deletes an item")
     model.delete_table()

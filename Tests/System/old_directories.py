@@ -5,7 +5,8 @@ deleted table, hints for node-3, and what each node knows of the others. node-3 
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
 increment that stopped half way. From format 4 on, it holds the table of fixture_options.py, and at feature level 4
-those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup.
+those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup. From format 5 on, a
+transfer that has committed and is not resolved takes the place of the increment.
 """
 
 import contextlib
@@ -26,6 +27,7 @@ from harness.http_client import Unanswered, request
 from harness.member_changes import begin_adding, wait_for_membership
 from harness.node import PATIENT, NodeFailure
 from harness.node_queries import Backlog, ask_json, item_target, metric
+from harness.transactions import add, freeze_in_transfer, numbers, transact
 
 FIXTURES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "fixtures")
 TABLE, DELETED_TABLE = "kept", "deleted"
@@ -150,7 +152,10 @@ def write_archive(test, old, name):
         wait_until(lambda: Backlog(cluster.node(1)).pending("node-3") == expected["hints"], "node-1 stores the hint")
     cluster.terminate(2)
     cluster.node(2).start_and_wait()
-    if has_fences:
+    if int(test.values.format.partition("-")[0]) >= 5:
+        # The two items, the receipt and the commit record.
+        expected["transfer"] = freeze_in_transfer(cluster.node(2), cluster.node(1), COUNTERS, rows=4)
+    elif has_fences:
         expected["interrupted"] = leave_fence(cluster)
     cluster.kill(1)
     cluster.node(2).resume()
@@ -180,6 +185,8 @@ def check_archive(test, path):
     require(Backlog(first).stored("node-3") == expected["hints"], "node-1 has kept its account of hints")
     if "interrupted" in expected:
         wait_until(lambda: metric(first, "hedgehog_fences") == 1, "node-1 has kept its fence")
+    if "transfer" in expected:
+        wait_until(lambda: metric(first, "hedgehog_intents") == 4, "node-1 has kept its intents and the record")
     for node in cluster.nodes[1:]:
         node.start()
     for node in cluster.nodes:
@@ -191,6 +198,9 @@ def check_archive(test, path):
     require(first.ask("GET", f"/api/v1/tables/{DELETED_TABLE}").status == 404, "the deleted table stays deleted")
     if "interrupted" in expected:
         check_counters(first, expected["interrupted"])
+    if count := expected.get("transfer"):
+        require(transact(first, [add(COUNTERS, "a", -1), add(COUNTERS, "b", 1)]).status == 200, "a new transfer commits")
+        require(numbers(first, COUNTERS, "a", "b") == [-count - 1, count + 1], "the interrupted one is whole")
     if "options" in expected:
         fixture_options.check(cluster.nodes)
     if expected.get("feed_token"):

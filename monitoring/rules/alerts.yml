@@ -308,6 +308,16 @@ groups:
             A fence has stood for {{ $value | humanizeDuration }}. It is settled after 10 s if enough replicas answer.
             Bring the other replicas back.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogfencesold"
+      - alert: HedgehogIntentsOld
+        expr: hedgehog_intent_age_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node_id }} cannot finish a transaction that has stopped half way"
+          description: >-
+            It has held a row of the transaction for {{ $value | humanizeDuration }}. Bring the other replicas back, and
+            let all members sync every write.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogintentsold"
       - alert: HedgehogRecoveryStuck
         expr: |
           hedgehog_recovering == 1

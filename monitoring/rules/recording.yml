@@ -10,27 +10,27 @@ groups:
     rules:
       - record: job:hedgehog_http_requests:rate5m
         expr: |
-          sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
+          sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
       - record: job_operation:hedgehog_http_requests:rate5m
         expr: |
           sum by (job, operation) (
-            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
+            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
       - record: job_node_id:hedgehog_http_requests:rate5m
         expr: |
           sum by (job, node_id) (
-            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
+            rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
       - record: job_operation:hedgehog_http_errors:ratio_rate5m
         expr: |
           (
               sum by (job, operation) (
-                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range|action).*|batch"}[5m]))
             or
               0 * sum by (job, operation) (
-                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
           )
           / clamp_min(
               sum by (job, operation) (
-                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m])),
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m])),
               1e-9)
       - record: job_operation:hedgehog_http_request_latency_seconds:p50_rate5m
         expr: |
@@ -48,13 +48,13 @@ groups:
         expr: |
           (
               sum by (job) (
-                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range).*|batch"}[5m]))
+                rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range|action).*|batch"}[5m]))
             or
-              0 * sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m]))
+              0 * sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
           )
           / clamp_min(
               sum by (job) (
-                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range).*|batch"}[5m])), 1e-9)
+                rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m])), 1e-9)
 
   - name: hedgehog-replication
     rules:

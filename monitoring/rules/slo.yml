@@ -22,6 +22,7 @@ groups:
       - {record: "slo:hedgehog_operation:info", labels: {operation: query_index, slo: read-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: query_index, slo: query-latency}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: batch, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: transaction, slo: write-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: scan_items, slo: read-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: delete_range, slo: write-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: import, slo: write-availability}, expr: "1"}

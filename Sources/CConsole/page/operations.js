@@ -8,6 +8,7 @@ export const OPERATIONS = {
   increment_item: "Increment",
   query_index: "Query",
   batch: "Batch",
+  transaction: "Transaction",
   scan_items: "List items",
   delete_range: "Delete a range",
   import: "Import",

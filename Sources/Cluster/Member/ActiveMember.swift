@@ -1,3 +1,5 @@
+internal import Transactions
+
 /// The running state of a node as a member of a cluster. `ClusterNode`, which lives as long as the process, creates and
 /// owns this object once the cluster is bootstrapped.
 ///
@@ -12,6 +14,7 @@ final class ActiveMember {
     let purger: Purger
     let sweep: ExpirySweep
     let attributeExpiry: AttributeExpiry
+    let intentSweep: IntentSweep
     private let backfiller: Backfiller
     private let announcements: Announcements
     private let rowRepair: RowRepair
@@ -81,6 +84,7 @@ final class ActiveMember {
         attributeExpiry = AttributeExpiry(
             replica: replica, coordinator: coordinator, dependencies: dependencies)
         backfiller = Backfiller(dependencies)
+        intentSweep = IntentSweep(coordinator)
         announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies)
@@ -88,6 +92,7 @@ final class ActiveMember {
         self.roster = roster
         self.activity = activity
         replica.agreement = agreement
+        replica.snapshots = ReplicaSnapshots(dependencies)
         replica.onFenced = { dependencies.observer.noted(.fencing(.refused($0))) }
         useRecord()
     }
@@ -121,7 +126,7 @@ extension ActiveMember {
         let all: [(any BackgroundTask)?] = [
             handoff, announcements, rowRepair, handover, agreement,
             progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger, sweep, backfiller,
-            attributeExpiry,
+            attributeExpiry, intentSweep,
         ]
         tasks = all.compactMap(\.self)
     }
@@ -442,7 +447,7 @@ extension PeerCall {
             guard trace != .none else { return nil }
             return (item.isTombstone ? .delete : .put, table)
         case .readTable, .writeTable, .page, .sums, .readCatalog, .compare, .leaves, .list, .promise, .purge, .fence,
-            .settleFences, .change, .rowPage, .log, .vote, .deleteSealed:
+            .settleFences, .change, .rowPage, .log, .vote, .deleteSealed, .snapshot:
             return nil
         }
     }

@@ -1,4 +1,9 @@
+internal import Transactions
+
 extension ClusterNode {
+    /// The intents and commit records at this replica, and for how long it has held the oldest.
+    package var intentSummary: (count: Int, oldestMilliseconds: UInt64) { active?.intentSweep.summary ?? (0, 0) }
+
     /// Whether this node has a replica of every partition and may answer eventual reads, so that it can count the items
     /// of a table without its peers.
     package var holdsAllPartitions: Bool {

@@ -12,6 +12,8 @@ struct ConsumedCapacity: Sendable {
     private let table: DynamoTable
     /// Half units for each index, and for the table under the empty name.
     private var halves: [String: Int] = [:]
+    /// A transaction also tells whether its units are those of reads or of writes.
+    private var secondName: StaticString?
 
     /// Returns nil if the client has not asked for it.
     init?(_ detail: Detail, of table: DynamoTable) {
@@ -39,9 +41,25 @@ struct ConsumedCapacity: Sendable {
         halves[name, default: 0] += 2 * ((items.reduce(1) { max($0, $1?.sizeBytes ?? 0) } + 1_023) / 1_024)
     }
 
+    /// Returns the capacity of each table of a transaction, which counts twice that of its actions.
+    static func ofTransaction(_ actions: [ConsumedCapacity?], writes: Bool) -> [ConsumedCapacity] {
+        var totals: [ConsumedCapacity] = []
+        for case var action? in actions {
+            action.halves = action.halves.mapValues { 2 * $0 }
+            action.secondName = writes ? "WriteCapacityUnits" : "ReadCapacityUnits"
+            if let index = totals.firstIndex(where: { $0.table.state.id == action.table.state.id }) {
+                totals[index].halves.merge(action.halves, uniquingKeysWith: +)
+            } else {
+                totals.append(action)
+            }
+        }
+        return totals
+    }
+
     func write(to json: inout JSONWriter) {
         json.member("TableName", table.name)
         json.units(halves.values.reduce(0, +))
+        if let secondName { json.units(halves.values.reduce(0, +), as: secondName) }
         guard detail == .indexes else { return }
         json.object("Table") { $0.units(halves[""] ?? 0) }
         for kind in [AttributeIndex.Kind.global, .local] {
@@ -65,8 +83,8 @@ extension JSONWriter {
         if !wanted.isEmpty { array("ConsumedCapacity", wanted) { $0.object($1.write) } }
     }
 
-    fileprivate mutating func units(_ halves: Int) {
-        member("CapacityUnits", json: "\(halves / 2).\(halves % 2 * 5)".utf8)
+    fileprivate mutating func units(_ halves: Int, as name: StaticString = "CapacityUnits") {
+        member(name, json: "\(halves / 2).\(halves % 2 * 5)".utf8)
     }
 }
 

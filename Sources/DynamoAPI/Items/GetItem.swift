@@ -1,14 +1,30 @@
 /// Reads one item. Every read is strong. [An eventual one shows a lock as owned by a client whose conditional write was
 /// refused. DynamoDB may be stale, but never shows that.]
 struct GetItem: DynamoRequest {
-    private let name: TableName
-    private let key: AttributeMap
+    let name: TableName
+    let key: AttributeMap
     private let view: ItemView
     private let detail: ConsumedCapacity.Detail
 
-    init(_ given: Parameters) throws(DynamoError) {
-        (name, detail) = (try given.table(), try ConsumedCapacity.Detail(given))
-        (key, view) = (try given.required("Key", given.attributes), try ItemView(given))
+    /// `shared` is the detail of the transaction, if the read is part of one.
+    init(_ given: Parameters, inTransactionWith shared: ConsumedCapacity.Detail? = nil) throws(DynamoError) {
+        name = try given.table()
+        detail = if let shared { shared } else { try ConsumedCapacity.Detail(given) }
+        key = try given.required("Key", given.attributes)
+        view = try ItemView(given, isConsistent: shared != nil)
+    }
+
+    /// The read as an action of a transaction.
+    func rule(in table: DynamoTable, loopBytes: Int) -> ItemRule<Result<WriteItem.Answer, DynamoError>> {
+        ItemRule(loopBytes: loopBytes) { item in
+            let answer = Result { () throws(DynamoError) in
+                var capacity = ConsumedCapacity(detail, of: table)
+                let text = try view.text(of: item, &capacity)
+                let bytes = try item?.attributes().sizeBytes ?? 0
+                return WriteItem.Answer(values: text, capacity: capacity, itemBytes: bytes)
+            }
+            return (.nothing, answer)
+        }
     }
 
     var tables: [TableName] { [name] }
@@ -45,9 +61,10 @@ struct ItemView: Sendable {
     private let projection: PathTree?
     private let isConsistent: Bool
 
-    init(_ given: Parameters) throws(DynamoError) {
+    init(_ given: Parameters, isConsistent: Bool = false) throws(DynamoError) {
         let expressions = try Expressions(given)
-        (projection, isConsistent) = (try expressions.projection(), try given.flag("ConsistentRead") ?? false)
+        projection = try expressions.projection()
+        self.isConsistent = try given.flag("ConsistentRead") ?? isConsistent
         try expressions.finish()
     }
 

@@ -1,9 +1,27 @@
-/// A PutItem, UpdateItem or DeleteItem.
+/// A PutItem, UpdateItem or DeleteItem, or an action of TransactWriteItems.
 final class WriteItem: DynamoRequest {
+    enum Kind {
+        case put, update, delete, check
+    }
+
+    /// What the answer shall tell beside the outcome.
+    struct Wishes {
+        var returned: Returned = .nothing
+        let detail: ConsumedCapacity.Detail
+        let collectionMetrics: CollectionMetrics
+
+        init(_ given: Parameters) throws(DynamoError) {
+            detail = try ConsumedCapacity.Detail(given)
+            collectionMetrics = try CollectionMetrics(given)
+        }
+    }
+
     enum Change {
         case put(json: [UInt8])
         case update(AttributeUpdate)
         case delete
+        /// Only the condition counts.
+        case check
     }
 
     enum Returned: String, CaseIterable {
@@ -12,15 +30,19 @@ final class WriteItem: DynamoRequest {
         case allOld = "ALL_OLD"
         case nothing = "NONE"
         case updatedNew = "UPDATED_NEW"
+
+        var needsUpdate: Bool { self != .nothing && self != .allOld }
     }
 
-    struct Answer: Sendable {
+    struct Answer: ActionResult {
         /// The text of `Attributes`.
         var values: [UInt8]?
         let capacity: ConsumedCapacity?
+        var itemBytes: Int = 0
     }
 
-    private let name: TableName
+    let name: TableName
+    private let isInTransaction: Bool
     /// The item of a put, and otherwise the key.
     private let attributes: AttributeMap
     private let condition: AttributeCondition?
@@ -30,20 +52,31 @@ final class WriteItem: DynamoRequest {
     let returned: Returned
     let detail: ConsumedCapacity.Detail
 
-    init(_ operation: DynamoOperation, _ given: Parameters) throws(DynamoError) {
-        (name, detail) = (try given.table(), try ConsumedCapacity.Detail(given))
-        (returned, collectionMetrics) = (try given.choice("ReturnValues") ?? .nothing, try CollectionMetrics(given))
+    convenience init(_ operation: DynamoOperation, _ given: Parameters) throws(DynamoError) {
+        let kind: Kind = operation == .putItem ? .put : operation == .updateItem ? .update : .delete
+        try self.init(kind, given, inTransactionWith: nil)
+    }
+
+    init(_ kind: Kind, _ given: Parameters, inTransactionWith shared: Wishes?) throws(DynamoError) {
+        name = try given.table()
+        isInTransaction = shared != nil
+        var wishes = if let shared { shared } else { try Wishes(given) }
+        if shared == nil { wishes.returned = try given.choice("ReturnValues") ?? .nothing }
+        detail = wishes.detail
+        returned = wishes.returned
+        collectionMetrics = wishes.collectionMetrics
         let onFailure: Returned = try given.choice("ReturnValuesOnConditionCheckFailure") ?? .nothing
-        for wanted in [onFailure, operation == .updateItem ? .nothing : returned] where wanted != .nothing {
-            guard wanted == .allOld else { throw .invalid("Return values set to invalid value") }
+        guard !onFailure.needsUpdate, kind == .update || !returned.needsUpdate else {
+            throw .invalid("Return values set to invalid value")
         }
         returnsItemOnFailure = onFailure == .allOld
-        attributes = try given.required(operation == .putItem ? "Item" : "Key", given.attributes)
+        attributes = try given.required(kind == .put ? "Item" : "Key", given.attributes)
         let expressions = try Expressions(given)
-        if operation == .updateItem {
-            change = .update(try expressions.update())
-        } else {
-            change = operation == .putItem ? .put(json: attributes.json) : .delete
+        switch kind {
+        case .put: change = .put(json: attributes.json)
+        case .update: change = .update(try expressions.update())
+        case .delete: change = .delete
+        case .check: change = .check
         }
         condition = try expressions.condition("ConditionExpression", or: "Expected")
         try expressions.finish()
@@ -70,7 +103,7 @@ final class WriteItem: DynamoRequest {
         WriteRun(self, key, table, call).start(identity: call.identity)
     }
 
-    private func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
+    func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
         if case .put = change { return try table.key(of: attributes) }
         let key = try table.schema.key(attributes)
         if case .update(let update) = change,
@@ -79,6 +112,26 @@ final class WriteItem: DynamoRequest {
             throw .invalidValue("Cannot update attribute \(name.shown). This attribute is part of the key")
         }
         return key
+    }
+
+    /// The size of the item of a put, and otherwise that of the key.
+    var givenBytes: Int { attributes.sizeBytes }
+
+    /// If the stored item has more than `loopBytes`, the rule is applied on a worker thread.
+    func rule(in table: DynamoTable, loopBytes: Int) -> ItemRule<Result<Answer, DynamoError>> {
+        var rule = ItemRule<Result<Answer, DynamoError>>(loopBytes: readsItem ? loopBytes : .max) { [self] item in
+            do throws(DynamoError) {
+                let (decision, answer) = try decide(on: item, in: table)
+                return (decision, .success(answer))
+            } catch {
+                return (.nothing, .failure(error))
+            }
+        }
+        switch change {
+        case .put, .update: rule.alwaysWrites = condition == nil
+        case .delete, .check: break
+        }
+        return rule
     }
 
     /// Whether the stored item must be parsed.
@@ -96,6 +149,7 @@ final class WriteItem: DynamoRequest {
         }
         let (decision, new) = try apply(to: old, exists: stored != nil, in: table)
         var answer = answer(old: old, new: new, in: table)
+        if isInTransaction { answer.itemBytes = new?.sizeBytes ?? 0 }
         if returned == .allOld { answer.values = stored?.value }
         if returned == .allNew, case .put(let json) = decision { answer.values = json }
         return (decision, answer)
@@ -114,6 +168,7 @@ final class WriteItem: DynamoRequest {
     ) throws(DynamoError) -> (ItemChange.Decision, new: AttributeMap?) {
         switch change {
         case .put(let json): return (.put(json), attributes)
+        case .check: return (.nothing, nil)
         case .delete: return (exists ? .delete : .nothing, nil)
         case .update(let update) where !exists && update.onlyRemoves: return (.nothing, nil)
         case .update(let update):
@@ -125,7 +180,7 @@ final class WriteItem: DynamoRequest {
 
     private func answer(old: AttributeMap?, new: AttributeMap?, in table: DynamoTable) -> Answer {
         var capacity = ConsumedCapacity(detail, of: table)
-        capacity?.addWrite(from: old, to: new)
+        if case .check = change { capacity?.addWrite(from: old, to: old) } else { capacity?.addWrite(from: old, to: new) }
         let part: AttributeMap? =
             switch (returned, change) {
             case (.updatedOld, .update(let update)): old.map(update.paths.project)

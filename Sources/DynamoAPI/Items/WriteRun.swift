@@ -19,25 +19,14 @@ final class WriteRun {
         let kind: EditKind =
             switch request.change {
             case .put: .put
-            case .update: .patch
+            case .update, .check: .patch
             case .delete: .delete
             }
         let options = ItemService.ChangeOptions(
             kind, identity: identity.map { OperationIdentity(hash: $0, fingerprint: 0) })
+        let rule = request.rule(in: table, loopBytes: DynamoLimits.sharedLoopBytes - call.exchange.body.count)
         call.items.change(
             key, in: table.state, by: rule, options, trace: call.exchange.trace, completion: call.then(finish))
-    }
-
-    private var rule: ItemRule<Verdict> {
-        let loopBytes = request.readsItem ? DynamoLimits.sharedLoopBytes - call.exchange.body.count : .max
-        return ItemRule(loopBytes: loopBytes) { [request, table] item in
-            do throws(DynamoError) {
-                let (decision, answer) = try request.decide(on: item, in: table)
-                return (decision, .success(answer))
-            } catch {
-                return (.nothing, .failure(error))
-            }
-        }
     }
 
     private func finish(_ outcome: ItemService.Changed<Verdict>) {

@@ -36,9 +36,39 @@ extension DynamoError {
 
     func writeMembers(to json: inout JSONWriter) {
         json.member("__type", "com.amazonaws.dynamodb.v20120810#" + kind.rawValue)
-        json.member("message", message)
+        json.member(kind.isOfTransactions ? "Message" : "message", message)
         if let item { json.member("Item", json: item) }
+        guard !reasons.isEmpty else { return }
+        json.array("CancellationReasons", reasons) { json, reason in
+            json.object {
+                $0.member("Code", Self.code(of: reason))
+                if let message = reason?.message { $0.member("Message", message) }
+                if let item = reason?.item { $0.member("Item", json: item) }
+            }
+        }
     }
+
+    /// Programs search the message for the codes, as Orleans does for `ConditionalCheckFailed`.
+    static func cancelled(_ reasons: [DynamoError?]) -> DynamoError {
+        let codes = reasons.map(code).joined(separator: ", ")
+        var error = DynamoError(
+            .transactionCanceled, "Transaction cancelled, please refer cancellation reasons for specific reasons [\(codes)]")
+        error.reasons = reasons
+        return error
+    }
+
+    private static func code(of reason: DynamoError?) -> String {
+        switch reason?.kind {
+        case nil: "None"
+        case .conditionFailed: "ConditionalCheckFailed"
+        case .transactionConflict: "TransactionConflict"
+        default: "ValidationError"
+        }
+    }
+}
+
+extension DynamoError.Kind {
+    var isOfTransactions: Bool { self == .transactionCanceled || self == .transactionInProgress || self == .tokenMismatch }
 }
 
 extension JSONWriter {

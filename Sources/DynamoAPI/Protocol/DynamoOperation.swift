@@ -8,6 +8,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     case scan = "Scan"
     case batchGetItem = "BatchGetItem"
     case batchWriteItem = "BatchWriteItem"
+    case transactGetItems = "TransactGetItems"
+    case transactWriteItems = "TransactWriteItems"
     case createTable = "CreateTable"
     case describeTable = "DescribeTable"
     case updateTable = "UpdateTable"
@@ -43,6 +45,7 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         case .query: .queryIndex
         case .scan: .scanItems
         case .batchGetItem, .batchWriteItem: .batch
+        case .transactGetItems, .transactWriteItems: .transaction
         case .createTable: .createTable
         case .deleteTable: .deleteTable
         case .listTables: .listTables
@@ -56,7 +59,7 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     var role: Role {
         switch counterpart {
         case .getItem, .queryIndex, .scanItems, .listTables, .tableCount: .read
-        default: self == .batchGetItem ? .read : .write
+        default: self == .batchGetItem || self == .transactGetItems ? .read : .write
         }
     }
 
@@ -78,6 +81,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         case .query, .scan: return try ReadRange(self, given)
         case .batchGetItem: return try BatchGetItem(given)
         case .batchWriteItem: return try BatchWriteItem(given)
+        case .transactGetItems: return try Transact(reading: given)
+        case .transactWriteItems: return try Transact(writing: given)
         case .createTable: return try CreateTable(given)
         case .updateTable: return try UpdateTable(given)
         case .describeTable, .deleteTable, .describeTimeToLive, .describeContinuousBackups:

@@ -66,6 +66,7 @@ package struct RequestCause: Sendable {
         switch phase {
         case .client: "waiting for the client"
         case .key: "waiting for other writes of the same key"
+        case .transaction: "waiting for \(awaitedTransaction ?? "a transaction")"
         case .processing: "working on \(node)"
         case .replica: "waiting for \(node)"
         case .admission: "waiting for \(node) (full queue)"
@@ -80,8 +81,15 @@ package struct RequestCause: Sendable {
         }
     }
 
+    private var awaitedTransaction: String? {
+        notes.awaitedTransaction.map { "the transaction of request " + String(decoding: $0, as: UTF8.self) }
+    }
+
     private var history: [String] {
-        notes.deletedRows < Self.notableDeletedRows ? [] : ["it passed \(notes.deletedRows) deleted rows"]
+        var clauses: [String] = []
+        if notes.deletedRows >= Self.notableDeletedRows { clauses.append("it passed \(notes.deletedRows) deleted rows") }
+        if phase != .transaction, let awaitedTransaction { clauses.append("it waited for \(awaitedTransaction)") }
+        return clauses
     }
 
     /// One clause for each replica that has failed, or that was silent for much of the time.

@@ -13,6 +13,7 @@ final class API: RequestHandler {
     private let lookup: TableLookup
     private let dynamo: DynamoRoutes
     private let backups: BackupRoutes
+    private let snapshots: SnapshotRoutes
     private let changes: MemberChangeRoutes
     private let cluster: ClusterRoutes
     private let internals: InternalRoutes
@@ -47,6 +48,7 @@ final class API: RequestHandler {
         indexes = IndexRoutes(node.items, lookup, node.workers)
         dynamo = DynamoRoutes(node.items, lookup, node.access, node.lateWrites, node.registry) { node.memberFailure }
         backups = BackupRoutes(member: member, items: node.items, tables: lookup, metrics: node.recorder.coordinator)
+        snapshots = SnapshotRoutes(member)
         changes = MemberChangeRoutes(member: member, loop: node.loop)
         cluster = ClusterRoutes(
             configuration: configuration, address: node.address, partitions: node.partitions, member: member,
@@ -74,7 +76,7 @@ final class API: RequestHandler {
     private func maximumBodyBytes(of route: Route) -> Int {
         switch route {
         case .item, .items: return node.configuration.maximumItemBytes
-        case .batch: return Self.maximumBatchBytes
+        case .batch, .transactions: return Self.maximumBatchBytes
         case .replicate, .gossip, .restore, .restoreRows: return TransportLimits.messageBytes
         default: return Self.maximumCommandBytes
         }
@@ -266,6 +268,7 @@ final class API: RequestHandler {
             try indexes.handle(exchange, table: table, name: name)
         case .changes(let table): try node.feeds.handle(exchange, try lookup.table(table, exchange))
         case .batch(let table): try bulk.batch(exchange, table: table)
+        case .transactions: try TransactionRoutes(node.items, lookup, node.access).handle(exchange)
         case .importItems(let table): try bulk.importItems(exchange, table: table)
         case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)
         case .items(let table) where method == .post: try items.create(exchange, table: table)
@@ -314,6 +317,7 @@ final class API: RequestHandler {
         case .gossip: try internals.receive(exchange, over: .gossip, isDraining: node.isDraining)
         case .abortBootstrap: try internals.abortBootstrap(exchange)
         case .acceptDataLoss: try internals.acceptDataLoss(exchange)
+        case .snapshot: try snapshots.handle(exchange)
         case .backUp: try backups.backUp(exchange)
         case .restore: try backups.restore(exchange)
         case .restoreRows: try backups.restoreRows(exchange)

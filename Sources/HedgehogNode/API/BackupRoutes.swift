@@ -27,7 +27,9 @@ struct BackupRoutes {
         member.readOwnRows(request) { answer in
             guard exchange.isOpen else { return }
             switch answer {
-            case .page(let rows):
+            case .page(let held):
+                let entries = held.entries.map { Page.Entry(key: $0.key, item: $0.item.withoutIntent) }
+                let rows = Page(entries: entries, next: held.next)
                 exchange.answer(
                     .ok, BackupPage(table: table, rows: rows).encoded, contentType: "application/octet-stream",
                     isCompressible: false)
@@ -73,6 +75,7 @@ struct BackupRoutes {
             throw .notABackupPage(error)
         }
         let (name, rows) = (Array(page.table.name.description.utf8), page.rows.entries)
+        guard rows.allSatisfy({ $0.item.intent == nil }) else { throw .notABackupPage(.notOurs) }
         if page.table.options.keySchema != nil, rows.isEmpty, tables.live[name] == nil {
             return try create(page.table, exchange) { answer([], nil) }
         }

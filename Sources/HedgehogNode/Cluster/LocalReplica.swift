@@ -142,6 +142,25 @@ final class LocalReplica: ReplicaStore {
         store.submit(fence: fence, at: place, completion: completion)
     }
 
+    // Transactions and snapshots.
+
+    var intents: [RowPlace: Version] { store.intents }
+
+    func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) {
+        store.hold(forSnapshot: token, completion: completion)
+    }
+
+    func releaseHold(_ token: UInt64) -> Bool { store.releaseHold(token) }
+
+    func page(
+        _ request: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void
+    ) {
+        let reader = store.reader
+        workers.read({ () throws(StoreError) in try reader.page(request, ofSnapshot: token) }, then: completion)
+    }
+
+    func endSnapshot(_ token: UInt64) { store.endSnapshot(token) }
+
     // Hints.
 
     var uptimeMilliseconds: UInt64 { store.uptimeMilliseconds }

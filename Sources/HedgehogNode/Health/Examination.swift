@@ -30,6 +30,7 @@ struct Examination {
             examineMembers()
             examineReplicas()
             examineWork()
+            examineTransactionsAndBackups()
         }
         examineDisk()
         examineClockAndCertificate()
@@ -168,6 +169,26 @@ struct Examination {
                 summary + (status.problem.map { ": " + $0 } ?? ""),
                 impact: "Until it ends, no other change can begin, and no tombstone is purged.",
                 advice: "`hedgehogctl cluster-status` shows its progress, and `cancel-change` undoes it."))
+    }
+
+    private mutating func examineTransactionsAndBackups() {
+        let intents = member.intentSummary
+        if intents.oldestMilliseconds >= Limits.stuckMilliseconds {
+            add(
+                .warning, "transactions_unfinished",
+                "\(own) holds \(intents.count) rows of transactions, one for \(intents.oldestMilliseconds / 1_000) s",
+                impact: "Strong requests for their items may fail, and queries and eventual reads show old values.",
+                advice: "Bring back the other replicas, and let all members sync every write. They finish by themselves.")
+        }
+        var summary = "no complete backup of this cluster is known"
+        if let time = member.catalog.lastBackupMilliseconds {
+            let minutes = member.clusterMilliseconds.subtractingToZero(time) / 60_000
+            summary = "the last complete backup ended \(minutes < 120 ? "\(minutes) min" : "\(minutes / 60) h") ago"
+        }
+        findings.append(
+            Finding(
+                .notice, "last_backup", at: nil, summary, impact: "Nothing now. Replicas do not undo a wrong delete.",
+                advice: "Run `hedgehogctl backup` regularly, as docs/operations/backup.md shows."))
     }
 
     private mutating func examineRequests(_ history: RequestHistory) {

@@ -115,7 +115,7 @@ extension MetricSamples {
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }
         if let other = services.tables.all.first(where: \.series.isShared) {
-            let reserved = [TableState.receipts.id, TableState.claims.id]
+            let reserved = [TableState.receipts.id, TableState.claims.id, TableState.transactions.id]
             totals.append((other.series, services.store.total(without: labelled.map(\.id) + reserved)))
         }
         tableGauges(.storageItems, of: totals) { Int64($0.live) }

@@ -66,6 +66,10 @@ extension MetricSamples {
             let age = min(known[node]?.oldestMilliseconds ?? 0, Self.maximumAgeMilliseconds)
             gauge(.divergenceAge, node.description, value: Int64(age) * 1_000_000)
         }
+        let intents = member.intentSummary
+        gauge(.intents, value: Int64(intents.count))
+        gauge(.intentAge, value: Int64(min(intents.oldestMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
+        gauge(.lastBackup, value: Int64((member.catalog.lastBackupMilliseconds ?? 0) / 1_000))
         let fences = member.fences
         gauge(.fences, value: Int64(fences.count))
         gauge(.fenceAge, value: Int64(min(fences.oldestMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)

@@ -66,6 +66,8 @@ package enum PeerAnswer: Equatable, Sendable {
     /// The answer to a request for a plan: the cluster record that would begin the membership change.
     indirect case planned(ClusterRecord)
     indirect case log(LogPage)
+    /// The store has taken a snapshot, in which its partitions have these purge marks.
+    case held(token: UInt64, marks: [UInt64])
 
     // Answers that report a failure. A member may give them to any kind of request from another node.
 
@@ -91,7 +93,7 @@ extension PeerAnswer {
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
             .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
-            .rowPage, .positions, .log, .building, .failed:
+            .rowPage, .positions, .log, .held, .building, .failed:
             true
         }
     }
@@ -111,7 +113,7 @@ extension PeerAnswer {
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
-            .progress, .planned, .acceptorState, .rowPage, .positions, .log:
+            .progress, .planned, .acceptorState, .rowPage, .positions, .log, .held:
             "unexpected answer"
         }
     }
@@ -120,7 +122,7 @@ extension PeerAnswer {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
             .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
-            .acceptorState, .rowPage, .positions, .log:
+            .acceptorState, .rowPage, .positions, .log, .held:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed, .building: false
         }
@@ -134,12 +136,15 @@ package struct HeldVersion: Equatable, Sendable {
     package let isTombstone: Bool
     /// Whether a conditional write stored the item, so that it has a list of the writes that led to it (a lineage).
     package let isConditional: Bool
+    package let hasIntent: Bool
     package let checksum: UInt64
     package let expiry: Expiry
 
     package init(
-        version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, expiry: Expiry = .never
+        version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, expiry: Expiry = .never,
+        hasIntent: Bool = false
     ) {
+        self.hasIntent = hasIntent
         self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone

@@ -52,6 +52,7 @@ package struct PeerCall: Equatable, Sendable {
         /// none. Otherwise the replica responds with a refusal, and at once starts to complete or abort these writes.
         case settleFences(olderThanMilliseconds: UInt32)
         case log(TableState, LogRequest)
+        indirect case snapshot(SnapshotCall)
     }
 
     package let operation: Operation

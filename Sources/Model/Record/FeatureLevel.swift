@@ -21,6 +21,8 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let lossMarks: FeatureLevel = replicaTimes
     /// All members read the repair reports in heartbeats.
     package static let repairReports: FeatureLevel = replicaTimes
+    /// All members know intents, commit records and snapshots.
+    package static let transactions: FeatureLevel = replicaTimes
     /// The highest level that this program knows.
     package static let latest: FeatureLevel = replicaTimes
 

@@ -21,7 +21,7 @@ package struct Hint: Equatable, Sendable {
     /// The approximate size of the hint in bytes. It counts toward the limit on the total size of a node's undelivered
     /// hints, and never changes once the hint is stored.
     package var weightBytes: Int {
-        Self.overheadBytes + write.key.bytes.count + write.item.value.count + trace.requestID.count
+        Self.overheadBytes + write.key.bytes.count + write.item.payloadBytes + trace.requestID.count
     }
 
     /// The approximate size of a stored hint without its key, value and request id. These bytes also count toward the

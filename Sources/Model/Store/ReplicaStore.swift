@@ -8,10 +8,13 @@ package struct StoredItem: Equatable, Sendable {
     package let lineage: Lineage?
     /// A tombstone has an expiry only if it is that of an item which has expired.
     package let expiry: Expiry
+    package let intent: Intent?
 
     package init(
-        version: Version, isTombstone: Bool, value: [UInt8], lineage: Lineage? = nil, expiry: Expiry = .never
+        version: Version, isTombstone: Bool, value: [UInt8], lineage: Lineage? = nil, expiry: Expiry = .never,
+        intent: Intent? = nil
     ) {
+        self.intent = intent
         self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
@@ -283,6 +286,22 @@ package protocol ReplicaStore: AnyObject {
     /// key at `place`. The promise ends when version `fence` or a higher one is written. Fails with `.fenced` if
     /// `fence` is not above the key's stored version, or is itself among the versions that this replica refuses.
     func submit(fence: Version, at place: RowPlace, completion: @escaping (WriteResult) -> Void)
+
+    // Transactions and snapshots.
+
+    /// The rows with intents and the live commit records, each with the id of its attempt, as of the last commit.
+    var intents: [RowPlace: Version] { get }
+
+    /// Takes a snapshot after the writes that were submitted so far. Later ones wait until `releaseHold`, at most for
+    /// `SnapshotLimits.holdMilliseconds`.
+    func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void)
+
+    /// Returns whether the store has committed nothing since it took the snapshot.
+    func releaseHold(_ token: UInt64) -> Bool
+
+    func page(_ request: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void)
+
+    func endSnapshot(_ token: UInt64)
 
     // Hints.
 

@@ -30,6 +30,7 @@ enum AnswerCode: UInt8 {
     case positions = 29
     case building = 30
     case log = 31
+    case held = 32
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -52,6 +53,7 @@ extension PeerAnswer {
         case .table(let state): 3 + (state?.wireBytes ?? 0)
         case .page(let page), .positions(let page): 1 + page.wireBytes
         case .building: 17
+        case .held(_, let marks): 13 + 8 * marks.count
         case .log(let page): 1 + page.wireBytes
         case .sums(let sums): 5 + PartitionSums.wireBytes * sums.count
         case .catalog(let states): 5 + states.reduce(0) { $0 + $1.wireBytes }
@@ -89,6 +91,7 @@ extension PeerAnswer {
         case .positions: .positions
         case .building: .building
         case .log: .log
+        case .held: .held
         case .sums: .sums
         case .catalog: .catalog
         case .roots(let roots): roots == nil ? .equal : .roots
@@ -125,6 +128,9 @@ extension PeerAnswer {
         case .page(let page), .positions(let page): page.append(to: &bytes)
         case .building(let rows, let total): for count in [rows, total] { bytes.appendBigEndian(count) }
         case .log(let page): page.append(to: &bytes)
+        case .held(let token, let marks):
+            bytes.appendBigEndian(token)
+            bytes.appendRoots(marks)
         case .sums(let sums): Self.append(sums, to: &bytes)
         case .catalog(let states): bytes.appendCatalog(states)
         case .roots(let roots): if let roots { bytes.appendRoots(roots) }
@@ -191,6 +197,7 @@ extension PeerAnswer {
         case .log: self = .log(try LogPage(reading: &reader))
         case .sums: self = .sums(try Self.sums(reading: &reader))
         case .catalog: self = .catalog(try reader.catalog())
+        case .held: self = .held(token: try reader.integer(UInt64.self, .number), marks: try reader.roots())
         case .equal: self = .roots(nil)
         case .roots: self = .roots(try reader.roots())
         case .leaves: self = .leaves(try reader.leaves())

@@ -23,6 +23,7 @@ enum CallCode: UInt8 {
     case rowPage = 27
     case vote = 28
     case deleteSealed = 29
+    case snapshot = 30
 }
 
 // Wire layout of a call from one node to another (`PeerCall`), field sizes in bytes: code of the operation (1),
@@ -78,6 +79,7 @@ extension PeerCall {
         case .settleFences(let milliseconds): bytes.appendBigEndian(milliseconds)
         case .log(_, let request): request.append(to: &bytes)
         case .change(let change): change.append(to: &bytes)
+        case .snapshot(let call): call.append(to: &bytes)
         case .vote(_, let ballot): ballot.append(to: &bytes)
         case .writeTable, .deleteSealed, .sums, .readCatalog: break
         }
@@ -118,6 +120,7 @@ extension PeerCall.Operation {
         case .change: .change
         case .log: .log
         case .vote: .vote
+        case .snapshot: .snapshot
         case .deleteSealed: .deleteSealed
         }
     }
@@ -132,7 +135,9 @@ extension PeerCall.Operation {
             table.brief
         case .writeTable(let table), .vote(let table, _), .deleteSealed(let table): table
         case .page(let request): request.table.brief
-        case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change: nil
+        case .readTable, .readCatalog, .compare, .leaves, .list, .rowPage, .promise, .purge, .settleFences, .change,
+            .snapshot:
+            nil
         }
     }
 
@@ -151,6 +156,7 @@ extension PeerCall.Operation {
         case .rowPage(let start, _): start.wireBytes + 8
         case .log: table + LogRequest.wireBytes
         case .change(let change): change.wireBytes
+        case .snapshot(let call): call.wireBytes
         case .vote: table + CreationBallot.wireBytes
         case .writeTable, .deleteSealed, .sums, .readCatalog: table
         }
@@ -187,6 +193,7 @@ extension PeerCall.Operation {
             self = .fence(try tables.briefTable(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
         case .settleFences: self = .settleFences(olderThanMilliseconds: try reader.integer(UInt32.self, .number))
         case .log: self = .log(try tables.briefTable(reading: &reader), try LogRequest(reading: &reader))
+        case .snapshot: self = .snapshot(try SnapshotCall(reading: &reader))
         case .change: self = .change(try ChangeCall(reading: &reader))
         }
     }

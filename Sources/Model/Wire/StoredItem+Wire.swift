@@ -1,6 +1,7 @@
 // Wire layout of an item or a tombstone (`StoredItem`), field sizes in bytes: version (16), flags (1, bit 0: tombstone,
 // bit 2: expires, bit 3: stored by a conditional write), expiry (8, only if bit 2 is set), list of the item's recent
-// writes (only if bit 3 is set), length of the value (4), value. The value of a tombstone is empty.
+// writes (only if bit 3 is set), length of the value (4), value. The value of a tombstone is empty. With bit 4, an intent
+// comes before the length of the value.
 extension StoredItem {
     static let minimumWireBytes = Version.byteCount + 1 + 4
     static let tombstoneFlag: UInt8 = 1
@@ -8,17 +9,22 @@ extension StoredItem {
     /// The bit in an encoded item's flags byte that is set if a conditional write stored the item. The flags byte is
     /// then followed by the item's lineage: the list of writes from which its value was computed.
     static let conditionalFlag: UInt8 = 8
+    static let intentFlag: UInt8 = 16
 
     /// The encoded size of the item in bytes, which counts towards the size limit of a message between nodes.
-    var wireBytes: Int { Self.minimumWireBytes + expiry.encodedBytes + (lineage?.encodedBytes ?? 0) + value.count }
+    var wireBytes: Int {
+        Self.minimumWireBytes + expiry.encodedBytes + (lineage?.encodedBytes ?? 0) + (intent?.wireBytes ?? 0)
+            + value.count
+    }
 
     func append(to bytes: inout [UInt8]) {
         precondition(!isTombstone || value.isEmpty, "a tombstone has a value")
         version.append(to: &bytes)
         let kind = (isTombstone ? Self.tombstoneFlag : 0) | (lineage == nil ? 0 : Self.conditionalFlag)
-        bytes.append(kind | (expiry == .never ? 0 : Self.expiryFlag))
+        bytes.append(kind | (expiry == .never ? 0 : Self.expiryFlag) | (intent == nil ? 0 : Self.intentFlag))
         expiry.append(to: &bytes)
         lineage?.append(to: &bytes)
+        intent?.append(to: &bytes)
         bytes.appendBigEndian(UInt32(value.count))
         bytes.append(contentsOf: value)
     }
@@ -29,11 +35,12 @@ extension StoredItem {
         let expiry = try reader.expiry(flags, of: version)
         let isTombstone = flags & Self.tombstoneFlag != 0
         let lineage = flags & Self.conditionalFlag == 0 ? nil : try reader.lineage(of: version)
+        let intent = flags & Self.intentFlag == 0 ? nil : try reader.intent()
         let start = reader.offset
         let length = Int(try reader.integer(UInt32.self, .value))
         guard !isTombstone || length == 0 else { throw .invalid(.value, offset: start) }
         self.init(version: version, isTombstone: isTombstone, value: try reader.bytes(length, .value),
-            lineage: lineage, expiry: expiry)
+            lineage: lineage, expiry: expiry, intent: intent)
     }
 }
 
@@ -54,18 +61,19 @@ extension WireReader {
 // Wire layout of the version that a replica holds under a key (`HeldVersion`), field sizes in bytes: version (16),
 // flags (1, as those of an item), checksum of the value (8), expiry (8, only if its flag is set).
 extension HeldVersion {
-    static let wireFlags = StoredItem.tombstoneFlag | StoredItem.conditionalFlag | StoredItem.expiryFlag
+    static let wireFlags =
+        StoredItem.tombstoneFlag | StoredItem.conditionalFlag | StoredItem.expiryFlag | StoredItem.intentFlag
 
     var wireFlags: UInt8 {
         (isTombstone ? StoredItem.tombstoneFlag : 0) | (isConditional ? StoredItem.conditionalFlag : 0)
-            | (expiry == .never ? 0 : StoredItem.expiryFlag)
+            | (expiry == .never ? 0 : StoredItem.expiryFlag) | (hasIntent ? StoredItem.intentFlag : 0)
     }
 
     init(_ version: Version, flags: UInt8, reading reader: inout WireReader) throws(WireError) {
         self.init(
             version: version, isTombstone: flags & StoredItem.tombstoneFlag != 0,
             isConditional: flags & StoredItem.conditionalFlag != 0, checksum: try reader.integer(UInt64.self, .number),
-            expiry: try reader.expiry(flags, of: version))
+            expiry: try reader.expiry(flags, of: version), hasIntent: flags & StoredItem.intentFlag != 0)
     }
 
     func append(to bytes: inout [UInt8]) {

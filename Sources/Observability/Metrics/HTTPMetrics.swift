@@ -186,7 +186,7 @@ extension HTTPMetrics {
     private func makeTable(label: String) -> TableSeries {
         let series = TableSeries(label: label, registry: registry)
         let expected: [RequestOperation] = [
-            .getItem, .putItem, .deleteItem, .patchItem, .incrementItem, .batch, .scanItems, .queryIndex,
+            .getItem, .putItem, .deleteItem, .patchItem, .incrementItem, .batch, .scanItems, .queryIndex, .transaction,
         ]
         for operation in expected {
             for status in StatusClass.expected { series.expect(operation, status, registry) }

@@ -6,6 +6,7 @@
 extension MetricFamily {
     package static let catalogue: [MetricFamily] =
         requests + connections + replication + hints + repair + coordinator + indexes + feed + dynamoDB + records
+        + transactionsAndBackups
         + members + eventLoop + storage + rocksDB + tracing + node + scrapes + process
 
     private static let requests = [
@@ -303,7 +304,7 @@ extension MetricFamily {
         labels: ["op", "result"])
     package static let conditionalRounds = histogram(
         "hedgehog_conditional_rounds",
-        "Rounds of messages of a conditional write in a cluster of several nodes: 1 if its condition is false, 3 if "
+        "Rounds of messages of a conditional write in a cluster of several nodes: 1 if its condition is false, 2 or 3 if "
             + "no other write disturbs it.",
         unit: .plain, bounds: [1, 3, 6, 12, 24, 48])
     package static let fenceRefusals = counter(

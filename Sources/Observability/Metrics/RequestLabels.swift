@@ -17,6 +17,7 @@ package enum RequestOperation: String, LabelValue {
     /// A batch request: several operations on items of one table. The metric `hedgehog_coordinator_requests_total`
     /// counts each of these operations separately.
     case batch
+    case transaction
     /// The metric label for a request that imports many items. The metric `hedgehog_coordinator_requests_total` counts
     /// each imported item as a separate request.
     case importItems = "import"
@@ -58,7 +59,7 @@ package enum RequestOperation: String, LabelValue {
     /// this method are registered in advance, so that the metrics page shows them before the first request.
     var usualMethod: RequestMethod {
         switch self {
-        case .createTable, .incrementItem, .batch, .importItems, .queryIndex, .replicate, .gossip: .post
+        case .createTable, .incrementItem, .batch, .transaction, .importItems, .queryIndex, .replicate, .gossip: .post
         case .putItem: .put
         case .patchItem, .updateTable: .patch
         case .deleteTable, .deleteItem, .deleteItems: .delete

@@ -70,7 +70,7 @@ class ChangeGroup {
     /// Answers the changes of a write that has taken effect, and goes on with the others.
     final func finish(_ write: SharedWrite) {
         if write.answers.count > 1 { context.observer.noted(.fencing(.shared(changes: write.answers.count))) }
-        for (change, answer) in write.answers { change.finish(answer) }
+        for (change, answer) in write.answers where change.group === self { change.finish(answer) }
         if !changes.isEmpty { begin() }
     }
 
@@ -109,7 +109,7 @@ class ChangeGroup {
             }
             let decision = answer == nil ? change.decide(on: item) : .nothing
             if decision != .nothing { return storeReceipts(of: item) { proceed((change, decision)) } }
-            change.finish(answer ?? .unchanged(item?.live))
+            change.finish(answer ?? .unchanged(item))
         }
     }
 

@@ -112,10 +112,11 @@ extension Coordinator {
         return nil
     }
 
-    /// A strong read that also returns tombstones. `preferred` is asked first.
+    /// A strong read that also returns tombstones. `preferred` is asked first. With `returnsIntents` it does not wait for
+    /// a transaction.
     package func readRow(
-        _ key: ItemKey, in table: TableState, preferring preferred: MemberIndex? = nil, trace: RequestTrace,
-        completion: @escaping (Result<StoredItem?, Obstacle>) -> Void
+        _ key: ItemKey, in table: TableState, preferring preferred: MemberIndex? = nil, returnsIntents: Bool = false,
+        trace: RequestTrace, completion: @escaping (Result<StoredItem?, Obstacle>) -> Void
     ) {
         let read = StrongRead(replicas(of: key, in: table), context(trace)) { [services] outcome in
             let result: Result<StoredItem?, Obstacle> =
@@ -128,6 +129,7 @@ extension Coordinator {
             services.scheduler.complete { completion(result) }
         }
         read.preferred = preferred
+        read.returnsIntents = returnsIntents
         services.scheduler.start(read)
     }
 
@@ -156,7 +158,8 @@ extension Coordinator {
         let found = services.store.peek(replicas.tableID, replicas.key)
         services.tracer.end(work, ClusterWorkEnd(found))
         return switch found {
-        case .found(let item): !item.isTombstone && services.time.isDue(item.expiry) ? nil : ReadAnswer(item)
+        case .found(let item):
+            item.intent != nil || !item.isTombstone && services.time.isDue(item.expiry) ? nil : ReadAnswer(item)
         case .absent: .noItem
         case .failed, .needsDisk: nil
         }

@@ -1,6 +1,7 @@
-/// A conditional write: an atomic read-modify-write of one item, for a group of changes. It takes three rounds.
+/// A conditional write: an atomic read-modify-write of one item, for a group of changes. It has three rounds.
 ///
-/// 1. A strong read. If the change has nothing to write, the operation ends here.
+/// 1. A strong read. If the change has nothing to write, the operation ends here. A change that is likely to write
+///    skips this round, because the second one reads the item, too.
 /// 2. A fence: the coordinator picks a version above all that it has seen, and the replicas promise to refuse older
 ///    writes. The result is computed from the newest item that these replicas hold.
 /// 3. The write of the result under that version. It takes effect when W replicas have stored it. Replicas refuse it if
@@ -14,6 +15,7 @@ final class FencedWrite: ChangeGroup {
     /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version = .zero
     private var startsOver = 0
+    private var hasLooked: Bool = false
     private var read: StrongRead?
     private var fenceRound: FenceRound?
     private var round: WriteRound?
@@ -26,7 +28,14 @@ final class FencedWrite: ChangeGroup {
 
     override var acks: Int { round?.acks ?? 0 }
 
-    override func begin() { if settles { fence(knowing: nil) } else { look() } }
+    override func begin() {
+        if settles { return fence(knowing: nil) }
+        guard highest == .zero, changes.first?.goal.change.start != .read else { return look() }
+        // The changes that arrive in the same iteration of the loop share the write.
+        context.enqueue { [self, turn] in
+            if turn == self.turn { guess() }
+        }
+    }
 
     override func cancelRounds() {
         super.cancelRounds()
@@ -41,7 +50,34 @@ final class FencedWrite: ChangeGroup {
 
 // The first round of a conditional write: reads the item.
 extension FencedWrite {
+    /// Begins with the fence if that is likely to end in a write. The guess decides nothing else.
+    private func guess() {
+        // A fence that cannot get its quorum would stay until somebody settles it.
+        guard let first = changes.first, replicas.isQuorum(.fence, where: { context.roster.liveness(of: $0) == .alive })
+        else { return look() }
+        var own: StoredItem?
+        let store = context.services.store
+        switch context.ownReplicaVotes(in: replicas) ? store.peek(replicas.tableID, replicas.key) : .needsDisk {
+        case .found(let item): own = item
+        case .absent: break
+        case .needsDisk, .failed: if first.goal.change.start != .fence { return look() }
+        }
+        guard first.isReady(for: own), first.earlierRequest(in: own) == nil, receipts.due(in: own).isEmpty else {
+            return look()
+        }
+        switch first.goal.change.decision(on: own) {
+        case .put(let value): valueBytes = value.count
+        case .delete, .rewrite: valueBytes = own?.intent?.valueBytes ?? 0
+        case .nothing:
+            // This node's replica may not have stored the intent yet that its coordinator is to resolve.
+            guard case .resolve = first.goal.change.role else { return look() }
+        }
+        highest = own?.version ?? .zero
+        fence(knowing: own)
+    }
+
     private func look() {
+        hasLooked = true
         for change in changes { change.endKeyWait() }
         admit()
         let deadline = changes.lazy.map(\.limits.deadline).max()
@@ -116,6 +152,11 @@ extension FencedWrite {
         guard hasTimeLeft() else { return }
         switch outcome {
         case .granted(let found):
+            // Receipts may be stored only for an item that a strong read has found.
+            guard hasLooked || settles || receipts.due(in: found).isEmpty else {
+                room.take()?.leaveAll()
+                return look()
+            }
             // An item that has become due counts as absent. What is written in its place reaches W replicas first.
             let base = found.map { context.services.time.current($0) ?? $0 }
             searchReceipts(before: base) { [self] in write(version, replacing: base) }

@@ -6,7 +6,31 @@ package struct ItemChange {
         case delete
         /// The item stays as it is, because a condition of the request is false or there is nothing to change.
         case nothing
+        /// Only the intent of the row changes. `decide` never returns this.
+        case rewrite
     }
+
+    /// What becomes of the decision. The steps of a transaction never wait for an intent, and their answer `unchanged`
+    /// has the whole row, also if that is a tombstone.
+    package enum Role: Equatable {
+        case write
+        /// The decision is stored as an intent. With `locks`, an item that stays as it is gets one, too.
+        case prepare(Intent.Owner, locks: Bool)
+        /// The intent of this attempt is applied or removed. `decide` is not called.
+        case resolve(id: Version, commits: Bool)
+    }
+
+    /// The first round of the write. Without the read it takes one round trip less, but costs two synced writes even if
+    /// its condition is false.
+    package enum Start: CaseIterable, Sendable {
+        case read
+        /// The fence comes first if this node's replica suggests that there is something to write.
+        case guess
+        case fence
+    }
+
+    package var role: Role = .write
+    package var start: Start = .read
 
     /// Decides what a read-modify-write request writes, if anything, given the current item (nil if the key has none).
     /// It is called on the event loop, and called again if a concurrent write changes the item first.
@@ -30,18 +54,43 @@ package struct ItemChange {
         self.decide = decide
     }
 
+    func decision(on row: StoredItem?) -> Decision {
+        switch role {
+        case .write:
+            return row?.intent == nil || PlantedFault.changeIgnoresIntent.isPlanted ? decide(row?.live) : .nothing
+        case .prepare(_, let locks):
+            // [Otherwise: two transfers spend one balance.]
+            guard row?.intent == nil || PlantedFault.intentReplaced.isPlanted else { return .nothing }
+            let decision = decide(row?.live)
+            return decision == .nothing && locks ? .rewrite : decision
+        case .resolve(let id, _):
+            guard let intent = row?.intent else { return .nothing }
+            // [Otherwise: a slow node resolves the intent of a later transaction.]
+            return intent.id == id || PlantedFault.anyIntentResolved.isPlanted ? .rewrite : .nothing
+        }
+    }
+
     /// Returns the row that a decision stores in place of `base`; nil if its expiry cannot be told.
     func result(
         of decision: Decision, as version: Version, on base: StoredItem?, in table: TableState, _ receipts: Receipts,
         _ time: ClusterTime
     ) -> StoredItem? {
-        let step = Lineage.Step(version: version, identity: identity)
-        let lineage = Lineage(adding: step, to: base, keeping: receipts.isMissing)
-        guard case .put(let value) = decision else {
-            return StoredItem(version: version, isTombstone: true, value: [], lineage: lineage)
+        func lineage(_ identity: OperationIdentity) -> Lineage {
+            Lineage(adding: Lineage.Step(version: version, identity: identity), to: base, keeping: receipts.isMissing)
         }
-        return time.expiry(after: lifetime, in: table, replacing: base).map {
-            StoredItem(version: version, isTombstone: false, value: value, lineage: lineage, expiry: $0)
+        var effect: Intent.Effect = decision == .delete ? .delete : .keep
+        if case .put(let value) = decision {
+            guard let expiry = time.expiry(after: lifetime, in: table, replacing: base) else { return nil }
+            effect = .put(value, expiry)
+        }
+        switch role {
+        case .write: return StoredItem(applying: effect, to: base, as: version, lineage(identity))
+        case .prepare(let owner, _):
+            return StoredItem(rewriting: base, as: version, lineage(.rewrite), intent: Intent(effect, of: owner))
+        case .resolve(let id, let commits):
+            if commits, let intent = base?.intent { effect = intent.effect }
+            let identity = effect == .keep ? .rewrite : OperationIdentity(ofTransaction: id)
+            return StoredItem(applying: effect, to: base, as: version, lineage(identity))
         }
     }
 }

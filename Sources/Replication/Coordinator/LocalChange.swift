@@ -2,11 +2,19 @@
 /// since it was read (compare-and-swap). Otherwise the result is computed again from the new item.
 final class LocalChange: ChangeGroup {
     override func begin() {
+        // A reserved table is added to the catalog with its first item.
+        let tables = context.services.tables
+        if replicas.table.name.isReserved, tables.catalog.status(of: replicas.table) == .unknown {
+            return tables.adopt(replicas.table) { [self] answer in
+                guard !changes.isEmpty else { return }
+                if answer == .stored { begin() } else { fail(after: answer) }
+            }
+        }
         admit()
         let store = context.services.store
         switch store.peek(replicas.tableID, replicas.key) {
         case .found(let item): consider(item)
-        case .absent: compute(from: nil)
+        case .absent: consider(nil)
         case .failed(let error): fail(after: PeerAnswer(error))
         case .needsDisk:
             let mark = context.notebook.begin(.call(.get), in: ticket)
@@ -22,7 +30,10 @@ final class LocalChange: ChangeGroup {
     }
 
     private func consider(_ base: StoredItem?) {
-        guard let due = base?.live, context.services.time.hasPassed(due.expiry) else { return compute(from: base) }
+        guard let due = base?.live, due.intent == nil, context.services.time.hasPassed(due.expiry) else {
+            // A strong read finds the purge mark, too, and a transaction compares the two.
+            return compute(from: base ?? context.services.store.mark(of: replicas.partition).deletion)
+        }
         // The tombstone is stored first, so that the item does not return if the clock is set back.
         submit(ReplicaWrite(expiring: due, at: replicas.place)) { [self] result in
             guard !changes.isEmpty else { return }
@@ -52,8 +63,9 @@ final class LocalChange: ChangeGroup {
     /// Submits the result of the conditional write to the store at the end of the loop iteration. Unconditional writes
     /// are submitted at the same point, so the store receives all writes of the item in the order of their versions.
     private func write(_ item: StoredItem, for shared: SharedWrite, replacing base: StoredItem?) {
+        let replaced = base?.version ?? .zero
         let write = ReplicaWrite(
-            table: replicas.tableID, key: replicas.key, item: item, replaces: base?.version ?? .zero)
+            table: replicas.tableID, key: replicas.key, item: item, replaces: replaced.isPurgeMark ? .zero : replaced)
         context.enqueue { [self] in
             if context.services.tables.isSealed(replicas.tableID) {
                 forgetAttempt()

@@ -28,7 +28,7 @@ package final class OperationScheduler {
 
     /// The time at which an operation that starts now times out. The operation keeps it, to check later whether it is
     /// late.
-    var nextDeadline: UInt64 { deadlineClock + running.delayMilliseconds }
+    package var nextDeadline: UInt64 { deadlineClock + running.delayMilliseconds }
 
     /// Ends an operation if its deadline has passed, and returns whether it has. A strong operation calls this before
     /// it uses the answer of a replica, because `tick` may not have run since the deadline. [Otherwise: a node is
@@ -41,7 +41,7 @@ package final class OperationScheduler {
         return true
     }
 
-    func isPast(_ deadline: UInt64) -> Bool {
+    package func isPast(_ deadline: UInt64) -> Bool {
         deadlineClock >= deadline && !PlantedFault.lateAnswerCounts.isPlanted
     }
 

@@ -21,6 +21,8 @@ package final class OperationServices {
     package let arrears: Arrears
     package let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
+    /// The intents for which operations of this node wait.
+    var intentWaits: [IntentWait.Subject: IntentWait] = [:]
     /// The replicas for which an eventually consistent operation has given up waiting. Eventually consistent writes do
     /// not wait for them, and eventually consistent reads ask them last.
     let slowReaders: SlowReaders

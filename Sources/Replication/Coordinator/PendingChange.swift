@@ -58,7 +58,7 @@ final class PendingChange: Operation {
     let context: OperationContext
     let receipts: Receipts
     /// Whether the cluster has a single node, which needs no fence.
-    let isLocal: Bool
+    private(set) var isLocal: Bool
     private(set) var replicas: ReplicaSet
     /// Nil while the change waits in the queue of its item.
     private(set) var group: ChangeGroup?
@@ -70,6 +70,7 @@ final class PendingChange: Operation {
     /// Whether other writes of the key have made this one begin anew so shortly before its deadline that they, and not
     /// slow replicas, are to blame if it does not finish.
     var isDisplacedLate: Bool = false
+    private var awaitsIntent: Bool = false
     private let earlier: EarlierRequest
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
 
@@ -125,13 +126,14 @@ final class PendingChange: Operation {
     }
 
     func membersChanged() {
+        if awaitsIntent, context.roster.record.memberIndexes.count > 1 { isLocal = false }
         if isLocal { return fail(.tooFewReplicas(last: "the members of the cluster have just changed")) }
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         if group?.changes.first === self { group?.membersChanged() }
     }
 
     func expire(afterMilliseconds timeout: UInt64) {
-        fail(isDisplacedLate ? .contended : .timedOut(afterMilliseconds: timeout))
+        fail(isDisplacedLate || awaitsIntent ? .contended : .timedOut(afterMilliseconds: timeout))
     }
 
     /// Gives up without an answer.
@@ -140,7 +142,28 @@ final class PendingChange: Operation {
         leaveGroup()
     }
 
+    /// The answer `unchanged` has the whole row, which W replicas hold.
     func finish(_ answer: Coordinator.ChangeAnswer) {
+        guard case .unchanged(let row?) = answer, goal.kind != .settle, goal.change.role == .write else {
+            return report(answer)
+        }
+        if let intent = row.intent { wait(for: intent) } else { report(.unchanged(row.live)) }
+    }
+
+    /// The change waits outside the queue of its item. [Otherwise: the resolution queues behind its waiter.]
+    private func wait(for intent: Intent) {
+        guard !isFinished else { return }
+        sent = []
+        awaitsIntent = true
+        leaveGroup()
+        context.wait(for: intent, on: replicas) { [self] failure in
+            guard !isFinished, !context.scheduler.expire(self, ifPast: limits.deadline) else { return }
+            awaitsIntent = false
+            if let failure { fail(failure) } else { start() }
+        }
+    }
+
+    private func report(_ answer: Coordinator.ChangeAnswer) {
         guard let completion = completion.take() else { return }
         if goal.kind == .change, rounds > 0 { context.observer.noted(.fencing(.ended(rounds: rounds))) }
         if isLocal, case .unavailable = answer { context.observer.noted(.quorumFailed(.strong, isWrite: true)) }
@@ -158,7 +181,7 @@ final class PendingChange: Operation {
     func isReady(for item: StoredItem?) -> Bool { goal.change.preparation?.isReady(for: item?.live) ?? true }
 
     func decide(on item: StoredItem?) -> ItemChange.Decision {
-        let decision = goal.change.decide(item?.live)
+        let decision = goal.change.decision(on: item)
         if !isLocal { context.note(.evaluated(writes: decision != .nothing)) }
         return decision
     }
@@ -188,7 +211,9 @@ final class PendingChange: Operation {
     /// this request or its idempotency key. Returns the answer for the client if there is a match, or an error answer
     /// if the list does not reach back far enough to tell. Returns nil if the change is still to be made.
     func earlierRequest(in item: StoredItem?) -> Coordinator.ChangeAnswer? {
-        guard goal.kind == .change, !PlantedFault.repeatedRequestExecuted.isPlanted else { return nil }
+        guard goal.kind == .change, goal.change.role == .write, !PlantedFault.repeatedRequestExecuted.isPlanted else {
+            return nil
+        }
         return switch earlier.find(in: item, or: receipts.found) {
         case .none: nil
         case .effective(let version): .repeated(version, current: item?.live)

@@ -21,7 +21,7 @@ final class StrongRead: Operation {
     }
 
     private enum State {
-        case askingVersions, fetching, writingBack, pausing, settling, finished
+        case askingVersions, fetching, writingBack, pausing, settling, awaitingIntent, finished
     }
 
     private var replicas: ReplicaSet
@@ -41,6 +41,10 @@ final class StrongRead: Operation {
     private var unable: Set<MemberIndex> = []
     /// A replica that is known to hold the newest version, and is asked first.
     var preferred: MemberIndex?
+    /// Whether a row with an intent is returned as it is. Otherwise the read waits for the transaction.
+    var returnsIntents: Bool
+    /// The attempt for which the read has waited.
+    private var awaited: Version?
 
     init(
         _ replicas: ReplicaSet, _ context: OperationContext, settles: Bool = true, deadline: UInt64? = nil,
@@ -49,6 +53,7 @@ final class StrongRead: Operation {
         self.replicas = replicas
         self.context = context
         self.settles = settles
+        returnsIntents = !settles
         self.deadline = deadline ?? context.scheduler.nextDeadline
         self.completion = completion
     }
@@ -107,7 +112,7 @@ final class StrongRead: Operation {
 
     func expire(afterMilliseconds timeout: UInt64) {
         settling?.cancel()
-        fail(.timedOut(afterMilliseconds: timeout))
+        fail(state == .awaitingIntent ? .contended : .timedOut(afterMilliseconds: timeout))
     }
 
     /// Ends the read if its deadline has passed, and returns whether it has.
@@ -181,7 +186,7 @@ final class StrongRead: Operation {
         let holders = versions.holders(of: item.version)
         let quorum = PlantedFault.readBeforeWHold.isPlanted ? Quorum.read : .write
         guard !replicas.isQuorum(quorum, of: holders), !PlantedFault.noWriteBack.isPlanted else {
-            answer(.item(item))
+            deliver(item)
             return context.services.readRepair.repair(item, replicas, held: versions.held, context)
         }
         state = .writingBack
@@ -192,7 +197,7 @@ final class StrongRead: Operation {
         ) { [self] outcome in
             guard state == .writingBack else { return }
             switch outcome {
-            case .acknowledged: if !expireIfLate() { answer(.item(item)) }
+            case .acknowledged: if !expireIfLate() { deliver(item) }
             case .overtaken(let version): startOver(above: max(version, item.version))
             case .tableDeleted: answer(.noTable)
             case .short(let last): fail(replicas.tooFewReplicas(last))
@@ -223,7 +228,7 @@ final class StrongRead: Operation {
             switch outcome {
             case .unchanged(let item):
                 context.observer.noted(.fencing(.settled(.read)))
-                if !expireIfLate() { answer(.item(item)) }
+                if !expireIfLate() { deliver(item) }
             case .noTable: answer(.noTable)
             default:
                 attempts = 0
@@ -232,6 +237,21 @@ final class StrongRead: Operation {
         }
         settling = write
         write.start()
+    }
+
+    /// Requires: W replicas hold the row.
+    private func deliver(_ row: StoredItem?) {
+        guard let intent = row?.intent, !returnsIntents else { return answer(.item(row)) }
+        // The old value under a second transaction's intent was current at some moment of this read.
+        guard awaited ?? intent.id == intent.id, !PlantedFault.readIgnoresIntent.isPlanted else {
+            return answer(.item(row?.withoutIntent))
+        }
+        awaited = intent.id
+        state = .awaitingIntent
+        context.wait(for: intent, on: replicas) { [self, round = versions] failure in
+            guard state == .awaitingIntent, versions === round, !expireIfLate() else { return }
+            if let failure { fail(failure) } else { askVersions() }
+        }
     }
 
     private func fail(_ reason: Unavailable.Reason) {

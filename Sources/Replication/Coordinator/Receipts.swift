@@ -49,11 +49,16 @@ final class Receipts {
         coordinator.get(key(identity), in: .receipts, .strong, trace: context.trace, completion: ended).map(ended)
     }
 
+    /// The steps whose receipts the next write of `item` stores first.
+    func due(in item: StoredItem?) -> [Lineage.Step] {
+        let leaving = item?.lineage?.steps.dropLast(Lineage.maximumSteps - 1) ?? []
+        return leaving.count < ReceiptLimits.storedAtOnce ? [] : leaving.filter(isMissing)
+    }
+
     /// Stores the receipts of the oldest steps if enough have gathered. Requires: W replicas hold `item`, so that all
     /// its steps have taken effect.
     func store(of item: StoredItem?, completion: @escaping Completion) {
-        let leaving = item?.lineage?.steps.dropLast(Lineage.maximumSteps - 1) ?? []
-        let steps = leaving.count < ReceiptLimits.storedAtOnce ? [] : leaving.filter(isMissing)
+        let steps = due(in: item)
         guard let last = steps.last else { return completion(nil) }
         let gathering = Gathering<Unavailable.Reason?>(count: steps.count) { [self] failures in
             if let failure = failures.first(where: { $0 != nil }) { return completion(failure) }

@@ -41,13 +41,13 @@ struct SharedWrite {
         let present = item ?? base
         let decision = prepared ?? change.decide(on: PlantedFault.changesShareBase.isPlanted ? base : present)
         guard decision != .nothing else {
-            if PlantedFault.refusalBeforeWrite.isPlanted, item != nil { change.finish(.unchanged(present?.live)) }
-            return .unchanged(present?.live)
+            if PlantedFault.refusalBeforeWrite.isPlanted, item != nil { change.finish(.unchanged(present)) }
+            return .unchanged(present)
         }
         let result = change.goal.change.result(of: decision, as: version, on: present, in: table, group.receipts, time)
         guard let result else { return change.failure(.uncertainTime) }
         (item, version) = (result, version.nextShared)
-        computedBytes += result.value.count
+        computedBytes += result.payloadBytes
         return .written(result, replaced: present?.live)
     }
 
@@ -64,7 +64,7 @@ struct SharedWrite {
         let row = item ?? copy
         for (index, (change, answer)) in answers.enumerated() {
             if case .written = answer { change.sent.append(.init(version: row.version, answer: answer)) }
-            if case .unchanged = answer, item == nil { answers[index].answer = .unchanged(row.live) }
+            if case .unchanged = answer, item == nil { answers[index].answer = .unchanged(row) }
             if answers.count > 1 { change.context.note(.shared(write: row.version)) }
         }
         return row
@@ -73,8 +73,7 @@ struct SharedWrite {
     private var copy: StoredItem {
         let step = Lineage.Step(version: version, identity: .rewrite)
         return StoredItem(
-            version: version, isTombstone: base?.isTombstone ?? true, value: base?.value ?? [],
-            lineage: Lineage(adding: step, to: base, keeping: group.receipts.isMissing),
-            expiry: PlantedFault.copyDropsExpiry.isPlanted ? .never : base?.live?.expiry ?? .never)
+            rewriting: base, as: version, Lineage(adding: step, to: base, keeping: group.receipts.isMissing),
+            intent: PlantedFault.copyDropsIntent.isPlanted ? nil : base?.intent)
     }
 }

@@ -7,6 +7,8 @@ final class TableOperation: Operation {
         case configure(TableID)
         /// `isSealed` tells that the table was found empty, and refuses writes for a while.
         case delete(TableID?, isSealed: Bool = false)
+        /// Stores a deletion of which a replica has told at enough members that no quorum serves the table any more.
+        case confirm(deletion: TableState)
         /// Only brings this node's state of the name up to date.
         case read
     }
@@ -119,7 +121,7 @@ final class TableOperation: Operation {
         case .create, .read: .majority
         // Each strong write must meet a replica that has the new default TTL.
         case .configure: options.contains(where: \.isTTL) ? .deletion : .majority
-        case .delete: .deletion
+        case .delete, .confirm: .deletion
         }
     }
 
@@ -217,6 +219,7 @@ extension TableOperation {
             }
             if options.isEmpty { refuse(.done) } else { writeWithOptions(table) }
         case .read: refuse(.done)
+        case .confirm(let deletion): write(deletion.merged(with: newest))
         case .delete(let id, let isSealed):
             let latest = tables.catalog.latestState(of: name, newest)
             guard id == nil || id == latest?.id else { return refuse(.noTable) }

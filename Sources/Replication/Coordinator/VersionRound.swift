@@ -218,6 +218,6 @@ extension HeldVersion {
     package init(_ item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: item.checksum, expiry: item.expiry)
+            checksum: item.checksum, expiry: item.expiry, hasIntent: item.intent != nil)
     }
 }

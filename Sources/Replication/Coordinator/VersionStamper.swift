@@ -36,6 +36,12 @@ package final class VersionStamper {
         stamp(above: floor, nowMilliseconds: time.milliseconds)
     }
 
+    /// Creates a version that no purge mark of this node refuses, even one from a clock that was ahead.
+    package func stamp(abovePurgesOf record: ClusterRecord, and floor: HybridTimestamp) -> Version {
+        let promised = ownFloor ?? record.partitionIDs.map { store.mark(of: $0).promised }.max()
+        return stamp(above: max(promised ?? floor, floor))
+    }
+
     /// Creates the first of the versions for the changes that share a write.
     func stampShared(above floor: HybridTimestamp?) -> Version {
         Version(clock: stamp(above: floor).clock, writeID: writeIDs.nextBlock())

@@ -194,6 +194,12 @@ extension WriteOperation {
         case .tableDeleted: return answer(.noTable)
         case .answered: break
         }
+        if case .delete = kind, let newest = versions.newest, newest.hasIntent,
+            !PlantedFault.deleteIgnoresIntent.isPlanted
+        {
+            // Only the outcome of the transaction tells whether there is an item. An eventual delete assumes one.
+            return consistency == .strong ? confirmAbsence() : write(above: newest.version)
+        }
         if case .delete = kind, let newest = versions.newest, context.services.time.hasPassed(newest.expiry) {
             return consistency == .strong ? confirmAbsence() : answerNothingToDelete(versions)
         }

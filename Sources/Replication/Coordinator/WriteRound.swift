@@ -146,7 +146,7 @@ final class WriteRound {
         let isOwn = member == context.roster.selfIndex
         switch answer {
         case .success(.superseded(by: let version))
-        where version.isPurgeMark && (!item.isTombstone || PlantedFault.supersededByMarkRefused.isPlanted):
+        where version.isPurgeMark && (!item.isGone || PlantedFault.supersededByMarkRefused.isPlanted):
             // The replica has not stored this put: it has purged newer tombstones, and one of them may have been for
             // this key. Such a response counts towards the write quorum of a delete, but not of a put.
             failures.add(answer: context.explain("the key was deleted there", of: member))

@@ -99,6 +99,7 @@ package enum ClusterEvent: Equatable, Sendable {
     /// Reports that an operation asked further replicas because those asked first were slow.
     case hedged
     case fencing(FenceEvent)
+    case transaction(TransactionEvent)
     case optionsChanged(TableState)
     /// Reports that this replica has replaced so many items that were due by tombstones.
     case expired(items: Int)

@@ -135,6 +135,10 @@ extension Notebook {
         slots[slot].notes.deletedRows += max(counts.max() ?? 0, counts.reduce(0, +) / copies)
     }
 
+    func name(awaited transaction: [UInt8], in ticket: NotesTicket) {
+        if let slot = slot(ticket) { slots[slot].notes.awaitedTransaction = transaction }
+    }
+
     /// Notes that a write was not sent to a dead member.
     func addDown(_ member: MemberIndex, _ kind: CallKind, to ticket: NotesTicket) {
         let now = now

@@ -29,6 +29,8 @@ package struct RequestNotes: Sendable {
     package private(set) var omittedCount: Int = 0
     /// The tombstones that the scans of the request have read.
     package internal(set) var deletedRows: Int = 0
+    /// The request id of the last transaction for which the request has waited.
+    package internal(set) var awaitedTransaction: [UInt8]?
     private var accountedUntil: UInt64 = 0
     private var nextNumber: UInt32 = 0
     private var endedCount: Int = 0
@@ -41,6 +43,7 @@ package struct RequestNotes: Sendable {
         shares.removeAll(keepingCapacity: true)
         omittedCount = 0
         deletedRows = 0
+        awaitedTransaction = nil
         accountedUntil = start
         endedCount = 0
     }

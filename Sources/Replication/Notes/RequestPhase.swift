@@ -10,6 +10,8 @@ package enum RequestPhase: String, CaseIterable, Sendable {
     case memory
     /// Other writes of the same key come first.
     case key
+    /// A transaction holds the item.
+    case transaction
     /// A call waits to be sent to a member.
     case sendQueue = "send_queue"
     /// The part of a round trip that the replica does not account for.

@@ -43,6 +43,7 @@ package final class PeerLink {
     /// Owns this link.
     private unowned let links: PeerLinks
     private let member: MemberIndex
+    private var distance: LinkDistance = LinkDistance()
     private var lanes: [Lane] = PeerLane.allCases.map { _ in Lane() }
 
     init(_ links: PeerLinks, member: MemberIndex) {
@@ -102,8 +103,7 @@ package final class PeerLink {
     /// queue and its own limit on batches in flight.
     package func flush() {
         for lane in PeerLane.allCases {
-            while lanes[lane.rawValue].batchesInFlight < LinkLimits.batchesInFlightPerLane,
-                lanes[lane.rawValue].isDue {
+            while lanes[lane.rawValue].batchesInFlight < distance.batchesInFlight(over: lane), lanes[lane.rawValue].isDue {
                 sendBatch(over: lane)
             }
         }
@@ -179,6 +179,7 @@ package final class PeerLink {
             var flight = Flight(Period(from: sentAt, to: links.notebook.now), times: nil, rest: .noAnswer)
             if case .success(let answers) = result {
                 flight.times = answers?.times
+                distance.note(flight)
                 flight.rest = flight.times == nil ? .replica : .network
             }
             if let theirs = flight.times?.clusterMilliseconds, theirs > 0 {

@@ -24,7 +24,10 @@ final class QueuedCall: QueuedCalls {
     }
 
     var answerBytes: Int {
-        if case .page(let request) = call.operation { request.maximumBytes } else { 0 }
+        switch call.operation {
+        case .page(let request), .snapshot(.page(_, let request)): request.maximumBytes
+        default: 0
+        }
     }
 
     var spanID: UInt64? { call.trace.isRecorded ? call.trace.spanID : nil }

@@ -7,6 +7,8 @@ package final class Replica {
     /// still on the way to the other replicas. Nil in a cluster of one node, which has no anti-entropy.
     package var recentWrites: RecentWrites?
     package let fences: StandingFences
+    /// Set once, before this replica receives its first request.
+    package var snapshots: ReplicaSnapshots?
     /// Decides which requests this replica may answer in the node's current state. The `unowned` reference is safe: the
     /// policy's owner, `ActiveMember`, lives for as long as the event loop runs callbacks.
     package unowned let policy: any ReplicaPolicy
@@ -59,6 +61,9 @@ package final class Replica {
         case .sums(let table) where table.isDeleted: seal(table, completion: completion)
         case .sums(let table): sums(table, completion: completion)
         case .log(let table, let request): log(of: table, request, completion: completion)
+        case .snapshot(let call):
+            guard let snapshots else { return completion(.refused("this replica takes no snapshots")) }
+            snapshots.answer(call, policy, completion: completion)
         case .readCatalog: completion(readCatalog())
         case .compare(let digest): completion(compare(digest, with: sender))
         case .leaves(let partitions): leaves(of: partitions, completion: completion)
@@ -193,7 +198,7 @@ package final class Replica {
         return switch result {
         // The replica has purged tombstones that are newer than this put, so it counts the key as deleted and does not
         // store the put. Its answer does not count as an acknowledgement.
-        case .superseded(let version) where version.isPurgeMark && !write.item.isTombstone: .superseded(by: version)
+        case .superseded(let version) where version.isPurgeMark && !write.item.isGone: .superseded(by: version)
         case .committed, .superseded(by: write.item.version): policy.votes ? .stored : .storedByNonvoter
         case .superseded(let version): policy.votes ? .superseded(by: version) : .storedByNonvoter
         default: PeerAnswer(result)
@@ -298,6 +303,10 @@ package final class Replica {
         // for them, the replica queues an operation that changes nothing. The store works through its queue in order,
         // so this operation ends after those writes.
         store.submit(forgetting: []) { [self] result in
+            if store.intents.keys.contains(where: { $0.table == table.id }), !PlantedFault.sealIgnoresIntents.isPlanted {
+                catalog.unseal(table.id)
+                return completion(.refused("a transaction is writing to the table"))
+            }
             let sums = store.sums(table.id)
             if result != .committed || sums.contains(where: { $0.live > 0 }) { catalog.unseal(table.id) }
             completion(result == .committed ? .sums(sums) : PeerAnswer(result))

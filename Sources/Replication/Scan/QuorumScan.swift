@@ -102,6 +102,7 @@ final class QuorumScan: Operation {
         let isAgreed =
             answered.allSatisfy { listed[$0]?.version == item.version } && replicas.isQuorum(.write, where: hasAnswered)
         guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return .open(key, holder: holder) }
+        if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return .open(key, holder: holder) }
         if item.isTombstone { return .absent }
         return context.services.time.isDue(item.expiry)
             ? .open(key, holder: holder) : .item(.init(key: position, item: item))
@@ -167,7 +168,7 @@ extension PageRequest {
     }
 
     /// Returns nil unless the answer is a page that fits this request.
-    func page(in answer: PeerAnswer) -> Page? {
+    package func page(in answer: PeerAnswer) -> Page? {
         switch (answer, index) {
         case (.page(let page), nil), (.positions(let page), _?): page.isProper(for: self) ? page : nil
         default: nil

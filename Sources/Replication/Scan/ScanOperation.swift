@@ -84,7 +84,7 @@ extension PageRequest {
     /// The request for a scan page as it is sent to each member. With 10 members and N = 3, a member holds about 3/10
     /// of all keys. So it is asked for that share of the page, plus a quarter because keys are not spread evenly. If
     /// that is not enough, the merged page is shorter than the limit.
-    func share(of record: ClusterRecord) -> PageRequest {
+    package func share(of record: ClusterRecord) -> PageRequest {
         var share = self
         share.neighbour = nil
         share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)

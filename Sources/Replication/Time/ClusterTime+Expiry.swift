@@ -17,11 +17,13 @@ extension ClusterTime {
     /// Returns the row as it is now: an item that is due becomes its tombstone. Returns nil if that cannot be told.
     func current(_ row: StoredItem) -> StoredItem? {
         guard !row.isTombstone, isDue(row.expiry) else { return row }
+        // [Otherwise: the write of a committed transaction vanishes with the old item.]
+        guard row.intent == nil || PlantedFault.intentExpires.isPlanted else { return row }
         return hasPassed(row.expiry) ? row.expired : nil
     }
 
     /// Like `current`, but an item stays while only an unconfirmed gap makes it due.
-    func eventual(_ row: StoredItem) -> StoredItem? { current(row) ?? (isTrusted ? row : nil) }
+    func eventual(_ row: StoredItem) -> StoredItem? { current(row.withoutIntent) ?? (isTrusted ? row : nil) }
 
     /// Returns when an item that is written now expires; nil if that depends on a time that is uncertain.
     func expiry(after lifetime: Lifetime, in table: TableState, replacing base: StoredItem? = nil) -> Expiry? {

@@ -90,6 +90,7 @@ package enum ClusterWork: Sendable {
     case call(PeerCall.Operation, member: MemberIndex)
     /// A span that covers the handling of a request from another node, until this node has responded.
     case serve(PeerCall.Operation, sender: NodeID)
+    case transaction(TransactionStep, id: Version, items: Int)
     case readStore
     case writeStore(valueBytes: Int)
     /// A span for storing a hint for the member `target` on this node.
@@ -129,6 +130,7 @@ package enum ClusterMoment: Equatable, Sendable {
     /// The change is stored together with others of its item, by the write with this version.
     case shared(write: Version)
     case concluded(FenceEvent.Conclusion)
+    case awaitsTransaction(requestID: [UInt8])
 }
 
 package enum ClusterWorkEnd: Equatable, Sendable {

@@ -24,6 +24,9 @@ extension CommitBatch {
             DroppedTableCleanup.stage(dropped, in: rows, of: database)
             staged.setLog(nil, of: dropped)
             for place in state.fences.keys where place.table == dropped { removeFence(at: place, in: database) }
+            for place in state.intents.keys where place.table == dropped {
+                listIntent(of: nil, at: place, state, in: database)
+            }
             for place in known?.indexPlaces ?? [] { staged.setBackfill(Backfill(isComplete: true), of: place) }
         }
         staged.setTable(table, dropping: dropped)

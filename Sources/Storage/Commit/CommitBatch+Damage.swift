@@ -14,7 +14,9 @@ extension CommitBatch {
         guard state.liveTables.contains(place.table) else { return .tableDeleted }
         let address = ItemAddress(table: place.table, key: place.key)
         if (try? database.item(address, tier: .disk)) != nil { return .committed }
-        if restoration.item?.needsTableOptionsLevel == true, let refusal = raiseFormat(of: database) { return refusal }
+        if let item = restoration.item, let refusal = raiseFormat(of: database, for: item, in: place.table) {
+            return refusal
+        }
         let leaf = LeafAddress(
             table: place.table, place: KeyPlace(key: place.key, partitions: options.partitions))
         // While a conditional write of the key is pending, this replica refuses all versions below that write's

@@ -7,7 +7,7 @@ internal import Model
 extension CommitBatch {
     mutating func judge(_ write: ReplicaWrite, against state: CommitState, in database: Database) -> WriteResult {
         if let refusal = refusal(of: write.place, against: state) { return refusal }
-        if write.item.needsTableOptionsLevel, let refusal = raiseFormat(of: database) { return refusal }
+        if let refusal = raiseFormat(of: database, for: write.item, in: write.table) { return refusal }
         let address = ItemAddress(table: write.table, key: write.key)
         let hash = encodeItemKey(of: address)
         let held: EntryHeader?
@@ -40,7 +40,7 @@ extension CommitBatch {
         if !state.logs.isEmpty { log(write.logged(in: place.partition), of: write.table, state, in: database) }
         report.applied += 1
         if write.item.isTombstone { deletedBytes += held?.valueBytes ?? 0 }
-        report.bytes += write.key.bytes.count + write.item.value.count
+        report.bytes += write.key.bytes.count + write.item.payloadBytes
         return .committed
     }
 
@@ -51,6 +51,9 @@ extension CommitBatch {
         replacing held: EntryHeader?, _ state: CommitState, in database: Database
     ) {
         if database.hasSecondary {
+            if hasIntentFormat || !state.intents.isEmpty {
+                listIntent(of: row?.item, at: RowPlace(table: address.table, key: address.key), state, in: database)
+            }
             moveExpiry(from: held, to: row?.header, of: address, in: database)
             if let indexes = state.indexes[address.table] {
                 movePositions(in: indexes, from: held, to: row?.item.value ?? [], of: address, in: database)

@@ -23,6 +23,9 @@ struct CommitBatch {
     /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
     var versions = VersionTable()
     var ceilings = KeyCeilings()
+    /// Whether this process has made sure that the store has the format for intents.
+    var hasIntentFormat: Bool = false
+    let recordTable: TableID = TableState.transactions.id
     var indexSizes: IndexSizes = IndexSizes()
     /// A buffer for the RocksDB key, in the column family `items`, of the item that is being read or written. It is
     /// reused for every item to save allocations.
@@ -89,6 +92,7 @@ struct CommitBatch {
         case .promise(let clock, let partition):
             results.append(stage(promise: clock, of: partition, against: state, in: database))
         case .backfill(let place): results.append(stage(backfillOf: place, against: state, in: database))
+        case .hold: preconditionFailure("a hold was taken for a write")
         case .purge(let purge): results.append(stage(purge, against: state, in: database))
         case .restoration(let restoration): results.append(stage(restoration, against: state, in: database))
         }

@@ -27,6 +27,7 @@ enum CommitCommand: Sendable {
         case promise(HybridTimestamp, partition: PartitionID)
         case purge(Purge)
         case backfill(IndexPlace)
+        case hold(CommitHold)
         indirect case restoration(Restoration)
     }
 
@@ -55,7 +56,7 @@ enum CommitCommand: Sendable {
 extension CommitCommand.Shared {
     var weightBytes: Int {
         switch self {
-        case .item(let write): write.key.bytes.count + write.item.value.count + StorageLimits.operationOverheadBytes
+        case .item(let write): write.key.bytes.count + write.item.payloadBytes + StorageLimits.operationOverheadBytes
         case .hint(let hint): hint.weightBytes + StorageLimits.operationOverheadBytes
         case .settlements(let settlements):
             settlements.reduce(StorageLimits.operationOverheadBytes) { sum, settlement in
@@ -70,8 +71,8 @@ extension CommitCommand.Shared {
         switch self {
         case .settlements: 0
         case .fence: 1
-        case .item(let write): write.item.isTombstone ? 1 : CommitCommand.allQuarters
-        case .hint(let hint): hint.write.item.isTombstone ? 1 : CommitCommand.allQuarters
+        case .item(let write): write.item.isGone ? 1 : CommitCommand.allQuarters
+        case .hint(let hint): hint.write.item.isGone ? 1 : CommitCommand.allQuarters
         }
     }
 }
@@ -92,7 +93,7 @@ extension CommitCommand.Exclusive {
                 sum + table.name.description.utf8.count + StorageLimits.rowOverheadBytes
             }
         case .table(let state): state.options.encodedBytes + StorageLimits.operationOverheadBytes
-        case .storeID, .promise, .backfill: StorageLimits.operationOverheadBytes
+        case .storeID, .promise, .backfill, .hold: StorageLimits.operationOverheadBytes
         }
     }
 
@@ -102,9 +103,10 @@ extension CommitCommand.Exclusive {
         // The removal of an index frees space, and so does a shorter log of changes.
         case .table(let state) where state.options.all.contains { $0.value == nil }: 1
         case .table(let state) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1
+        case .table(.transactions): 1
         case .table(let state): state.isDeleted ? 0 : CommitCommand.allQuarters
         case .backfill: CommitCommand.allQuarters
-        case .purge, .forget: 0
+        case .purge, .forget, .hold: 0
         case .clusterRow, .storeID, .promise, .restoration: 1
         }
     }
@@ -116,7 +118,7 @@ extension CommitCommand.Exclusive {
     var raisesDurableSequence: Bool {
         switch self {
         case .table, .forget, .purge, .restoration: true
-        case .clusterRow, .storeID, .promise, .backfill: false
+        case .clusterRow, .storeID, .promise, .backfill, .hold: false
         }
     }
 }

@@ -26,6 +26,7 @@ final class CommitState {
     /// The indexes of the tables that have some.
     private(set) var indexes: [TableID: [IndexDefinition]] = [:]
     private(set) var backfills: [IndexPlace: Backfill] = [:]
+    private(set) var intents: [RowPlace: Version] = [:]
     private(set) var logs: [TableID: LogBounds] = [:]
     let leaves: SharedLeaves
 
@@ -45,6 +46,7 @@ final class CommitState {
 
     private func loadIndexes(_ loaded: LoadedState) {
         (indexes, backfills) = ([:], loaded.meta.backfills)
+        intents = loaded.meta.intents
         logs = loaded.meta.logs.compactMapValues(\.self)
         for table in loaded.tables where !table.options.indexes.isEmpty { indexes[table.id] = table.options.indexes }
     }
@@ -67,6 +69,7 @@ final class CommitState {
         for (partition, mark) in changes.meta.purgeMarks { purgeMarks[partition] = mark }
         if !changes.meta.hintTotals.isEmpty { hintTotals.merge(changes.meta.hintTotals) { $1 } }
         for (place, version) in changes.meta.fences { fences[place] = version == .zero ? nil : version }
+        for (place, id) in changes.meta.intents { intents[place] = id == .zero ? nil : id }
         for (place, backfill) in changes.meta.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         for (table, bounds) in changes.meta.logs { logs[table] = bounds }
         if !changes.leaves.isEmpty { leaves.apply(changes.leaves) }

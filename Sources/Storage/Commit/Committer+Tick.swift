@@ -16,6 +16,7 @@ extension Committer {
         health.checkDisk(nowNanoseconds: now) { engine.isInPlace }
         var outcome = CommitOutcome()
         if health.fault == nil, let database = engine.commitThreadDatabase {
+            tendSnapshots(of: database, nowNanoseconds: now)
             examineDamage(in: database)
             checkBackgroundErrors(of: database)
             batch.indexSizes.refresh(state.indexes, in: database)

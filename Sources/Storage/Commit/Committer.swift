@@ -51,6 +51,8 @@ final class Committer {
     var cannotReopen = false
     /// Whether compactions wait for the drop of a table.
     var holdsCompactions: Bool = false
+    /// The deleted tables whose files are not unlinked yet.
+    var droppedWithFiles: [TableID] = []
 
     init(_ dependencies: Dependencies, loaded: LoadedState) {
         engine = dependencies.engine
@@ -118,6 +120,9 @@ extension Committer {
                 next += dropOnFullDisk(commands[next...])
             case .exclusive(.table):
                 next += commitTables(commands[next...])
+            case .exclusive(.hold(let hold)):
+                takeSnapshot(and: hold)
+                next += 1
             case .exclusive(let command):
                 next += commitAlone(command)
             }
@@ -132,7 +137,7 @@ extension Committer {
         let database = engine.commitThreadDatabase
         for command in commands {
             guard case .shared(let command) = command, batch.reserve(command.weightBytes) else { break }
-            if let refusal = health.refusal(reserveQuarters: command.reserveQuarters, bytes: batch.weightBytes) {
+            if let refusal = health.refusal(reserveQuarters: reserveQuarters(of: command), bytes: batch.weightBytes) {
                 guard fits(refusal) else { break }
                 batch.refuse(refusal)
             } else {
@@ -140,6 +145,15 @@ extension Committer {
             }
         }
         return finishBatch(database, synced: options.sync == .always, raisesDurableSequence: true)
+    }
+
+    /// Writes that finish a transaction count as deletes. [Otherwise: reads of its items wait for free space.]
+    private func reserveQuarters(of command: CommitCommand.Shared) -> UInt64 {
+        guard health.isShortOfSpace, case .item(let write) = command else { return command.reserveQuarters }
+        let finishes =
+            write.table == TableState.transactions.id || state.intents[write.place] != nil
+            || write.isRepair && write.item.intent != nil
+        return finishes ? 1 : command.reserveQuarters
     }
 
     /// Commits the table catalog changes at the start of `commands` in one RocksDB write batch, as many as fit. Returns
@@ -309,12 +323,8 @@ extension Committer {
     private func removeFiles(of table: TableID, in database: Database) {
         journal.drop(table)
         batch.ceilings.remove(table)
-        compactions.countUnknown()
-        do throws(RocksFailure) {
-            try DroppedTableCleanup.unlinkFiles(table, database)
-        } catch {
-            health.fail(error)
-        }
+        droppedWithFiles.append(table)
+        unlinkDroppedFiles(in: database)
     }
 
     /// Writes the rows of the commit batch to RocksDB and removes them from the batch. Returns the failure, if there

@@ -134,6 +134,8 @@ extension StagedChanges {
         raiseClock(to: version.clock)
     }
 
+    mutating func setIntent(_ id: Version, at place: RowPlace) { meta.intents[place] = id }
+
     mutating func setClusterRow(_ row: ClusterRow, _ bytes: [UInt8]) { meta.cluster[row] = bytes }
 
     mutating func setBackfill(_ backfill: Backfill, of place: IndexPlace) { meta.backfills[place] = backfill }

@@ -9,6 +9,7 @@ struct EntryHeader: Equatable {
     /// Whether a conditional write stored this item or tombstone. If so, the stored row also lists the item's recent
     /// earlier versions.
     let isConditional: Bool
+    let hasIntent: Bool
     /// The XXH3 hash of the item's value. For a tombstone, it is the hash of an empty value.
     let checksum: UInt64
     let valueBytes: Int
@@ -16,8 +17,9 @@ struct EntryHeader: Equatable {
 
     init(
         version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, valueBytes: Int,
-        expiry: Expiry = .never
+        expiry: Expiry = .never, hasIntent: Bool = false
     ) {
+        self.hasIntent = hasIntent
         self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
@@ -29,7 +31,7 @@ struct EntryHeader: Equatable {
     init(of item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry)
+            checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry, hasIntent: item.intent != nil)
     }
 
     func replaces(_ held: EntryHeader) -> Bool { heldVersion.replaces(held.heldVersion) }
@@ -41,7 +43,7 @@ struct EntryHeader: Equatable {
     var heldVersion: HeldVersion {
         HeldVersion(
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
-            expiry: expiry)
+            expiry: expiry, hasIntent: hasIntent)
     }
 
     /// Returns what this item or tombstone adds to the counts and the digest of its Merkle tree leaf. Its digest is the

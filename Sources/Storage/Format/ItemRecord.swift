@@ -5,7 +5,8 @@ internal import Model
 // (8), the item's value. Flag bit 0 means tombstone, bit 3 conditional write, and bit 7 placeholder for an item lost to
 // disk damage. Only a conditional write has a lineage: the versions from which it was computed. The checksum is XXH3 of
 // the item's value. It saves hashing the value again when replicas are compared, and it detects damage that RocksDB's
-// own block checksums missed. If flag bit 2 is set, the expiry (8) comes before the lineage.
+// own block checksums missed. If flag bit 2 is set, the expiry (8) comes before the lineage. If bit 4 is set, the
+// lineage is followed by the length of an intent (4), its XXH3 hash (8) and the intent.
 
 enum ItemRecord {
     static let headerBytes = Version.byteCount + 1 + 8
@@ -13,6 +14,8 @@ enum ItemRecord {
     private static let tombstoneFlag: UInt8 = 1
     private static let expiryFlag: UInt8 = 4
     private static let conditionalFlag: UInt8 = 8
+    private static let intentFlag: UInt8 = 16
+    private static let intentHeaderBytes: Int = 12
     private static let lostFlag: UInt8 = 0x80
 
     /// The marker stored in place of an unreadable item when a damaged RocksDB file is replaced. Decoding the marker
@@ -26,6 +29,7 @@ enum ItemRecord {
         case unknownFlags(UInt8)
         case invalidLineage
         case invalidExpiry
+        case invalidIntent
         case tombstoneWithValue(bytes: Int)
         case checksum(stored: UInt64, computed: UInt64)
     }
@@ -34,9 +38,16 @@ enum ItemRecord {
         bytes.reserveCapacity(bytes.count + headerBytes + item.value.count)
         header.version.append(to: &bytes)
         let kind = (header.isTombstone ? tombstoneFlag : 0) | (header.isConditional ? conditionalFlag : 0)
-        bytes.append(kind | (header.expiry == .never ? 0 : expiryFlag))
+        bytes.append(kind | (header.expiry == .never ? 0 : expiryFlag) | (header.hasIntent ? intentFlag : 0))
         header.expiry.append(to: &bytes)
         item.lineage?.append(to: &bytes)
+        if let intent = item.intent {
+            var encoded: [UInt8] = []
+            intent.append(to: &encoded)
+            bytes.appendBigEndian(UInt32(encoded.count))
+            bytes.appendBigEndian(xxh3(encoded))
+            bytes += encoded
+        }
         bytes.appendBigEndian(header.checksum)
         bytes.append(contentsOf: item.value)
     }
@@ -58,22 +69,26 @@ enum ItemRecord {
             throw .tooShort(bytes: record.count)
         }
         let flags = record[Version.byteCount]
-        guard flags & ~(tombstoneFlag | expiryFlag | conditionalFlag) == 0 else {
+        guard flags & ~(tombstoneFlag | expiryFlag | conditionalFlag | intentFlag) == 0 else {
             throw flags == lostFlag ? .lost : .unknownFlags(flags)
         }
         let isConditional = flags & conditionalFlag != 0
         let expiry = flags & expiryFlag == 0 ? .never : try expiry(record, version, flags)
         let lineageStart = expiryStart + expiry.encodedBytes
         let lineageBytes = isConditional ? Lineage.encodedBytes(in: record, at: lineageStart) : 0
-        guard let lineageBytes, let checksum = record.bigEndian(at: lineageStart + lineageBytes, as: UInt64.self) else {
+        guard let lineageBytes else { throw .tooShort(bytes: record.count) }
+        var checksumStart = lineageStart + lineageBytes
+        let hasIntent = flags & intentFlag != 0
+        if hasIntent { checksumStart += intentHeaderBytes + Int(record.bigEndian(at: checksumStart) ?? UInt32.max) }
+        guard let checksum = record.bigEndian(at: checksumStart, as: UInt64.self) else {
             throw .tooShort(bytes: record.count)
         }
-        let valueBytes = record.count - headerBytes - expiry.encodedBytes - lineageBytes
+        let valueBytes = record.count - checksumStart - 8
         let isTombstone = flags & tombstoneFlag != 0
         guard !isTombstone || valueBytes == 0 else { throw .tombstoneWithValue(bytes: valueBytes) }
         return EntryHeader(
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
-            valueBytes: valueBytes, expiry: expiry)
+            valueBytes: valueBytes, expiry: expiry, hasIntent: hasIntent)
     }
 
     private static func expiry(_ record: Span<UInt8>, _ version: Version, _ flags: UInt8) throws(Damage) -> Expiry {
@@ -85,10 +100,21 @@ enum ItemRecord {
 
     private static func lineage(_ record: Span<UInt8>, of header: EntryHeader) throws(Damage) -> Lineage? {
         guard header.isConditional else { return nil }
-        let end = record.count - header.valueBytes - 8
-        let lineage = Lineage(decoding: record.extracting((expiryStart + header.expiry.encodedBytes)..<end))
+        let start = expiryStart + header.expiry.encodedBytes
+        let end = start + (Lineage.encodedBytes(in: record, at: start) ?? 0)
+        let lineage = Lineage(decoding: record.extracting(start..<end))
         guard let lineage, lineage.steps.last?.version == header.version else { throw .invalidLineage }
         return lineage
+    }
+
+    private static func intent(_ record: Span<UInt8>, of header: EntryHeader, after lineage: Lineage?) throws(Damage)
+        -> Intent
+    {
+        let start = expiryStart + header.expiry.encodedBytes + (lineage?.encodedBytes ?? 0) + intentHeaderBytes
+        let encoded = record.extracting(start..<(record.count - header.valueBytes - 8))
+        guard record.bigEndian(at: start - 8) == xxh3(encoded), let intent = Intent.decoding(Array(copying: encoded))
+        else { throw .invalidIntent }
+        return intent
     }
 
     static func item(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
@@ -96,9 +122,10 @@ enum ItemRecord {
         let value = record.extracting((record.count - header.valueBytes)..<record.count)
         let computed = xxh3(value)
         guard computed == header.checksum else { throw .checksum(stored: header.checksum, computed: computed) }
+        let lineage = try lineage(record, of: header)
         return StoredItem(
-            version: header.version, isTombstone: header.isTombstone, value: Array(copying: value),
-            lineage: try lineage(record, of: header), expiry: header.expiry)
+            version: header.version, isTombstone: header.isTombstone, value: Array(copying: value), lineage: lineage,
+            expiry: header.expiry, intent: header.hasIntent ? try intent(record, of: header, after: lineage) : nil)
     }
 }
 
@@ -108,6 +135,7 @@ extension ItemRecord.Damage: CustomStringConvertible {
         case .lost: "its contents were lost with a damaged table file"
         case .tooShort(let bytes): "it has \(bytes) bytes, fewer than its header"
         case .unknownFlags(let flags): "its flags are \(flags), which has unknown bits"
+        case .invalidIntent: "the intent of its transaction cannot be decoded"
         case .invalidExpiry: "its expiry is not possible"
         case .invalidLineage: "its list of conditional writes cannot be decoded"
         case .tombstoneWithValue(let bytes): "it is a tombstone with a value of \(bytes) bytes"

@@ -78,6 +78,14 @@ extension MetaRow {
         fencePrefix + number(place.table.rawValue) + [slash] + place.key.bytes
     }
 
+    /// The list of intents has rows of the same form.
+    private static let intentPrefix: [UInt8] = Array("await/".utf8)
+    static let intents: (lower: [UInt8], upper: [UInt8]) = (intentPrefix, intentPrefix + repeatElement(0xFF, count: 9))
+
+    static func intentKey(_ place: RowPlace) -> [UInt8] {
+        intentPrefix + number(place.table.rawValue) + [slash] + place.key.bytes
+    }
+
     static func fenceValue(_ version: Version) -> [UInt8] {
         var bytes: [UInt8] = []
         version.append(to: &bytes)

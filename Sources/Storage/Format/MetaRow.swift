@@ -18,6 +18,7 @@ internal import Model
 //   fenced      8 bytes   the highest timestamp that any `fence/` row has ever held
 //   fence/T/K   16 bytes  the version of the conditional write for which the store refuses older writes of the key K
 //                         (as in the item) in the table T (8 bytes)
+//   await/T/K   16 bytes  the attempt of a transaction, for a row that has its intent or is its commit record
 //   mark/P      16 bytes  the timestamps up to which partition P (2 bytes) rejects late writes, and up to which
 //                         its tombstones are removed (8 each)
 //   hints/T     56 bytes  the totals of the hints for member T (2 bytes): stored, delivered, superseded, expired,

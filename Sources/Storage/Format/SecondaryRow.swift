@@ -28,7 +28,7 @@ enum SecondaryRow {
 
     /// Returns nil unless the row is an item that expires.
     static func position(ofExpiry header: EntryHeader?, _ key: ItemKey) -> [UInt8]? {
-        guard let header, !header.isTombstone, header.expiry != .never else { return nil }
+        guard let header, !header.isTombstone, !header.hasIntent, header.expiry != .never else { return nil }
         return MetaRow.number(header.expiry.milliseconds) + key.bytes
     }
 

@@ -11,7 +11,8 @@ extension MetaReader {
         rows.cluster = try clusterRows()
         rows.purgeMarks = try purgeMarks(partitions: partitions)
         rows.hintTotals = try hintTotals()
-        rows.fences = try fences()
+        rows.fences = try versions(in: MetaRow.fences, "the fence of a conditional write")
+        rows.intents = try versions(in: MetaRow.intents, "the list of unfinished transactions")
         return rows
     }
 
@@ -48,11 +49,13 @@ extension MetaReader {
         return marks
     }
 
-    private func fences() throws(StoreOpenError) -> [RowPlace: Version] {
+    private func versions(
+        in range: (lower: [UInt8], upper: [UInt8]), _ name: String
+    ) throws(StoreOpenError) -> [RowPlace: Version] {
         var found: [RowPlace: Version] = [:]
-        try forEachRow(.meta, MetaRow.fences.lower, MetaRow.fences.upper) { key, value throws(StoreOpenError) in
+        try forEachRow(.meta, range.lower, range.upper) { key, value throws(StoreOpenError) in
             guard let (place, version) = MetaRow.fence(key: key, value: value) else {
-                throw .damaged(directory: directory, why: "the fence of a conditional write cannot be decoded")
+                throw .damaged(directory: directory, why: "\(name) cannot be decoded")
             }
             found[place] = version
         }

@@ -16,7 +16,9 @@ extension StoreIdentity {
     /// or 2 sets its format version to 3 and changes nothing else.
     static let initialFormat: UInt32 = 3
     /// A store gets this format with its first table option, expiry or receipt. Until then release 0.1.0 can open it.
-    static let supportedFormat: UInt32 = 4
+    static let secondaryFormat: UInt32 = 4
+    /// A store gets this format with its first intent or commit record.
+    static let supportedFormat: UInt32 = 5
     static let readableFormats: ClosedRange<UInt32> = 1...supportedFormat
 
     /// Checks that the data directory belongs to this node and has the given number of partitions; in a new directory,
@@ -83,14 +85,27 @@ extension StoreIdentity {
 }
 
 extension Database {
-    var format: UInt32 { hasSecondary ? StoreIdentity.supportedFormat : StoreIdentity.initialFormat }
+    var format: UInt32 {
+        guard hasSecondary else { return StoreIdentity.initialFormat }
+        let stored: UInt32? = try? MetaReader(database: self, directory: "").number(MetaRow.format)
+        return max(stored ?? StoreIdentity.supportedFormat, StoreIdentity.secondaryFormat)
+    }
 
     /// Gives the store format 4. Only the thread that writes may call it.
     func raiseFormat() throws(RocksFailure) {
         guard !hasSecondary else { return }
-        let batch = WriteBatch()
-        batch.put(handle(.meta), key: MetaRow.format, value: MetaRow.number(StoreIdentity.supportedFormat))
-        try write(batch, synced: true)
+        try store(format: StoreIdentity.secondaryFormat)
         try createSecondary()
+    }
+
+    func raiseFormatForIntents() throws(RocksFailure) {
+        try raiseFormat()
+        try store(format: StoreIdentity.supportedFormat)
+    }
+
+    private func store(format: UInt32) throws(RocksFailure) {
+        let batch = WriteBatch()
+        batch.put(handle(.meta), key: MetaRow.format, value: MetaRow.number(format))
+        try write(batch, synced: true)
     }
 }

@@ -34,7 +34,7 @@ extension Database {
                 entries.append(Page.Entry(key: ItemKey(stored: position), item: listed))
             }
             (last, rowsLeft) = (ItemKey(stored: position), rowsLeft - 1)
-            bytesLeft -= position.count + (item?.value.count ?? 0)
+            bytesLeft -= position.count + (item?.payloadBytes ?? 0)
             rows.step(reverse: request.reverse)
         }
         try rows.checkRead()
@@ -57,6 +57,7 @@ extension Database {
             rows.step(reverse: false)
             do {
                 guard let item = try item(at: place, damage), !item.isTombstone, item.expiry == expiry else { continue }
+                guard item.intent == nil else { continue }
                 due.writes.append(ReplicaWrite(expiring: item, at: place))
                 bytes += item.value.count
             } catch {

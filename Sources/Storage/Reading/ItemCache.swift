@@ -70,7 +70,7 @@ final class ItemCache {
 
     private func keep(_ item: StoredItem, at place: RowPlace, wasRead: Bool) {
         let hash = Self.hash(place)
-        guard item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
+        guard item.intent == nil, item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
             max(lastChanges[group(of: hash)], lastChangeOfAll) <= answeredCount, slot(of: place, hash: hash) == nil
         else { return }
         if slots.isEmpty { allocate() }
@@ -96,7 +96,7 @@ final class ItemCache {
             lastChangeOfAll = queuedCount
             removeAll()
         case .shared(.hint), .shared(.settlements), .shared(.fence), .exclusive(.forget), .exclusive(.clusterRow),
-            .exclusive(.storeID), .exclusive(.promise), .exclusive(.backfill):
+            .exclusive(.storeID), .exclusive(.promise), .exclusive(.backfill), .exclusive(.hold):
             break
         }
     }

@@ -18,13 +18,13 @@ struct PageScan {
         bytesLeft = min(max(request.maximumBytes, 1), StorageLimits.pageBytes)
     }
 
-    mutating func page(_ database: Database) throws(StoreError) -> Page {
+    mutating func page(_ database: Database, in snapshot: Snapshot? = nil) throws(StoreError) -> Page {
         let range = KeyRange(of: request)
         guard !range.isEmpty else { return Page(entries: [], next: nil) }
         let table = request.table.id
         let rows = database.rows(
             .items, lower: RowKey.item(table, range.lower),
-            upper: range.upper.map { RowKey.item(table, $0) } ?? RowKey.range(of: table).upper)
+            upper: range.upper.map { RowKey.item(table, $0) } ?? RowKey.range(of: table).upper, in: snapshot)
         request.reverse ? rows.seekToLast() : rows.seekToFirst()
         // The byte limit of a page of scan results is checked before each row is added, so the last row may exceed it.
         // In this way even an item larger than the limit can be read.
@@ -46,12 +46,12 @@ struct PageScan {
         }
         let item: StoredItem
         do throws(ItemRecord.Damage) {
-            item = request.keysOnly ? try ItemRecord.header(record).withoutValue : try ItemRecord.item(record)
+            item = request.keysOnly ? try ItemRecord.withoutValue(record) : try ItemRecord.item(record)
         } catch {
             throw StoreError(error, of: ItemAddress(table: request.table.id, key: key))
         }
         entriesLeft -= 1
-        bytesLeft -= key.bytes.count + item.value.count
+        bytesLeft -= key.bytes.count + item.payloadBytes
         bytesLeftToRead -= record.count
         // An item from a conditional write has a lineage: the versions from which it was computed. A scan does not need
         // it, so it is left out to make the page smaller.
@@ -59,8 +59,10 @@ struct PageScan {
     }
 }
 
-extension EntryHeader {
-    fileprivate var withoutValue: StoredItem {
-        StoredItem(version: version, isTombstone: isTombstone, value: [], expiry: expiry)
+extension ItemRecord {
+    fileprivate static func withoutValue(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
+        let header = try header(record)
+        if header.hasIntent { return try item(record).listed(with: []) }
+        return StoredItem(version: header.version, isTombstone: header.isTombstone, value: [], expiry: header.expiry)
     }
 }

@@ -49,6 +49,7 @@ final class Database {
     private var areCompactionsPaused: Bool
     let pacer = CompactionPacer()
     let passedDeletions: PassedDeletions = PassedDeletions()
+    let backupSnapshots: BackupSnapshots = BackupSnapshots()
     /// RocksDB's sequence number at the last call of `paceCompactions`.
     private var pacedSequence: UInt64?
 
@@ -129,6 +130,7 @@ final class Database {
     func close() {
         precondition(isOpen, "a database was closed twice")
         isOpen = false
+        backupSnapshots.endAll()
         if let copy { rocksdb_column_family_handle_destroy(copy) }
         for family in families { rocksdb_column_family_handle_destroy(handle(family)) }
         rocksdb_close(pointer)
@@ -313,10 +315,13 @@ final class Database {
             }
     }
 
-    func rows(_ family: Family, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64? = nil) -> RowIterator {
+    func rows(
+        _ family: Family, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64? = nil,
+        in snapshot: Snapshot? = nil
+    ) -> RowIterator {
         RowIterator(
             database: pointer, family: handle(family), lower: lower, upper: upper, skippingAtMost: skipped,
-            fillsCache: family == .secondary)
+            fillsCache: family == .secondary, snapshot: snapshot)
     }
 
     /// Deletes the table files whose rows all lie between two keys, which frees their disk space at once.
@@ -404,6 +409,7 @@ extension Database {
     func replaceByCopy(_ family: Family) throws(RocksFailure) {
         guard let copy else { preconditionFailure("a column family was to be replaced without a copy") }
         try flush(copy)
+        backupSnapshots.endAll()
         try rocks { rocksdb_drop_column_family(pointer, handle(family), $0) }
     }
 

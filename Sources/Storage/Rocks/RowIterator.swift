@@ -15,7 +15,7 @@ final class RowIterator {
     /// deleted or replaced rows fails.
     init(
         database: OpaquePointer, family: OpaquePointer, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64?,
-        fillsCache: Bool
+        fillsCache: Bool, snapshot: Snapshot?
     ) {
         self.lower = Self.copy(lower)
         self.upper = Self.copy(upper)
@@ -23,6 +23,7 @@ final class RowIterator {
         rocksdb_readoptions_set_fill_cache(options, fillsCache ? 1 : 0)
         rocksdb_readoptions_set_iterate_lower_bound(options, self.lower.baseAddress, lower.count)
         rocksdb_readoptions_set_iterate_upper_bound(options, self.upper.baseAddress, upper.count)
+        if let snapshot { rocksdb_readoptions_set_snapshot(options, snapshot.pointer) }
         if let skipped { rocksdb_readoptions_set_max_skippable_internal_keys(options, skipped) }
         iterator = rocksdb_create_iterator_cf(database, options, family)
     }

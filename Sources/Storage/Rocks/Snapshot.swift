@@ -8,10 +8,11 @@ internal import CRocksDB
 /// it and was never compacted, only to clear its sequence numbers. That took 8 % of the processor time of an import.
 ///
 /// When a table is deleted, its files are deleted at once, even if a snapshot could still read them.
-final class Snapshot {
-    private let pointer: OpaquePointer
-    let options: OpaquePointer
-    private let database: OpaquePointer
+final class Snapshot: Sendable {
+    // RocksDB lets any thread read and release a snapshot, and nothing here changes after `init`.
+    nonisolated(unsafe) let pointer: OpaquePointer
+    nonisolated(unsafe) let options: OpaquePointer
+    nonisolated(unsafe) private let database: OpaquePointer
 
     init(database: OpaquePointer) {
         self.database = database

@@ -33,6 +33,7 @@ package final class CoordinatorMetrics {
     }
 
     package let fences: FenceMetrics
+    let transactions: TransactionMetrics
     private let registry: MetricRegistry
     private let edits: LabelTable<EditKind, LabelTable<EditOutcome, Counter>>
     private let requests: LabelTable<ReceivedOperation.Kind, LabelTable<Consistency, LabelTable<Outcome, Counter>>>
@@ -46,6 +47,7 @@ package final class CoordinatorMetrics {
     init(registry: MetricRegistry) {
         self.registry = registry
         fences = FenceMetrics(registry: registry)
+        transactions = TransactionMetrics(registry: registry)
         edits = LabelTable { kind in
             LabelTable { registry.counter(.conditionalWrites, kind.rawValue, $0.rawValue) }
         }

@@ -88,6 +88,9 @@ package final class ClusterSpans: ClusterTracer {
                 "quorum.reached",
                 [SpanAttribute("hedgehog.quorum.acked", .integer(acks)), .required(required)], atNanoseconds: now)
         case .fenced(let version): span.addEvent("fenced", [.version(version)], atNanoseconds: now)
+        case .awaitsTransaction(let requestID):
+            let name = SpanAttribute("hedgehog.transaction.request_id", .bytes(requestID))
+            span.addEvent("awaits_transaction", [name], atNanoseconds: now)
         case .shared(let version): span.addEvent("shared", [.version(version)], atNanoseconds: now)
         case .base(let version): span.addEvent("base", version.map { [.version($0)] } ?? [], atNanoseconds: now)
         case .evaluated(let writes):

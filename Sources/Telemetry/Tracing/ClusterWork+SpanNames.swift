@@ -13,6 +13,7 @@ extension ClusterWork {
             }
         case .call(let operation, _): "replicate " + operation.word
         case .serve: "replicate"
+        case .transaction(let step, _, _): "transaction." + step.rawValue
         case .readStore: "storage.get"
         case .writeStore: "storage.put"
         case .keepHint: "hint.store"
@@ -23,7 +24,7 @@ extension ClusterWork {
         switch self {
         case .call: .client
         case .serve: .server
-        case .coordinate, .readStore, .writeStore, .keepHint: .internal
+        case .coordinate, .readStore, .writeStore, .keepHint, .transaction: .internal
         }
     }
 
@@ -55,6 +56,7 @@ extension PeerCall.Operation {
         case .fence: "fence"
         case .settleFences: "settle_fences"
         case .vote: "vote"
+        case .snapshot: "snapshot"
         case .deleteSealed: "write_table"
         case .change: "change"
         case .log: "changes"
@@ -75,7 +77,7 @@ extension PeerAnswer {
     package var word: String {
         switch self {
         case .version, .item, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised,
-            .progress, .planned, .acceptorState, .rowPage, .positions, .log:
+            .progress, .planned, .acceptorState, .rowPage, .positions, .log, .held:
             "ok"
         case .stored: "stored"
         case .storedByNonvoter: "stored_by_nonvoter"

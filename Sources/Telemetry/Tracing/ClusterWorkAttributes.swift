@@ -9,6 +9,7 @@ struct ClusterWorkAttributes: SpanAttributeSource {
         case serve(operation: String, sender: NodeID, item: (table: TableState, key: ItemKey)?)
         case writeStore(valueBytes: Int)
         case keepHint(target: MemberIndex)
+        case transaction(id: Version, items: Int)
     }
 
     private let work: Work
@@ -26,6 +27,7 @@ struct ClusterWorkAttributes: SpanAttributeSource {
         case .call(let operation, let member): self.work = .call(operation: operation.word, target: member)
         case .serve(let operation, let sender):
             self.work = .serve(operation: operation.word, sender: sender, item: operation.item)
+        case .transaction(_, let id, let items): self.work = .transaction(id: id, items: items)
         case .readStore: return nil
         case .writeStore(let bytes): self.work = .writeStore(valueBytes: bytes)
         case .keepHint(let target): self.work = .keepHint(target: target)
@@ -39,14 +41,14 @@ struct ClusterWorkAttributes: SpanAttributeSource {
         switch work {
         case .coordinate(let work): 512 + work.key.bytes.count + requestID.count
         case .serve(_, _, let item): 384 + (item?.key.bytes.count ?? 0) + requestID.count
-        case .call, .writeStore, .keepHint: 256 + requestID.count
+        case .call, .writeStore, .keepHint, .transaction: 256 + requestID.count
         }
     }
 
     func belongs(toRequest requestID: [UInt8]) -> Bool {
         switch work {
         case .call, .serve: self.requestID == requestID
-        case .coordinate, .writeStore, .keepHint: false
+        case .coordinate, .writeStore, .keepHint, .transaction: false
         }
     }
 
@@ -66,6 +68,9 @@ struct ClusterWorkAttributes: SpanAttributeSource {
                 visit(item.key, in: item.table, body)
             }
             body("hedgehog.request_id", .bytes(requestID))
+        case .transaction(let id, let items):
+            body("hedgehog.transaction.attempt", .text(id.clock.rawValue.hex + id.writeID.hex))
+            body("hedgehog.transaction.items", .integer(items))
         case .writeStore(let bytes): body("hedgehog.value_bytes", .integer(bytes))
         case .keepHint(let target): body("hedgehog.target_node", .text(name(target)))
         }

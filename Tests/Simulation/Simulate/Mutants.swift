@@ -113,6 +113,20 @@ struct Mutants {
         .entryDeliveredUnread: .feedOfUnreadItem,
         .feedOfOneLog: .feedAtLoneNode,
         .feedScanEventual: .feedAtLoneNode,
+        .copyDropsIntent: .transactionHalfResolved, .intentReplaced: .transactionHalfResolved,
+        .checkIgnoresIntent: .transactionHalfResolved, .anyIntentResolved: .transactionHalfResolved,
+        .readIgnoresIntent: .transactionHalfResolved, .changeIgnoresIntent: .transactionHalfResolved,
+        .scanIgnoresIntent: .transactionHalfResolved, .deleteIgnoresIntent: .transactionHalfResolved,
+        .sealIgnoresIntents: .transactionHalfResolved, .cutIgnoresRecords: .transactionHalfResolved,
+        .recordDeletedEarly: .transactionHalfResolved, .intentsNotSwept: .transactionDiesAtEachStep,
+        .intentNotValidated: .transactionBesidePuts, .readNotValidated: .transactionBesidePuts,
+        .commitWithNewVersion: .transactionCommitsLate, .closedWithoutSettle: .transactionCommitsLate,
+        .oldMarkCloses: .transactionCommitsLate, .tokenIgnored: .transactionRepeated,
+        .failedCommitUndone: .transactionUnacknowledged, .closedAttemptRepeated: .transactionUnacknowledged,
+        .youngerWaits: .transactionsCrosswise, .readsNeverLock: .transactionOnBusyItem,
+        .intentExpires: .transactionOutlivesRows, .intentPurged: .transactionOutlivesRows,
+        .deletionNotConfirmed: .transactionInDeletedTable, .cutWithoutHold: .snapshotBesideWrites,
+        .endedHoldCounts: .snapshotBesideWrites, .cutOfTooFew: .snapshotBesideWrites,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]
@@ -123,6 +137,7 @@ struct Mutants {
         (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
         (.changeEndsEarly, .keptReplicaMissedWrite), (.scanTrustsNewest, .queryOfMovedItem),
         (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
+        (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

@@ -60,8 +60,13 @@ struct IndexScript {
         case .feedOfUnreadItem: feedOfUnreadItem
         case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
-        default: nil
+        default: TransactionScript.steps(of: situation).map { steps in { script in { script.transact(steps) } } }
         }
+    }
+
+    private func transact(_ steps: (TransactionScript) -> () -> Void) {
+        create()
+        steps(TransactionScript(base: self))()
     }
 
     func play(_ steps: (IndexScript) -> () -> Void) {

@@ -21,5 +21,8 @@ enum IndexedTable {
 
 extension Catalog {
     /// The tables whose items stay until a client changes them.
-    var plainTables: [TableState] { liveTables.filter { !$0.name.isReserved && $0.name != IndexedTable.name } }
+    var plainTables: [TableState] {
+        let others = [IndexedTable.name] + TransactionClient.tableNames
+        return liveTables.filter { !$0.name.isReserved && !others.contains($0.name) }
+    }
 }

@@ -59,6 +59,7 @@ final class InvariantChecker {
     var disk: (NodeID) -> SimulatedDisk? = { _ in nil }
     private(set) var lostDisks = 0
     private(set) var failure: String?
+    var onConditionalWrite: (StoredItem) -> Void = { _ in }
     private(set) var repairs = RepairCounts()
     /// How many messages the nodes have refused because the sender had another cluster record.
     private(set) var recordRefusals = 0
@@ -265,6 +266,7 @@ extension InvariantChecker {
     /// Fails the simulation if replicas store different results of conditional writes under the same version.
     func checkValue(of write: ReplicaWrite) {
         guard write.item.lineage != nil else { return }
+        onConditionalWrite(write.item)
         let place = RowPlace(table: write.table, key: write.key)
         let known = conditionalItems[place, default: [:]].updateValue(write.item, forKey: write.item.version)
         if let known, known != write.item { fail("two different items were stored under one version") }

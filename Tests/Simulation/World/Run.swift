@@ -52,6 +52,7 @@ package final class Run {
     private let batchClient: BatchClient
     private let indexClient: IndexClient?
     private let feedClient: FeedClient?
+    private let transactionClient: TransactionClient?
     private let memberOperator: MemberOperator
     private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
@@ -89,6 +90,7 @@ package final class Run {
         batchClient = BatchClient(scenario.clients + 1, world, nodes, scenario, checker)
         indexClient = scenario.indexesItems ? IndexClient(world, nodes, scenario, checker) : nil
         feedClient = scenario.indexesItems ? FeedClient(world, nodes, scenario, checker) : nil
+        transactionClient = scenario.hasTransactions ? TransactionClient(world, nodes, scenario, checker) : nil
         memberOperator = MemberOperator(world, nodes, scenario)
         replicationOperator = ReplicationOperator(world, nodes, scenario)
         self.world = world
@@ -110,14 +112,17 @@ package final class Run {
             // which may have been very short until now, get their usual length: background work can fill a short queue,
             // and requests are then refused.
             for node in nodes { node.store?.queueLimit = 200 }
+            if let node = members.first { transactionClient?.readAll(at: node) }
             if checker.failure == nil { FinalConvergenceCheck(world, members, scenario, checker).run() }
             network.conditions = SimulatedNetwork.Conditions()
             if checker.failure == nil { OwnWritesCheck(world, members, checker).run() }
         }
         indexClient?.checker.finish()
+        transactionClient?.checker.finish()
         if checker.failure == nil { checker.checkEndOfRun() }
         let outcome = Outcome(
-            seed: seed, failure: checker.failure, operations: checker.operationCount,
+            seed: seed, failure: checker.failure,
+            operations: checker.operationCount + (transactionClient?.checker.answeredCount ?? 0),
             strongOperations: checker.strongCount, faults: nemesis.counts, repairs: checker.repairs,
             events: world.eventCount,
             messages: network.delivered, transcriptHash: world.transcript.hash, transcript: world.transcript.lines)
@@ -167,6 +172,7 @@ extension Run {
         batchClient.start()
         indexClient?.start()
         feedClient?.start()
+        transactionClient?.start()
         memberOperator.start()
         replicationOperator.start()
         run(microseconds: UInt64(scenario.workMilliseconds) * 1000)
@@ -175,6 +181,7 @@ extension Run {
         catalogClient.stop()
         batchClient.stop()
         indexClient?.stop()
+        transactionClient?.stop()
         feedClient?.stopWriting()
     }
 
@@ -203,6 +210,7 @@ extension Run {
             waitUntil("a change of N, R and W does not end") { $0.member?.changeStatus == nil }
         }
         waitUntil("a damaged item is not restored after all faults ended") { $0.disk.damaged.isEmpty }
+        waitForTransactions()
         waitUntil("hints stay pending after all faults ended") { node in
             node.member?.hints.allSatisfy { $0.totals.pending == 0 } ?? false
         }
@@ -211,6 +219,7 @@ extension Run {
         waitUntil("items stay after their expiry") { node in
             node.member.map { !$0.clusterTime.isAgreed || $0.expiryLagMilliseconds == 0 } ?? false
         }
+        waitForTransactions()
         waitUntil("replicas do not converge after all faults ended") { self.agreesWithReplicas($0) }
         waitUntil("purge marks do not converge after all faults ended") { self.agreesOnPurgeMarks($0) }
         waitUntil("a node keeps rows of partitions that it no longer holds") { self.holdsOnlyOwnPartitions($0) }
@@ -219,6 +228,10 @@ extension Run {
         // The operation that has settled the last fence may still be waiting for an answer.
         waitUntil("operations are left over") { $0.member?.operationsRunning == 0 }
         for node in members where checker.failure == nil { checkBounds(of: node) }
+    }
+
+    private func waitForTransactions() {
+        waitUntil("intents or commit records remain after all faults ended") { $0.member?.intentSummary.count == 0 }
     }
 
     /// Whether the node holds the same versions as the other replicas of its partitions. Tombstones that one of them

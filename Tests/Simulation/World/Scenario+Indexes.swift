@@ -19,6 +19,19 @@ extension Scenario {
     }
 
     /// Nothing repairs a replica, and no member is suspected, while such a script runs.
+    static func transactions(seed: UInt64) -> Scenario {
+        var scenario = indexedItems(seed: seed)
+        if seed % 16 == 0 {
+            // A cluster of one, which a second node joins.
+            scenario = Scenario()
+            (scenario.members, scenario.replicas, scenario.readQuorum, scenario.writeQuorum) = (1, 1, 1, 1)
+            (scenario.joiningNodes, scenario.faults.membersChange, scenario.clients) = (1, true, 1)
+        }
+        scenario.indexesItems = false
+        scenario.hasTransactions = true
+        return scenario
+    }
+
     mutating func configureIndexScript(_ situation: Situation) {
         (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
         (timing.operationMilliseconds, timing.failureMilliseconds) = (5_000, 5_000)
@@ -31,7 +44,12 @@ extension Scenario {
         case .refusalInLostWrite, .attemptBehindGroups: timing.replicaMilliseconds = 4_500
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4
+        case .transactionCommitsLate, .transactionOutlivesRows: gcGraceMilliseconds = 2_000
         default: break
+        }
+        if TransactionScript.steps(of: situation) != nil {
+            antiEntropyIntervalMilliseconds = 1_000
+            timing.replicaMilliseconds = 2_000
         }
         guard situation.rawValue.hasPrefix("feed"), situation != .feedAtLoneNode else { return }
         (faults.losesDisks, faults.membersChange, antiEntropyIntervalMilliseconds) = (true, true, 1_000)

@@ -62,6 +62,7 @@ package struct Scenario: Sendable {
     var changingTables = 0
     /// Whether a client uses a table with indexes and items that expire.
     var indexesItems = false
+    var hasTransactions = false
     var catalogLimits = CatalogLimits()
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.
     package internal(set) var script: Situation?
@@ -152,6 +153,7 @@ package struct Scenario: Sendable {
         chooseMemberChanges(seed)
         chooseReplicationChanges(seed)
         indexesItems = seed % 5 == 4 && !isOverload
+        hasTransactions = seed % 10 == 3 && !isOverload
         if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
     }
 

@@ -155,13 +155,14 @@ extension SimulatedClient {
         // The coordinator recomputes a conditional write whenever it finds a newer version of the item. This list
         // collects the old and new value of each attempt. At most one attempt takes effect.
         var results: [HistoryOperation.Action] = []
-        let change = ItemChange(identity: identity) { item in
+        var change = ItemChange(identity: identity) { item in
             let base = item.map { String(decoding: $0.value, as: UTF8.self) }
             guard let to = request.action.result(replacing: base) else { return .nothing }
             let result = HistoryOperation.Action.change(from: base, to: to)
             if !results.contains(result) { results.append(result) }
             return if let to { .put(Array(to.utf8)) } else { .delete }
         }
+        change.start = ItemChange.Start.allCases[requests % ItemChange.Start.allCases.count]
         member.change(change, table: pending.subject.table, key: pending.subject.key, trace: trace) { [self] answer in
             checker.complete(pending, answer)
             let observed: Observation =

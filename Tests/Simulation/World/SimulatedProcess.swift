@@ -1,4 +1,5 @@
 import Items
+import Transactions
 
 /// One process of a node, from its start until it is killed. It executes the actions of its event loop in order, none
 /// while it is frozen and none after it is dead.
@@ -26,6 +27,7 @@ final class SimulatedProcess {
     var endIteration: () -> Void = {}
     /// The service for the requests of clients; nil once the process is dead.
     var items: ItemService?
+    private(set) var transactions = TransactionQueue()
 
     init(_ world: World, node: Int) {
         self.world = world
@@ -73,6 +75,7 @@ final class SimulatedProcess {
         ready = []
         endIteration = {}
         items = nil
+        transactions = TransactionQueue()
     }
 
     private func scheduleIteration() {

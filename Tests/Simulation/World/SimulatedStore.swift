@@ -18,10 +18,13 @@ final class SimulatedStore: ReplicaStore {
             case settlements([HintSettlement])
             case fence(Version, RowPlace)
             case backfill(IndexPlace)
+            case hold(token: UInt64)
         }
 
         let change: Change
         let completion: (WriteResult) -> Void
+
+        var heldToken: UInt64? { if case .hold(let token) = change { token } else { nil } }
     }
 
     fileprivate static let brokenMessage = "input/output error (simulated)"
@@ -35,6 +38,8 @@ final class SimulatedStore: ReplicaStore {
     private let openedAt: UInt64
     private let uptimeAtOpening: UInt64
     private var queue: [Command] = []
+    private var snapshots: [UInt64: SimulatedDisk] = [:]
+    private var heldToken: UInt64?
     private(set) var committing: SimulatedBatch?
     /// Batches of writes that could not be synced to disk. They may be in the write-ahead log all the same, and take
     /// effect when the store is opened again.
@@ -328,9 +333,11 @@ extension SimulatedStore {
     }
 
     private func commit() {
-        guard committing == nil, !queue.isEmpty else { return }
-        let commands = queue
-        queue = []
+        guard committing == nil, !queue.isEmpty, heldToken == nil || PlantedFault.cutWithoutHold.isPlanted else { return }
+        if let token = queue[0].heldToken { return beginHold(token, queue.removeFirst()) }
+        let commands = Array(queue.prefix { $0.heldToken == nil })
+        queue.removeFirst(commands.count)
+        if isFailed, !queue.isEmpty { process.enqueue { self.commit() } }
         // After a batch of writes has failed to reach the disk, the simulated store refuses all writes until it is
         // reopened.
         if isFailed {
@@ -389,6 +396,7 @@ extension SimulatedStore {
         case .backfill(let place):
             if disk.delaysBackgroundWork || world.random.chance(memoryMissPercent) { return .refused(.queueFull) }
             batch.backfills[place] = disk.nextStep(of: place)
+        case .hold: preconditionFailure("a hold was taken for a write")
         case .storeID(let storeID): batch.storeID = storeID
         case .table(let state):
             let known = batch.tables.last { $0.name == state.name } ?? disk.tables[state.name]
@@ -529,6 +537,45 @@ extension SimulatedStore {
         batch.hints[address] = .some(nil)
         batch.uptimeMilliseconds = uptimeMilliseconds
         batch.changes += 1
+    }
+}
+
+// Transactions and snapshots.
+extension SimulatedStore {
+    var intents: [RowPlace: Version] { disk.intents }
+
+    func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) {
+        submit(Command(change: .hold(token: token), completion: completion))
+    }
+
+    private func beginHold(_ token: UInt64, _ command: Command) {
+        snapshots[token] = SimulatedDisk(copying: disk)
+        heldToken = token
+        answer([command], [.committed])
+        world.after(Int(SnapshotLimits.holdMilliseconds) * 1_000) { _ = self.releaseHold(token) }
+    }
+
+    func releaseHold(_ token: UInt64) -> Bool {
+        guard heldToken == token else { return false }
+        heldToken = nil
+        process.enqueue { self.commit() }
+        return true
+    }
+
+    func page(
+        _ request: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void
+    ) {
+        var request = request
+        request.limit = min(request.limit, request.table.name.isReserved ? 200 : world.random.within(1...4))
+        read(nil, completion: completion) { [self] _ throws(StoreError) in
+            guard let snapshot = snapshots[token] else { throw .snapshotEnded }
+            return Page(of: snapshot.rows(of: request.table.id), request)
+        }
+    }
+
+    func endSnapshot(_ token: UInt64) {
+        _ = releaseHold(token)
+        snapshots[token] = nil
     }
 }
 

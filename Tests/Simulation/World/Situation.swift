@@ -336,6 +336,30 @@ package enum Situation: String, CaseIterable, Sendable {
     case attributeDisabledWhileAway = "attribute-disabled-while-away"
     /// The same, because its disk cannot store the change.
     case attributeDisabledOnFullDisk = "attribute-disabled-on-full-disk"
+    /// Transactions, single strong operations and snapshots run under random faults.
+    case transactions = "transactions"
+    /// The coordinator of a transaction dies after each of its messages in turn.
+    case transactionDiesAtEachStep = "transaction-dies-at-each-step"
+    /// Each kind of request meets an intent whose coordinator has died after its commit.
+    case transactionHalfResolved = "transaction-half-resolved"
+    /// Two items get plain puts after a transaction has prepared or read the first.
+    case transactionBesidePuts = "transaction-beside-puts"
+    /// A reader closes a stalled attempt, whose coordinator then sends its commit.
+    case transactionCommitsLate = "transaction-commits-late"
+    /// The answers to a commit are lost, and another node finishes a part of the transaction, or all.
+    case transactionUnacknowledged = "transaction-unacknowledged"
+    /// All nodes get a transaction with the same token.
+    case transactionRepeated = "transaction-repeated"
+    /// Two transactions each hold the item that the other needs.
+    case transactionsCrosswise = "transactions-crosswise"
+    /// An item that a transaction reads changes during each attempt.
+    case transactionOnBusyItem = "transaction-on-busy-item"
+    /// Committed intents lie on an item that becomes due, and on a tombstone that a purge passes.
+    case transactionOutlivesRows = "transaction-outlives-rows"
+    /// Only the coordinator knows that the table was deleted after the validation.
+    case transactionInDeletedTable = "transaction-in-deleted-table"
+    /// Two writes follow each other between the snapshots of two members.
+    case snapshotBesideWrites = "snapshot-beside-writes"
 }
 
 extension Scenario {
@@ -376,6 +400,7 @@ extension Scenario {
             if hasExtraNode || isOverload || faults.wrongClocks != nil { self.init() }
             changeReplication(&random)
         case .indexedItems?: self = .indexedItems(seed: seed)
+        case .transactions?: self = .transactions(seed: seed)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()

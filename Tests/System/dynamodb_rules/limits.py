@@ -7,7 +7,7 @@ from harness.dynamo import CONTENT_TYPE, definition, encoded, result_of
 from harness.dynamo_cluster import INVALID, deletes, index, item, puts, same_items, values, where
 
 ITEM_BYTES = 400 << 10
-UNSERVED = """TransactWriteItems TransactGetItems ExecuteStatement BatchExecuteStatement ExecuteTransaction CreateBackup
+UNSERVED = """ExecuteStatement BatchExecuteStatement ExecuteTransaction CreateBackup
     CreateGlobalTable RestoreTableFromBackup ExportTableToPointInTime ImportTable UpdateContinuousBackups
     EnableKinesisStreamingDestination PutResourcePolicy getitem""".split()
 KEY = item(p="a", r=b"a")

@@ -23,6 +23,7 @@ OPERATIONS: dict[str, Operation] = {
     "increment_item": Operation("Increment", "write", "write"),
     "query_index": Operation("Query", "read", "query"),
     "batch": Operation("Batch", "write"),
+    "transaction": Operation("Transaction", "write"),
     "scan_items": Operation("List items", "read"),
     "delete_range": Operation("Delete a range", "write"),
     "import": Operation("Import", "write", is_stream=True),
@@ -39,7 +40,7 @@ OPERATIONS: dict[str, Operation] = {
 OTHERS: set[str] = {"health", "metrics", "cluster", "debug", "replicate", "gossip", "preflight", "unknown", "invalid"}
 
 # The rules repeat this pattern, so it is short. spread_operations.py checks that it selects all but the streams.
-CLIENTS_PATTERN: str = ".*(item|table|index|range).*|batch"
+CLIENTS_PATTERN: str = ".*(item|table|index|range|action).*|batch"
 
 
 def timed_pattern(*objectives: str) -> str:

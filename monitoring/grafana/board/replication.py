@@ -6,6 +6,7 @@ from board.queries import Target, per, quantile, quantile_per, rate, share, tota
 
 SEND = "hedgehog_replication_send_total"
 SENDS, FAILED_SENDS = rate(SEND), rate(SEND, '{@,result=~"failure|node_down"}')
+LAST_BACKUP: str = "hedgehog_last_backup_timestamp_seconds{@}"
 RECEIVED = "hedgehog_replication_received"
 COORDINATED = "hedgehog_coordinator_requests_total"
 FAILED = rate(COORDINATED, '{@,result!="ok"}')
@@ -179,6 +180,62 @@ def fences(board: Board) -> None:
     )
 
 
+def transactions(board: Board) -> None:
+    board.row("Transactions and backups", leads_to="ring")
+    board.add(
+        8,
+        7,
+        series(
+            "Transactions by outcome",
+            "Cancelled: a condition was false. Conflict: other writes came first until the deadline. Unknown: the "
+            "transaction may have committed.",
+            "ops",
+            per("outcome", rate("hedgehog_transactions_total")),
+        ),
+        series(
+            "Conflicts and waits",
+            "Attempts that were given up, by cause, and requests that waited for a transaction. `hedgehogctl top` "
+            "names the busiest items.",
+            "ops",
+            [
+                per("cause", rate("hedgehog_transaction_conflicts_total")),
+                per("job", rate("hedgehog_transaction_waits_total"), "waits"),
+            ],
+        ),
+        series(
+            "Help for stalled transactions",
+            "Decisions that a node has forced, and rows that a replica began to finish after 10 s.",
+            "ops",
+            [
+                per("job", rate("hedgehog_transactions_forced_total"), "forced"),
+                per("job", rate("hedgehog_intents_swept_total"), "swept"),
+            ],
+        ),
+    )
+    board.add(
+        8,
+        7,
+        series(
+            "Intents and commit records",
+            "Rows of unfinished transactions on each replica. Strong requests for their items wait.",
+            "short",
+            per("node_id", "hedgehog_intents{@}"),
+        ),
+        series(
+            "Age of the oldest intent",
+            "After 10 s a replica finishes the transaction itself, if enough replicas answer.",
+            "s",
+            per("node_id", "hedgehog_intent_age_seconds{@}"),
+        ),
+        series(
+            "Age of the last backup",
+            "Time since a complete backup of all tables ended. It has no data while none is known.",
+            "s",
+            per("job", f"time() - ({LAST_BACKUP} > 0)", "last backup", "min"),
+        ),
+    )
+
+
 def sending(board):
     board.row("Requests to other nodes", leads_to="ring")
     board.add(
@@ -288,6 +345,6 @@ def receiving(board):
 
 def make():
     board = Board("hedgehog-replication", "HedgehogDB replication", __doc__.strip(), variables())
-    for section in (summary, coordination, conditional_writes, fences, sending, receiving):
+    for section in (summary, coordination, conditional_writes, fences, transactions, sending, receiving):
         section(board)
     return board

@@ -246,6 +246,24 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="HedgehogFencesOld",alertstate="firing"})
         eval_time: 15m
         exp_samples: []
+  # HedgehogIntentsOld fires.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_intent_age_seconds{job="hedgehogdb",node_id="node-1"}'
+        values: '0+60x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogIntentsOld",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="HedgehogIntentsOld"}', value: 1}]
+  # HedgehogIntentsOld stays quiet: the sweep finishes them.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_intent_age_seconds{job="hedgehogdb",node_id="node-1"}'
+        values: '11x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogIntentsOld",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
   # HedgehogRecoveryStuck fires.
   - interval: 1m
     input_series:

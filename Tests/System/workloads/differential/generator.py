@@ -3,7 +3,7 @@
 import itertools
 from random import Random
 
-from workloads.differential import invalid_requests, item_requests, moto_errors, page_requests
+from workloads.differential import invalid_requests, item_requests, moto_errors, page_requests, transaction_requests
 from workloads.differential.case import Case, Refusal, Undecided
 
 # The generator and the weight of each operation.
@@ -12,6 +12,8 @@ OPERATIONS = {
     "UpdateItem": (item_requests.update_item, 36), "GetItem": (item_requests.get_item, 10),
     "BatchWriteItem": (item_requests.batch_write_item, 3), "BatchGetItem": (item_requests.batch_get_item, 3),
     "Query": (page_requests.query, 19), "Scan": (page_requests.scan, 9),
+    "TransactWriteItems": (transaction_requests.transact_write_items, 14),
+    "TransactGetItems": (transaction_requests.transact_get_items, 3),
 }
 # At the default size, this share is enough to send each invalid request.
 INVALID_SHARE = 0.07

@@ -94,7 +94,7 @@ def rewritten(part, spell, name=None):
 def normalised(case, result, spell=str):
     """Sorts everything whose order is undefined."""
     result = rewritten(result, spell)
-    unordered = list(result.get("Responses", {}).values())
+    unordered = list(result.get("Responses", {}).values()) if case.operation == "BatchGetItem" else []
     if case.paging and not case.paging.is_ordered:
         unordered.append(result.get("Items", []))
     for items in unordered:

@@ -1,0 +1,170 @@
+internal import Base
+
+/// The cluster at one instant, read from the snapshots of its members. It has every strong write that was acknowledged
+/// before, and only whole transactions. Placement, purge marks and tables are those of that instant, so later purges
+/// and changes of the members do not matter. A member that fails is left out, as long as enough remain.
+package final class ClusterSnapshot {
+    struct Source {
+        let token: UInt64
+        /// The purge mark of each partition.
+        let marks: [UInt64]
+    }
+
+    package struct Failure: Error {
+        package let reason: String
+    }
+
+    /// A call fails when the members change or a queue is full, so a member gets more than one.
+    private static let callsPerRead: Int = 3
+    private static let retryMilliseconds: UInt64 = 100
+
+    /// The tables that exist, by name, without the reserved ones.
+    package private(set) var tables: [TableState] = []
+    package let takenAtMilliseconds: UInt64
+    package private(set) var readAtMilliseconds: UInt64
+    var sources: [MemberIndex: Source] = [:]
+    private let services: OperationServices
+    private let record: ClusterRecord
+    private let placement: [PartitionReplicas]
+    private var catalog: Catalog
+    private var problems: [MemberIndex: String] = [:]
+    private var committed: Set<Version> = []
+
+    init(_ services: OperationServices) {
+        self.services = services
+        record = services.roster.record
+        placement = record.partitionIDs.map(services.roster.replicas)
+        catalog = services.tables.catalog
+        takenAtMilliseconds = services.time.milliseconds
+        readAtMilliseconds = services.clock.monotonicMilliseconds
+    }
+
+    package var nodes: [NodeID] { sources.keys.sorted().map { record.members[$0].nodeID } }
+
+    package var missing: [(node: NodeID, problem: String)] {
+        record.current.members.filter { sources[$0] == nil }.map {
+            (record.members[$0].nodeID, problems[$0] ?? "it has taken no snapshot in time")
+        }
+    }
+
+    /// Nil while the sources meet every write quorum. [Otherwise: an acknowledged write is missing.]
+    var failure: Failure? {
+        if record.isRescue { return Failure(reason: "a rescue is under way") }
+        let counts = { [sources] (member: MemberIndex) in sources[member] != nil }
+        let isEnough =
+            record.isQuorum(.complete, where: counts) && placement.allSatisfy { $0.isQuorum(.everyWrite, where: counts) }
+        if isEnough || PlantedFault.cutOfTooFew.isPlanted && !sources.isEmpty { return nil }
+        let details = missing.map { "\($0.node): \($0.problem)" }.joined(separator: "; ")
+        return Failure(reason: "too few members have the snapshot (\(details))")
+    }
+
+    package func end() { for member in sources.keys.sorted() { leaveOut(member, "the snapshot has ended") } }
+
+    private func leaveOut(_ member: MemberIndex, _ problem: String) {
+        guard let source = sources.removeValue(forKey: member) else { return }
+        problems[member] = problem
+        send(.end(token: source.token), to: member, calls: 1) { _ in }
+    }
+
+    /// Reads the tables and the commit records. The records are merged once, before any item. [Otherwise: the only
+    /// holder of a record fails between two of its items.]
+    func open(completion: @escaping (Failure?) -> Void) {
+        askAll(SnapshotCall.tables) { answer -> [TableState]? in
+            if case .catalog(let states) = answer { states } else { nil }
+        } completion: { [self] catalogs in
+            if let failure { return completion(failure) }
+            for state in catalogs.flatMap(\.value) where !catalog.mayHaveForgotten(state) { catalog.merge(state) }
+            tables = catalog.liveTables.filter { !$0.name.isReserved }.sorted { $0.name < $1.name }
+            readRecords(after: nil, completion: completion)
+        }
+    }
+
+    private func readRecords(after: ItemKey?, completion: @escaping (Failure?) -> Void) {
+        page(of: .transactions, after: after?.bytes) { [self] result in
+            switch result {
+            case .failure(let failure): completion(failure)
+            case .success(let page):
+                committed.formUnion(page.entries.compactMap { CommitRecord.id(in: $0.key) })
+                if page.next == nil { completion(nil) } else { readRecords(after: page.next, completion: completion) }
+            }
+        }
+    }
+
+    /// Reads the next items of a table. Those that are due are among them: only a restore judges expiry.
+    package func page(of table: TableState, after: [UInt8]?, completion: @escaping (Result<Page, Failure>) -> Void) {
+        readAtMilliseconds = services.clock.monotonicMilliseconds
+        var request = PageRequest(table: table.brief)
+        request.after = after
+        request.limit = BackupLimits.rowsPerPage
+        request.maximumBytes = BackupLimits.bytesPerPage
+        let share = request.share(of: record)
+        askAll({ .page(token: $0, share) }, accept: share.page) { [self] pages in
+            completion(failure.map { .failure($0) } ?? .success(merge(pages)))
+        }
+    }
+
+    private func merge(_ pages: [(member: MemberIndex, value: Page)]) -> Page {
+        let (rows, next) = PageMerge.newestRows(of: pages.map(\.value), WalkOrder(reverse: false))
+        var rests = pages.map { $0.value.entries[...] }
+        let marks = pages.map { sources[$0.member]?.marks }
+        var entries: [Page.Entry] = []
+        for key in rows.lazy.map(\.key) {
+            let partition = KeyPlace(key: key, partitions: record.partitions).partition
+            var newest = StoredItem(tombstone: .zero)
+            for index in pages.indices {
+                let listed = rests[index].first?.key == key ? rests[index].popFirst()?.item : nil
+                guard placement[partition].serves(pages[index].member), let mark = marks[index]?[partition] else {
+                    continue
+                }
+                let row = listed ?? StoredItem(tombstone: .deleted(at: HybridTimestamp(rawValue: mark)))
+                if row.version > newest.version { newest = row }
+            }
+            if let item = resolved(newest).live { entries.append(Page.Entry(key: key, item: item)) }
+        }
+        return Page(entries: entries, next: next)
+    }
+
+    /// An intent takes effect exactly if its record is live. Its value gets a version of its own.
+    private func resolved(_ row: StoredItem) -> StoredItem {
+        guard let intent = row.intent, committed.contains(intent.id), !PlantedFault.cutIgnoresRecords.isPlanted else {
+            return row.withoutIntent
+        }
+        let clock = HybridTimestamp(rawValue: row.version.clock.rawValue + 1)
+        return StoredItem(applying: intent.effect, to: row, as: Version(clock: clock, writeID: row.version.writeID), nil)
+    }
+
+    /// Asks all sources, and leaves out those whose answers are not accepted.
+    private func askAll<Value>(
+        _ call: (UInt64) -> SnapshotCall, accept: @escaping (PeerAnswer) -> Value?,
+        completion: @escaping ([(member: MemberIndex, value: Value)]) -> Void
+    ) {
+        let gathering = Gathering<(member: MemberIndex, value: Value)?>(count: sources.count) {
+            completion($0.compactMap(\.self))
+        }
+        for (index, (member, source)) in sources.sorted(by: { $0.key < $1.key }).enumerated() {
+            send(call(source.token), to: member, calls: Self.callsPerRead) { [self] answer in
+                let value = (try? answer.get()).flatMap(accept)
+                if value == nil { leaveOut(member, answer.failureText) }
+                gathering.set(value.map { (member, $0) }, at: index)
+            }
+        }
+    }
+
+    private func send(
+        _ call: SnapshotCall, to member: MemberIndex, calls: Int,
+        completion: @escaping (Result<PeerAnswer, PeerFailure>) -> Void
+    ) {
+        guard services.roster.record.memberIndexes.contains(member) else {
+            return services.scheduler.enqueue { completion(.failure(.rejected("it has left the cluster"))) }
+        }
+        let timeout = services.scheduler.timeoutMilliseconds
+        services.calls.call(member, .snapshot(call), over: .bulk, trace: .none, timeoutMilliseconds: timeout) {
+            [self] answer in
+            guard calls > 1, (try? answer.get().isSuccess) != true, services.roster.liveness(of: member).answersReads
+            else { return completion(answer) }
+            services.scheduler.resume(afterMilliseconds: Self.retryMilliseconds) { [self] in
+                send(call, to: member, calls: calls - 1, completion: completion)
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+/// The calls with which one member takes and reads a snapshot of all stores. docs/internals/backup.md has the protocol.
+/// A token names the snapshot of one store.
+package enum SnapshotCall: Equatable, Sendable {
+    case probe
+    /// Takes a snapshot, and commits nothing more until `release`. The answer is `held`.
+    case hold
+    /// The answer is `stored` only if the store was still holding.
+    case release(token: UInt64)
+    case tables(token: UInt64)
+    case page(token: UInt64, PageRequest)
+    case end(token: UInt64)
+}
+
+package enum SnapshotLimits {
+    /// A hold ends by itself. [Otherwise: a dead coordinator stops all writes.]
+    package static let holdMilliseconds: UInt64 = 1_000
+    /// How long the first attempt waits for the members. Each further one waits twice as long.
+    package static let gatherMilliseconds: UInt64 = 200
+    package static let attempts: Int = 3
+    /// A snapshot ends if nobody reads it for so long. [Otherwise: an abandoned backup fills the disk.]
+    package static let idleMilliseconds: UInt64 = 60_000
+    package static let perNode: Int = 16
+}
+
+extension StoreError {
+    package static let snapshotEnded: StoreError = .inputOutput(
+        "its snapshot has ended, because the store was reopened, is short of space, or was not read for a minute")
+}
+
+// Layout: kind (1); from kind 2 on a token (8); for a page the table and the request.
+extension SnapshotCall {
+    var wireBytes: Int {
+        if case .page(_, let request) = self { 9 + request.table.wireBytes + request.wireBytes } else { 9 }
+    }
+
+    func append(to bytes: inout [UInt8]) {
+        let (kind, token): (UInt8, UInt64?) =
+            switch self {
+            case .probe: (0, nil)
+            case .hold: (1, nil)
+            case .release(let token): (2, token)
+            case .tables(let token): (3, token)
+            case .page(let token, _): (4, token)
+            case .end(let token): (5, token)
+            }
+        bytes.append(kind)
+        if let token { bytes.appendBigEndian(token) }
+        guard case .page(_, let request) = self else { return }
+        request.table.append(to: &bytes)
+        request.append(to: &bytes)
+    }
+
+    init(reading reader: inout WireReader) throws(WireError) {
+        let start = reader.offset
+        let kind = try reader.integer(UInt8.self, .operation)
+        let token = kind < 2 ? 0 : try reader.integer(UInt64.self, .number)
+        switch kind {
+        case 0: self = .probe
+        case 1: self = .hold
+        case 2: self = .release(token: token)
+        case 3: self = .tables(token: token)
+        case 4: self = .page(token: token, try PageRequest(of: try TableState(reading: &reader), reading: &reader))
+        case 5: self = .end(token: token)
+        default: throw .invalid(.operation, offset: start)
+        }
+    }
+}

@@ -1,0 +1,59 @@
+internal import Base
+internal import Model
+
+/// Keeps the commit thread between two batches, while other members take their snapshots.
+final class CommitHold: Sendable {
+    let token: UInt64
+    private let hasEnded: Locked<Bool> = Locked(false)
+
+    init(token: UInt64) { self.token = token }
+
+    var isOver: Bool { hasEnded.withLock { $0 } }
+
+    /// Returns false if the hold had ended already.
+    @discardableResult
+    func end() -> Bool {
+        hasEnded.withLock { ended in
+            defer { ended = true }
+            return !ended
+        }
+    }
+}
+
+extension Committer {
+    private var freeBytes: UInt64 { DataDirectory.space(engine.directory)?.freeBytes ?? .max }
+
+    /// A store that refuses writes takes snapshots, too: a backup is then wanted most.
+    func takeSnapshot(and hold: CommitHold) {
+        defer { hold.end() }
+        var outcome = CommitOutcome()
+        guard let database = engine.commitThreadDatabase, database.backupSnapshots.count < SnapshotLimits.perNode else {
+            outcome.results = [.refused(.queueFull)]
+            return outcomes.post(outcome)
+        }
+        let least = min(2 * (options.diskReserveBytes ?? StorageLimits.diskReserveBytes), freeBytes / 2)
+        database.backupSnapshots.keep(database.snapshot(), as: hold.token, leastFreeBytes: least)
+        outcome.results = [.committed]
+        outcomes.post(outcome)
+        let end = monotonicNanoseconds() + SnapshotLimits.holdMilliseconds * 1_000_000
+        while !hold.isOver, monotonicNanoseconds() < end { sleepThread(nanoseconds: 200_000) }
+    }
+
+    func tendSnapshots(of database: Database, nowNanoseconds now: UInt64) {
+        let snapshots = database.backupSnapshots
+        if snapshots.count > 0 { snapshots.endUnaffordable(freeBytes: freeBytes, nowNanoseconds: now) }
+        unlinkDroppedFiles(in: database)
+    }
+
+    /// Waits until no snapshot is left. [Otherwise: the rows of a deleted table silently vanish from a backup.]
+    func unlinkDroppedFiles(in database: Database) {
+        while database.backupSnapshots.count == 0, let table = droppedWithFiles.popLast() {
+            compactions.countUnknown()
+            do throws(RocksFailure) {
+                try DroppedTableCleanup.unlinkFiles(table, database)
+            } catch {
+                health.fail(error)
+            }
+        }
+    }
+}

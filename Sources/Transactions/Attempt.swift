@@ -1,0 +1,240 @@
+internal import Base
+internal import Model
+internal import Replication
+
+/// One attempt of a transaction, with what it knows of each item. Each method runs one step on all items at once, and
+/// `Transaction` decides which step follows.
+final class Attempt {
+    enum ItemState {
+        case unread
+        /// The row has this attempt's intent, which was decided on `found`.
+        case prepared(Intent, found: StoredItem?)
+        /// The row has no intent, and the action writes nothing. It may be a tombstone or a purge mark.
+        case read(StoredItem?)
+        case blocked(by: Intent)
+        /// The write of the intent has failed, but may take effect.
+        case uncertain
+    }
+
+    /// Why a step has not succeeded for an item.
+    enum Setback {
+        /// Another write has come in between, so a new attempt may succeed.
+        case changed(position: Int)
+        case final(TransactionAnswer)
+    }
+
+    /// Only the first items have spans: those of all would be too many.
+    private static let tracedItems: Int = 8
+    private static let retryMilliseconds: UInt64 = 20
+
+    let owner: Intent.Owner
+    private(set) var states: [ItemState]
+    private let actions: [TransactionAction]
+    private let locksAll: Bool
+    private let context: OperationContext
+    private let coordinator: Coordinator
+
+    /// With `locksAll`, the items that are only read get intents, too.
+    init(_ actions: [TransactionAction], as owner: Intent.Owner, locksAll: Bool, _ context: OperationContext) {
+        self.actions = actions
+        self.owner = owner
+        self.locksAll = locksAll
+        self.context = context
+        coordinator = Coordinator(context.services)
+        states = actions.map { _ in .unread }
+    }
+
+    /// The positions of the items that have, or may have, an intent of this attempt.
+    var held: [Int] {
+        states.indices.filter {
+            switch states[$0] {
+            case .prepared, .uncertain: true
+            case .unread, .read, .blocked: false
+            }
+        }
+    }
+
+    var blockers: [(position: Int, intent: Intent)] {
+        states.indices.compactMap { if case .blocked(let intent) = states[$0] { ($0, intent) } else { nil } }
+    }
+
+    var writes: Bool {
+        states.contains { if case .prepared(let intent, _) = $0 { intent.effect != .keep } else { false } }
+    }
+
+    /// Requires: the item is prepared or read.
+    func found(at position: Int) -> StoredItem? {
+        switch states[position] {
+        case .prepared(_, let found): found
+        case .read(let row): row?.live
+        case .unread, .blocked, .uncertain: preconditionFailure("a transaction has judged an item that it has not read")
+        }
+    }
+
+    /// Runs `work` for each position under one span, and gathers the results that are not nil.
+    private func run<Value>(
+        _ step: TransactionStep, on positions: [Int], _ work: (Int, RequestTrace, @escaping (Value?) -> Void) -> Void,
+        completion: @escaping ([Value]) -> Void
+    ) {
+        guard !positions.isEmpty else { return context.scheduler.enqueue { completion([]) } }
+        let tracer = context.services.tracer
+        let span = tracer.begin(.transaction(step, id: owner.id, items: positions.count), parent: context.trace)
+        let gathering = Gathering<Value?>(count: positions.count) { results in
+            tracer.end(span, .done)
+            completion(results.compactMap(\.self))
+        }
+        for (index, position) in positions.enumerated() {
+            work(position, index < Self.tracedItems ? span : span.unrecorded) { gathering.set($0, at: index) }
+        }
+    }
+}
+
+// Preparing and validating.
+extension Attempt {
+    /// Prepares the items that are not prepared or read yet.
+    func prepare(completion: @escaping ([Setback]) -> Void) {
+        let open = states.indices.filter {
+            switch states[$0] {
+            case .unread, .blocked: true
+            case .prepared, .read, .uncertain: false
+            }
+        }
+        run(.prepare, on: open, prepareItem, completion: completion)
+    }
+
+    private func prepareItem(at position: Int, _ trace: RequestTrace, completion: @escaping (Setback?) -> Void) {
+        let action = actions[position]
+        guard action.mayWrite || locksAll else {
+            return read(position, trace, completion: completion) { [self] row in
+                note(row, at: position)
+                return true
+            }
+        }
+        var change = ItemChange(identity: .none, lifetime: action.lifetime ?? .kept, decide: action.rule.decision)
+        change.preparation = action.rule
+        change.role = .prepare(owner, locks: locksAll)
+        change.start = .guess
+        coordinator.change(action.item.key, in: action.item.table, change, trace: trace) { [self] in
+            completion(prepared($0, at: position))
+        }
+    }
+
+    private func prepared(_ answer: Coordinator.ChangeAnswer, at position: Int) -> Setback? {
+        switch answer {
+        case .written(let row, let found):
+            guard let intent = row.intent else { preconditionFailure("a prepare has written no intent") }
+            states[position] = .prepared(intent, found: found)
+        case .unchanged(let row): note(row, at: position)
+        case .noTable: return setback(.noTable, at: position)
+        case .unsupported(let reason): return .final(.unsupported(reason))
+        case .unavailable(let failure):
+            if failure.outcome == .unknown { states[position] = .uncertain }
+            return setback(.unavailable(failure), at: position)
+        case .repeated, .otherRequest: preconditionFailure("a prepare was taken for a client's request")
+        }
+        return nil
+    }
+
+    /// A row with an intent cannot be read. [Otherwise: a check passes on a value that a commit has replaced.]
+    private func note(_ row: StoredItem?, at position: Int) {
+        let ignoresIntent = PlantedFault.checkIgnoresIntent.isPlanted && !actions[position].mayWrite
+        states[position] = if let intent = row?.intent, !ignoresIntent { .blocked(by: intent) } else { .read(row) }
+    }
+
+    /// Reads all items again. If none has changed, there was a moment at which all intents were in place and all values
+    /// current. Requires: all items are prepared or read.
+    func validate(completion: @escaping ([Setback]) -> Void) {
+        run(.validate, on: Array(states.indices), validateItem, completion: completion)
+    }
+
+    private func validateItem(at position: Int, _ trace: RequestTrace, completion: @escaping (Setback?) -> Void) {
+        read(position, trace, completion: completion) { [self] row in
+            guard case .read(let before) = states[position] else {
+                // A plain put replaces an intent without waiting.
+                return row?.intent?.id == owner.id || PlantedFault.intentNotValidated.isPlanted
+            }
+            return row?.version == before?.version || PlantedFault.readNotValidated.isPlanted
+        }
+    }
+
+    private func read(
+        _ position: Int, _ trace: RequestTrace, completion: @escaping (Setback?) -> Void,
+        accept: @escaping (StoredItem?) -> Bool
+    ) {
+        let item = actions[position].item
+        coordinator.readRow(item.key, in: item.table, returnsIntents: true, trace: trace) { [self] in
+            switch $0 {
+            case .success(let row): completion(accept(row) ? nil : .changed(position: position))
+            case .failure(let obstacle): completion(setback(obstacle, at: position))
+            }
+        }
+    }
+
+    private func setback(_ obstacle: Coordinator.Obstacle, at position: Int) -> Setback {
+        guard case .unavailable(let failure) = obstacle else {
+            return .final(.noTable(actions[position].item.table.name))
+        }
+        if failure.reason == .contended { return .changed(position: position) }
+        return .final(.unavailable(failure.with(.notApplied)))
+    }
+}
+
+// Committing and resolving.
+extension Attempt {
+    /// Stores the commit record. `completion` gets the row that W replicas hold under the record's key.
+    func commit(until deadline: UInt64, completion: @escaping Coordinator.RowCompletion) {
+        let tracer = context.services.tracer
+        let span = tracer.begin(.transaction(.commit, id: owner.id, items: held.count), parent: context.trace)
+        let end: Coordinator.RowCompletion = { result in
+            if case .failure(let failure) = result { tracer.end(span, .unavailable(failure)) } else { tracer.end(span, .done) }
+            completion(result)
+        }
+        // The version is the id. [Otherwise: a late commit overwrites the tombstone that has closed the attempt.]
+        let version = PlantedFault.commitWithNewVersion.isPlanted ? context.services.stamper.stamp(above: nil) : owner.id
+        let record = CommitRecord(items: held.map { actions[$0].item })
+        let row = StoredItem(version: version, isTombstone: false, value: record.encoded)
+        coordinator.writeRow(row, CommitRecord.key(of: owner.id), in: .transactions, trace: span) { [self] isStored in
+            if isStored { return end(.success(row)) }
+            if PlantedFault.failedCommitUndone.isPlanted { return end(.success(StoredItem(tombstone: owner.id))) }
+            persist(until: deadline, completion: end) { [self] in
+                coordinator.forceDecision(on: owner.id, trace: span, completion: $0)
+            }
+        }
+    }
+
+    typealias Resolution = (position: Int, row: Result<StoredItem?, Unavailable>)
+
+    /// Requires: if not `commits`, the attempt is closed or has sent no commit.
+    func resolve(commits: Bool, until deadline: UInt64, completion: @escaping ([Resolution]) -> Void) {
+        run(commits ? .resolve : .abort, on: held) { position, trace, done in
+            persist(until: deadline, completion: { done((position, $0)) }) { [self] in
+                coordinator.resolve(
+                    owner.id, on: actions[position].item, commits: commits, from: .fence, trace: trace, completion: $0)
+            }
+        } completion: {
+            completion($0)
+        }
+    }
+
+    /// Repeats a step while it fails for a reason that passes soon.
+    private func persist(
+        until deadline: UInt64, completion: @escaping Coordinator.RowCompletion,
+        _ step: @escaping (@escaping Coordinator.RowCompletion) -> Void
+    ) {
+        step { [self] result in
+            guard case .failure(let failure) = result, failure.reason == .contended || failure.reason == .overloaded,
+                context.services.clock.monotonicMilliseconds < deadline
+            else { return completion(result) }
+            context.scheduler.resume(afterMilliseconds: Self.retryMilliseconds) { [self] in
+                persist(until: deadline, completion: completion, step)
+            }
+        }
+    }
+}
+
+extension Unavailable {
+    /// The failure of one step, as that of the whole transaction.
+    func with(_ outcome: Outcome) -> Unavailable {
+        Unavailable(reason: reason, acks: acks, required: required, outcome: outcome)
+    }
+}

@@ -1,0 +1,251 @@
+internal import Base
+internal import Model
+internal import Replication
+
+/// Coordinates one transaction: puts an intent on each item that it writes, reads all items again, stores a commit
+/// record, and replaces the intents by their values. docs/internals/transactions.md explains why that is right.
+///
+/// The client is answered at the deadline at the latest. The running step still ends, and cleans up after itself.
+final class Transaction: Operation {
+    private enum State {
+        /// No commit is on its way, so a transaction that gives up has no effect.
+        case undecided
+        case committing
+    }
+
+    /// From this attempt on, all items get intents. [Otherwise: a read of busy items never validates.]
+    private static let lockingAttempt: Int = 3
+
+    /// The client's actions, and then that of the token.
+    let actions: [TransactionAction]
+    let context: OperationContext
+    private let token: TransactionToken?
+    private let queue: TransactionQueue
+    private let age: Version
+    private let deadline: UInt64
+    private var state: State = .undecided
+    private var attempts: Int = 0
+    /// The time of the tombstone that has closed the last attempt. It is above the purge mark of its replicas.
+    private var closedAt: HybridTimestamp = HybridTimestamp(rawValue: 0)
+    private var isTokenFree: Bool
+    private(set) var hasGivenWay: Bool = false
+    /// The items for which the transaction has last had to wait or begin again.
+    var conflicts: [Int] = []
+    private var completion: ((TransactionAnswer) -> Void)?
+
+    init(
+        _ actions: [TransactionAction], token: TransactionToken?, _ queue: TransactionQueue, _ context: OperationContext,
+        completion: @escaping (TransactionAnswer) -> Void
+    ) {
+        self.token = PlantedFault.tokenIgnored.isPlanted ? nil : token
+        self.actions = actions + (self.token.map { [$0.action] } ?? [])
+        self.queue = queue
+        self.context = context
+        self.completion = completion
+        isTokenFree = token == nil
+        age = context.services.stamper.stamp(above: nil)
+        deadline = context.scheduler.nextDeadline
+    }
+
+    var isFinished: Bool { completion == nil }
+
+    private var clientPositions: Range<Int> { actions.indices.dropLast(token == nil ? 0 : 1) }
+
+    func start() {
+        if !queue.enter(self) { answer(conflict) }
+    }
+
+    /// The operations on the items begin anew by themselves.
+    func membersChanged() {}
+
+    func expire(afterMilliseconds timeout: UInt64) {
+        if state == .undecided, !conflicts.isEmpty { return answer(conflict) }
+        answer(failure(.timedOut(afterMilliseconds: timeout)))
+    }
+
+    private var conflict: TransactionAnswer {
+        .conflict(positions: conflicts.filter(clientPositions.contains), isTokenFree: isTokenFree)
+    }
+
+    private func failure(_ reason: Unavailable.Reason) -> TransactionAnswer {
+        let required = context.roster.record.quorums.write
+        let outcome: Unavailable.Outcome = state == .undecided ? .notApplied : .unknown
+        return .unavailable(Unavailable(reason: reason, acks: 0, required: required, outcome: outcome))
+    }
+
+    private func answer(_ answer: TransactionAnswer) {
+        guard let completion = completion.take() else { return }
+        let outcome = answer.outcome == .read && state == .committing ? .committed : answer.outcome
+        context.observer.noted(.transaction(.ended(outcome)))
+        context.scheduler.complete { completion(answer) }
+    }
+
+    /// Answers if the deadline has passed, which the scheduler may not have seen yet after a stall.
+    private func hasTimeLeft() -> Bool {
+        if context.scheduler.isPast(deadline) { expire(afterMilliseconds: context.scheduler.timeoutMilliseconds) }
+        return !isFinished
+    }
+
+    private func end(with result: TransactionAnswer?) {
+        if let result { answer(result) }
+        queue.leave(self)
+    }
+}
+
+// Until the commit.
+extension Transaction {
+    func beginAttempt() {
+        guard hasTimeLeft() else { return end(with: nil) }
+        attempts += 1
+        // [With the id of an earlier attempt: a late cleanup removes this one's intents.]
+        let id = context.services.stamper.stamp(abovePurgesOf: context.roster.record, and: closedAt)
+        let owner = Intent.Owner(id: id, age: age, requestID: context.trace.requestID)
+        let locksAll = attempts >= Self.lockingAttempt && !PlantedFault.readsNeverLock.isPlanted
+        prepare(Attempt(actions, as: owner, locksAll: locksAll, context))
+    }
+
+    private func prepare(_ attempt: Attempt) {
+        attempt.prepare { [self] setbacks in
+            if case .prepared(_, nil)? = attempt.states.last { isTokenFree = true }
+            guard goesOn(attempt, after: setbacks) else { return }
+            if attempt.blockers.isEmpty { validate(attempt) } else { giveWay(attempt) }
+        }
+    }
+
+    /// Returns true if the next step may follow. Otherwise the attempt is given up.
+    private func goesOn(_ attempt: Attempt, after setbacks: [Attempt.Setback]) -> Bool {
+        var changed: [Int] = []
+        for setback in setbacks {
+            switch setback {
+            case .changed(let position): changed.append(position)
+            case .final(let result): answer(result)
+            }
+        }
+        if hasTimeLeft(), changed.isEmpty { return true }
+        if !isFinished {
+            conflicts = changed
+            context.observer.noted(.transaction(.conflict(.changed)))
+        }
+        abort(attempt) { [self] in
+            // A refusal may come at once, so the next attempt waits for a tick.
+            context.scheduler.resume(afterMilliseconds: 0, beginAttempt)
+        }
+        return false
+    }
+
+    /// An intent that cannot be removed does no harm: whoever meets it closes the attempt.
+    private func abort(_ attempt: Attempt, then proceed: @escaping () -> Void) {
+        attempt.resolve(commits: false, until: deadline) { _ in proceed() }
+    }
+
+    /// Only an older transaction waits while it holds intents. [Otherwise: two wait for each other.]
+    private func giveWay(_ attempt: Attempt) {
+        conflicts = attempt.blockers.map(\.position)
+        hasGivenWay = true
+        let isOldest = attempt.blockers.allSatisfy { age < $0.intent.owner.age } || PlantedFault.youngerWaits.isPlanted
+        guard isOldest, !attempt.held.isEmpty else {
+            context.observer.noted(.transaction(.conflict(.intent)))
+            return abort(attempt) { [self] in awaitBlockers(of: attempt, then: beginAttempt) }
+        }
+        awaitBlockers(of: attempt) { [self] in
+            if goesOn(attempt, after: []) { prepare(attempt) }
+        }
+    }
+
+    private func awaitBlockers(of attempt: Attempt, then proceed: @escaping () -> Void) {
+        guard !isFinished else { return proceed() }
+        let coordinator = Coordinator(context.services)
+        let gathering = Gathering<Unavailable.Reason?>(count: attempt.blockers.count) { [self] failures in
+            for case let reason? in failures { answer(failure(reason)) }
+            proceed()
+        }
+        for (index, (position, intent)) in attempt.blockers.enumerated() {
+            let item = actions[position].item
+            context.wait(for: intent, on: coordinator.replicas(of: item.key, in: item.table)) {
+                gathering.set($0, at: index)
+            }
+        }
+    }
+
+    /// A transaction that fails is validated, too. [Otherwise: its reasons describe a state that never existed.]
+    private func validate(_ attempt: Attempt) {
+        attempt.validate { [self] setbacks in
+            guard goesOn(attempt, after: setbacks) else { return }
+            let unready = actions.indices.filter { !actions[$0].rule.isReady(for: attempt.found(at: $0)) }
+            let gathering = Gathering<Bool>(count: unready.count) { [self] _ in
+                if goesOn(attempt, after: []) { conclude(attempt) }
+            }
+            for (index, position) in unready.enumerated() {
+                actions[position].rule.prepare(for: attempt.found(at: position)) { gathering.set(true, at: index) }
+            }
+        }
+    }
+
+    private func conclude(_ attempt: Attempt) {
+        let results = clientPositions.map { TransactionAnswer.Result(found: attempt.found(at: $0)) }
+        let result: TransactionAnswer
+        if let token, let receipt = attempt.found(at: actions.count - 1) {
+            result = receipt.value == token.receipt ? .repeated : .otherRequest
+        } else if !zip(actions, results).allSatisfy({ $0.rule.succeeds(on: $1.found) }) {
+            result = .cancelled(results)
+        } else if zip(actions, results).map({ $0.rule.bytes(on: $1.found) }).reduce(0, +) > TransactionLimits.valueBytes {
+            result = .tooLarge
+        } else if attempt.writes {
+            return commit(attempt, results)
+        } else {
+            result = .succeeded(results)
+        }
+        abort(attempt) { [self] in end(with: result) }
+    }
+}
+
+// From the commit on.
+extension Transaction {
+    private func commit(_ attempt: Attempt, _ results: [TransactionAnswer.Result]) {
+        state = .committing
+        attempt.commit(until: deadline) { [self] record in
+            switch record {
+            // The intents stay. [Otherwise: a transaction that has committed is undone.]
+            case .failure(let failure): end(with: .unavailable(failure.with(.unknown)))
+            case .success(let row?) where !row.isTombstone: resolve(attempt, results, record: row.version)
+            case .success(let row): giveUp(closed: attempt, by: row)
+            }
+        }
+    }
+
+    /// Another node may have finished a commit and deleted its record. Only a plain write deletes a record, so a
+    /// tombstone whose last plain write or purge is older than the attempt proves that there was no commit.
+    /// [Otherwise: the next attempt repeats a transaction that has committed.]
+    private func giveUp(closed attempt: Attempt, by tombstone: StoredItem?) {
+        let plain = tombstone?.plainVersion ?? attempt.owner.id
+        closedAt = tombstone?.version.clock ?? closedAt
+        if plain < attempt.owner.id || PlantedFault.closedAttemptRepeated.isPlanted {
+            state = .undecided
+            context.observer.noted(.transaction(.conflict(.closed)))
+        } else {
+            answer(failure(.tooFewReplicas(last: "the commit was not acknowledged, and its record is gone")))
+        }
+        abort(attempt, then: beginAttempt)
+    }
+
+    /// Success is answered only when all intents are gone. [Otherwise: a query misses an acknowledged write.]
+    private func resolve(_ attempt: Attempt, _ results: [TransactionAnswer.Result], record: Version) {
+        let id = attempt.owner.id
+        let coordinator = Coordinator(context.services)
+        if PlantedFault.recordDeletedEarly.isPlanted { coordinator.deleteRecord(of: id, above: record) {} }
+        attempt.resolve(commits: true, until: deadline) { [self] resolutions in
+            var results = results
+            for (position, resolved) in resolutions {
+                switch resolved {
+                case .failure(let failure): return end(with: .unavailable(failure.with(.unknown)))
+                case .success(let row) where position < results.count:
+                    let step = row?.lineage?.steps.last { $0.identity == OperationIdentity(ofTransaction: id) }
+                    results[position].written = step?.version
+                case .success: break
+                }
+            }
+            coordinator.deleteRecord(of: id, above: record) {}
+            end(with: .succeeded(results))
+        }
+    }
+}

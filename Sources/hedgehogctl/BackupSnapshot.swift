@@ -1,0 +1,89 @@
+internal import Authentication
+internal import Base
+internal import HTTPClient
+internal import Model
+
+/// A snapshot of the cluster, which one node has taken and serves.
+final class BackupSnapshot {
+    /// Why there is no snapshot.
+    struct Obstacle: Error {
+        let reason: String
+        /// Whether the cluster has had transactions, which a backup without a snapshot can tear.
+        let hasTransactions: Bool
+    }
+
+    struct End: Decodable {
+        let nodes: [String]
+        let missing: [String]
+        let problems: [String]
+    }
+
+    private struct Beginning: Decodable {
+        let snapshot: String?
+        let tables: [String]?
+        let obstacle: String?
+        let transactions: Bool
+    }
+
+    /// The position of each table in the node's list.
+    let tables: [String: Int]
+    let hasTransactions: Bool
+    private let session: Session
+    private let secret: ClusterSecret?
+    private let node: ServerAddress
+    private let name: String
+
+    /// Throws an `Obstacle` if the node answers, but takes no snapshot.
+    init(_ session: Session, secret: ClusterSecret?) throws {
+        self.session = session
+        self.secret = secret
+        node = session.address
+        let answer: Beginning
+        do {
+            answer = try Beginning(decodingJSON: session.answer(to: .snapshot("begin", secret: secret), at: node).body)
+        } catch ControlFailure.refused(let refusal) where refusal.code == "path_not_found" {
+            throw Obstacle(reason: "the node is older than version 0.3.0", hasTransactions: false)
+        } catch let failure as ControlFailure {
+            throw Self.loss(failure)
+        }
+        hasTransactions = answer.transactions
+        guard let snapshot = answer.snapshot, let listed = answer.tables else {
+            throw Obstacle(reason: answer.obstacle ?? "", hasTransactions: answer.transactions)
+        }
+        name = snapshot
+        tables = Dictionary(zip(listed, listed.indices)) { $1 }
+    }
+
+    func page(of table: String, after: ItemKey?) throws -> BackupPage {
+        let body = try ask("page") { json in
+            if let position = tables[table] { json.member("table", position) }
+            if let after { json.member("after", String(decoding: after.bytes.hexDigits, as: UTF8.self)) }
+        }
+        do {
+            return try BackupPage(decoding: body)
+        } catch {
+            throw ControlFailure.invalidAnswer("it is not a page of a backup: \(error)")
+        }
+    }
+
+    /// Frees the snapshot, and returns the members that were read to their end.
+    func end() throws -> End { try End(decodingJSON: ask("end") { _ in }) }
+
+    private func ask(_ action: String, _ more: (inout JSONWriter) -> Void) throws -> [UInt8] {
+        let call = Call.snapshot(action, secret: secret) {
+            $0.member("snapshot", name)
+            more(&$0)
+        }
+        do {
+            return try session.patientAnswer(to: call, at: node).body
+        } catch let failure as ControlFailure {
+            throw Self.loss(failure)
+        }
+    }
+
+    /// Tells the failures after which another snapshot may succeed.
+    private static func loss(_ failure: ControlFailure) -> ControlFailure {
+        if case .refused(let refusal) = failure, ![409, 503].contains(refusal.status) { return failure }
+        return .snapshotLost(reason: failure.description)
+    }
+}
