@@ -13,7 +13,8 @@ final class DynamoMetrics {
     init(_ registry: MetricRegistry) {
         (self.registry, reexecutions) = (registry, registry.counter(.dynamoReexecutions))
         let onItems: [DynamoOperation] = [
-            .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem, .transactGetItems,
+            .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem,
+            .transactGetItems,
             .transactWriteItems,
         ]
         let ofTables: [DynamoError.Kind] = [.unknownOperation, .tableNotFound, .resourceInUse, .limitExceeded]

@@ -1,7 +1,7 @@
 internal import Base
 internal import Transactions
 
-/// What an action of a transaction reports when it succeeds.
+/// The report of a transaction's action that succeeds.
 package protocol ActionResult: Sendable {
     /// The size of the item that the action writes or returns.
     var itemBytes: Int { get }
@@ -31,7 +31,20 @@ extension ItemService {
     }
 
     /// A client's token, with a hash that tells a repetition from another request.
-    package typealias RequestToken = (text: [UInt8], requestHash: UInt64)
+    package struct RequestToken: Sendable {
+        let text: [UInt8]
+        let requestHash: UInt64
+
+        package init(_ text: [UInt8], requestHash: UInt64) {
+            self.text = text
+            self.requestHash = requestHash
+        }
+
+        /// Clients that are confined to different tables never meet each other's tokens. No token has the byte 255.
+        package func within(tablePrefix: [UInt8]?) -> RequestToken {
+            tablePrefix.map { RequestToken($0 + [255] + text, requestHash: requestHash) } ?? self
+        }
+    }
 
     /// Carries out all actions at one moment, or none. Requires: there is an action, and their items differ.
     package func transact<Value, Refusal>(

@@ -39,7 +39,8 @@ package struct TransactionOperation: Sendable {
     package var edit: ItemEdit.Action? { if case .edit(let action) = kind { action } else { nil } }
 
     /// `count` operations share the time that the event loop spends on one conditional write.
-    package func action(in table: TableState, oneOf count: Int, maximumItemBytes: Int) -> ItemAction<Outcome, ItemError> {
+    package func action(in table: TableState, oneOf count: Int, maximumItemBytes: Int) -> ItemAction<Outcome, ItemError>
+    {
         let loopBytes =
             switch edit {
             case .patch, .increment: ItemEdit.loopBytes / count - bodyBytes

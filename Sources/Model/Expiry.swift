@@ -77,7 +77,9 @@ extension HeldVersion {
 
     /// [By its version alone, the tombstone of an item that lived long is purged before all replicas have it.]
     package func isPurged(at mark: HybridTimestamp) -> Bool {
-        guard isTombstone, !hasIntent || PlantedFault.intentPurged.isPlanted, version.clock <= mark else { return false }
+        guard isTombstone, !hasIntent || PlantedFault.intentPurged.isPlanted, version.clock <= mark else {
+            return false
+        }
         return changedAtMilliseconds <= mark.milliseconds || PlantedFault.expiryPurgedByVersion.isPlanted
     }
 

@@ -13,7 +13,8 @@ struct TransactionRequest: Sendable {
     init(body: [UInt8], idempotencyKey: [UInt8]?, maximumItemBytes: Int) throws(Failure) {
         let members = JSONMembers(try checkedObject(body, enclosingLevels: Self.enclosingLevels)[...])
         _ = try BodyMembers.only(["operations"]).check(members.all)
-        guard let list = members["operations"], let elements = jsonElements(of: list, atMost: TransactionLimits.items + 1),
+        guard let list = members["operations"],
+            let elements = jsonElements(of: list, atMost: TransactionLimits.items + 1),
             (1...TransactionLimits.items).contains(elements.count)
         else {
             throw .missingInBody(
@@ -30,7 +31,9 @@ struct TransactionRequest: Sendable {
         let putBytes = operations.map { if case .put(let item)? = $0.edit { item.count } else { 0 } }
         guard putBytes.reduce(0, +) <= TransactionLimits.valueBytes else { throw Failure(.transactionTooLarge) }
         // A transaction that only reads may run again, and its client wants the results.
-        if writes, let idempotencyKey { token = (idempotencyKey, hash(ofJSON: list)) }
+        if writes, let idempotencyKey {
+            token = ItemService.RequestToken(idempotencyKey, requestHash: hash(ofJSON: list))
+        }
     }
 
     var writes: Bool { operations.contains { $0.edit != nil } }
@@ -75,10 +78,12 @@ extension TransactionOperation {
             guard let member = jsonString(quoted), allowed.contains(member),
                 members.updateValue(value, forKey: member) == nil
             else {
-                throw .invalidOperation("\"\(name)\" has the members \(allowed.joined(separator: ", ")), each at most once")
+                throw .invalidOperation(
+                    "\"\(name)\" has the members \(allowed.joined(separator: ", ")), each at most once")
             }
         }
-        guard let table = members["table"].flatMap(jsonStringContent), let key = members["key"].flatMap(jsonStringContent)
+        guard let table = members["table"].flatMap(jsonStringContent),
+            let key = members["key"].flatMap(jsonStringContent)
         else { throw .invalidOperation(#""table" and "key" are required, and are strings"#) }
         if key.isDotSegment, [.put, .patch, .increment].contains(name) { throw .dotSegment(key: Array(key)) }
         self.init(
@@ -87,7 +92,9 @@ extension TransactionOperation {
         conditions = VersionConditions(
             required: try BatchOperation.condition("if_match", members),
             excluded: try BatchOperation.condition("if_none_match", members))
-        if name == .check, conditions.isEmpty { throw .invalidOperation(#"a "check" needs "if_match" or "if_none_match""#) }
+        if name == .check, conditions.isEmpty {
+            throw .invalidOperation(#"a "check" needs "if_match" or "if_none_match""#)
+        }
         lifetime = try Lifetime(ttl: members["ttl"], expiresAt: members["expires_at"])
         bodyBytes = text.count
     }

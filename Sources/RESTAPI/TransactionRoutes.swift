@@ -63,7 +63,8 @@ package struct TransactionRoutes {
         let actions = zip(operations, tables).map {
             $0.action(in: $1, oneOf: operations.count, maximumItemBytes: items.maximumItemBytes)
         }
-        items.transact(actions, token: request.token, trace: exchange.trace) { result in
+        let token = request.token?.within(tablePrefix: exchange.context.client?.tablePrefix)
+        items.transact(actions, token: token, trace: exchange.trace) { result in
             guard exchange.isOpen else { return }
             exchange.context.details.noteTransaction(on: actions.map(\.item), result)
             switch exchange.unwrap(result) {
@@ -72,7 +73,9 @@ package struct TransactionRoutes {
             case .cancelled(let verdicts): answerCancelled(operations, verdicts, exchange)
             case .succeeded(let results):
                 exchange.answer { json in
-                    json.results(of: operations) { $0.members(of: results[$1].value, results[$1].written, operations[$1]) }
+                    json.results(of: operations) {
+                        $0.members(of: results[$1].value, results[$1].written, operations[$1])
+                    }
                 }
             }
         }

@@ -29,6 +29,9 @@ final class Attempt {
 
     let owner: Intent.Owner
     private(set) var states: [ItemState]
+    /// Whether an intent was left out because the new values seemed too large. Such an attempt must not commit.
+    private(set) var isOverLimit: Bool = false
+    private var decidedBytes: [Int: Int] = [:]
     private let actions: [TransactionAction]
     private let locksAll: Bool
     private let context: OperationContext
@@ -110,13 +113,23 @@ extension Attempt {
                 return true
             }
         }
-        var change = ItemChange(identity: .none, lifetime: action.lifetime ?? .kept, decide: action.rule.decision)
+        var change = ItemChange(identity: .none, lifetime: action.lifetime ?? .kept) { [self] in
+            decision(at: position, on: $0)
+        }
         change.preparation = action.rule
         change.role = .prepare(owner, locks: locksAll)
         change.start = .guess
         coordinator.change(action.item.key, in: action.item.table, change, trace: trace) { [self] in
             completion(prepared($0, at: position))
         }
+    }
+
+    /// [Without the limit: small updates of large items write intents of any size, only to be refused.]
+    private func decision(at position: Int, on item: StoredItem?) -> ItemChange.Decision {
+        let rule = actions[position].rule
+        decidedBytes[position] = rule.succeeds(on: item) ? rule.bytes(on: item) : 0
+        if decidedBytes.values.reduce(0, +) > TransactionLimits.valueBytes { isOverLimit = true }
+        return isOverLimit ? .nothing : rule.decision(on: item)
     }
 
     private func prepared(_ answer: Coordinator.ChangeAnswer, at position: Int) -> Setback? {
@@ -186,11 +199,16 @@ extension Attempt {
         let tracer = context.services.tracer
         let span = tracer.begin(.transaction(.commit, id: owner.id, items: held.count), parent: context.trace)
         let end: Coordinator.RowCompletion = { result in
-            if case .failure(let failure) = result { tracer.end(span, .unavailable(failure)) } else { tracer.end(span, .done) }
+            if case .failure(let failure) = result {
+                tracer.end(span, .unavailable(failure))
+            } else {
+                tracer.end(span, .done)
+            }
             completion(result)
         }
         // The version is the id. [Otherwise: a late commit overwrites the tombstone that has closed the attempt.]
-        let version = PlantedFault.commitWithNewVersion.isPlanted ? context.services.stamper.stamp(above: nil) : owner.id
+        let version =
+            PlantedFault.commitWithNewVersion.isPlanted ? context.services.stamper.stamp(above: nil) : owner.id
         let record = CommitRecord(items: held.map { actions[$0].item })
         let row = StoredItem(version: version, isTombstone: false, value: record.encoded)
         coordinator.writeRow(row, CommitRecord.key(of: owner.id), in: .transactions, trace: span) { [self] isStored in

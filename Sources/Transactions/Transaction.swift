@@ -34,7 +34,8 @@ final class Transaction: Operation {
     private var completion: ((TransactionAnswer) -> Void)?
 
     init(
-        _ actions: [TransactionAction], token: TransactionToken?, _ queue: TransactionQueue, _ context: OperationContext,
+        _ actions: [TransactionAction], token: TransactionToken?, _ queue: TransactionQueue,
+        _ context: OperationContext,
         completion: @escaping (TransactionAnswer) -> Void
     ) {
         self.token = PlantedFault.tokenIgnored.isPlanted ? nil : token
@@ -182,14 +183,18 @@ extension Transaction {
     }
 
     private func conclude(_ attempt: Attempt) {
-        let results = clientPositions.map { TransactionAnswer.Result(found: attempt.found(at: $0)) }
+        let results = clientPositions.map { TransactionAnswer.Finding(found: attempt.found(at: $0)) }
         let result: TransactionAnswer
         if let token, let receipt = attempt.found(at: actions.count - 1) {
             result = receipt.value == token.receipt ? .repeated : .otherRequest
         } else if !zip(actions, results).allSatisfy({ $0.rule.succeeds(on: $1.found) }) {
             result = .cancelled(results)
-        } else if zip(actions, results).map({ $0.rule.bytes(on: $1.found) }).reduce(0, +) > TransactionLimits.valueBytes {
+        } else if zip(actions, results).map({ $0.rule.bytes(on: $1.found) }).reduce(0, +) > TransactionLimits.valueBytes
+        {
             result = .tooLarge
+        } else if attempt.isOverLimit {
+            // The sizes were those of items that have since been replaced.
+            return abort(attempt, then: beginAttempt)
         } else if attempt.writes {
             return commit(attempt, results)
         } else {
@@ -201,7 +206,7 @@ extension Transaction {
 
 // From the commit on.
 extension Transaction {
-    private func commit(_ attempt: Attempt, _ results: [TransactionAnswer.Result]) {
+    private func commit(_ attempt: Attempt, _ results: [TransactionAnswer.Finding]) {
         state = .committing
         attempt.commit(until: deadline) { [self] record in
             switch record {
@@ -229,7 +234,7 @@ extension Transaction {
     }
 
     /// Success is answered only when all intents are gone. [Otherwise: a query misses an acknowledged write.]
-    private func resolve(_ attempt: Attempt, _ results: [TransactionAnswer.Result], record: Version) {
+    private func resolve(_ attempt: Attempt, _ results: [TransactionAnswer.Finding], record: Version) {
         let id = attempt.owner.id
         let coordinator = Coordinator(context.services)
         if PlantedFault.recordDeletedEarly.isPlanted { coordinator.deleteRecord(of: id, above: record) {} }

@@ -8,11 +8,11 @@ package protocol TransactionRule: DecisionPreparation {
     func decision(on item: StoredItem?) -> ItemChange.Decision
     /// Requires: the rule is ready for the item.
     func succeeds(on item: StoredItem?) -> Bool
-    /// The bytes that count against `TransactionLimits.valueBytes`. Requires: the rule is ready for the item.
+    /// The bytes that count against `TransactionLimits.valueBytes`. Requires: the rule succeeds on the item.
     func bytes(on item: StoredItem?) -> Int
 }
 
-/// What a transaction does with one item.
+/// The part of a transaction that concerns one item.
 package struct TransactionAction {
     let item: CommitRecord.Item
     let rule: any TransactionRule
@@ -56,16 +56,16 @@ package final class TransactionToken: TransactionRule {
 }
 
 package enum TransactionAnswer {
-    package struct Result {
+    package struct Finding {
         /// The item on which the action has decided. The items of all actions were current at one moment.
         package let found: StoredItem?
         /// The version that the action has written; nil if it wrote nothing, or the item no longer tells.
         package var written: Version?
     }
 
-    case succeeded([Result])
+    case succeeded([Finding])
     /// An action has failed, and nothing was written.
-    case cancelled([Result])
+    case cancelled([Finding])
     /// An earlier request with this token has committed.
     case repeated
     /// The token belongs to another request.

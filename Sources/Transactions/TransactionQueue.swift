@@ -33,14 +33,17 @@ package final class TransactionQueue {
         _ actions: [TransactionAction], token: TransactionToken?, _ context: OperationContext,
         completion: @escaping (TransactionAnswer) -> Void
     ) {
-        precondition(Set(actions.map(\.item.place)).count == max(actions.count, 1), "a transaction has no distinct items")
+        precondition(
+            Set(actions.map(\.item.place)).count == max(actions.count, 1), "a transaction has no distinct items")
         context.scheduler.start(Transaction(actions, token: token, self, context, completion: completion))
     }
 
     /// Returns false if too many transactions wait for one of the items.
     func enter(_ transaction: Transaction) -> Bool {
         let actions = transaction.actions
-        transaction.conflicts = actions.indices.filter { users[actions[$0].item.place]?.count ?? 0 >= Self.waitingPerItem }
+        transaction.conflicts = actions.indices.filter {
+            users[actions[$0].item.place]?.count ?? 0 >= Self.waitingPerItem
+        }
         guard transaction.conflicts.isEmpty else { return false }
         let entry = Entry(transaction)
         var awaited: Entry?

@@ -41,7 +41,7 @@ struct Backup {
             let candidates = [beside, parent.folder].compactMap { try? Backup(in: $0) }
             guard let found = candidates.first(where: { $0.checksum == parent.checksum }) else {
                 throw .damagedBackup(
-                    "it needs the earlier backup \(parent.folder), which is neither there nor beside it under that name")
+                    "it needs the earlier backup \(parent.folder), which is neither there nor beside it by that name")
             }
             chain.append(try Backup(in: found.asParent.folder))
         }
@@ -129,7 +129,9 @@ private struct PartRows {
     private var table = 0
     private(set) var current: BackupRows.Row?
 
-    init(_ reader: BackupPartReader, tables: [BackupManifest.Table], _ positions: [String: Int]) throws(ControlFailure) {
+    init(
+        _ reader: BackupPartReader, tables: [BackupManifest.Table], _ positions: [String: Int]
+    ) throws(ControlFailure) {
         self.reader = reader
         let known = tables.compactMap { table in
             positions[table.name].map { (table.name, (index: $0, generation: table.generation)) }

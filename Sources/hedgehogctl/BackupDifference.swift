@@ -4,10 +4,12 @@ internal import Model
 /// It needs no tombstones, so deletes are found however long ago they were purged.
 final class BackupDifference {
     private let tables: [String]
+    private let snapshot: BackupSnapshot
     private var rows: BackupRows
     private var current: BackupRows.Row?
 
-    init(since earlier: Backup) throws(ControlFailure) {
+    init(of snapshot: BackupSnapshot, since earlier: Backup) throws(ControlFailure) {
+        self.snapshot = snapshot
         tables = earlier.manifest.tables.map(\.name)
         rows = try earlier.rows()
         current = try rows.next()
@@ -23,6 +25,7 @@ final class BackupDifference {
             let key = row.entry.key
             if tables[row.table] == table, let end = page.next, end < key { break }
             current = try rows.next()
+            try snapshot.keepAlive()
             guard tables[row.table] == table else { continue }
             while let item = items.first, item.key < key { changes.append(items.removeFirst()) }
             if items.first == row.entry {

@@ -97,7 +97,7 @@ final class BackupRun {
         hasTransactions = snapshot.hasTransactions
         let writer = try BackupPartWriter(folder: folder)
         let copied: [BackupManifest.Table]
-        let difference = try earlier.map(BackupDifference.init)
+        let difference = try earlier.map { try BackupDifference(of: snapshot, since: $0) }
         do {
             if let unknown = names.subtracting(snapshot.tables.keys).min() {
                 throw ControlFailure.noSuchTable(unknown, in: "the cluster", known: snapshot.tables.keys.sorted())

@@ -32,6 +32,7 @@ final class BackupSnapshot {
     private let secret: ClusterSecret?
     private let node: ServerAddress
     private let name: String
+    private var readAt: ContinuousClock.Instant = .now
 
     /// Throws an `Obstacle` if the node answers, but takes no snapshot.
     init(_ session: Session, secret: ClusterSecret?) throws {
@@ -41,7 +42,8 @@ final class BackupSnapshot {
         let answer: Beginning
         do {
             answer = try Beginning(decodingJSON: session.answer(to: .snapshot("begin", secret: secret), at: node).body)
-        } catch ControlFailure.refused(let refusal) where refusal.code == "path_not_found" {
+        } catch ControlFailure.refused(let refusal) where [401, 403, 404].contains(refusal.status) {
+            // An older node treats the unknown path as a client's. A wrong secret also fails without a snapshot.
             throw Obstacle(reason: "the node is older than version 0.3.0", hasTransactions: false)
         } catch let failure as ControlFailure {
             throw Self.loss(failure)
@@ -55,6 +57,7 @@ final class BackupSnapshot {
     }
 
     func page(of table: String, after: ItemKey?) throws -> BackupPage {
+        readAt = .now
         let body = try ask("page") { json in
             if let position = tables[table] { json.member("table", position) }
             if let after { json.member("after", String(decoding: after.bytes.hexDigits, as: UTF8.self)) }
@@ -64,6 +67,13 @@ final class BackupSnapshot {
         } catch {
             throw ControlFailure.invalidAnswer("it is not a page of a backup: \(error)")
         }
+    }
+
+    /// The members end a snapshot that nobody reads, so long work between two pages must call this often.
+    func keepAlive() throws {
+        let isDue = readAt.duration(to: .now) > .milliseconds(SnapshotLimits.idleMilliseconds / 4)
+        guard isDue, let table = tables.keys.min() else { return }
+        _ = try page(of: table, after: nil)
     }
 
     /// Frees the snapshot, and returns the members that were read to their end.

@@ -295,7 +295,9 @@ extension Call {
         return admin("backup", body, secret)
     }
 
-    static func snapshot(_ action: String, secret: ClusterSecret?, _ more: (inout JSONWriter) -> Void = { _ in }) -> Call {
+    static func snapshot(
+        _ action: String, secret: ClusterSecret?, _ more: (inout JSONWriter) -> Void = { _ in }
+    ) -> Call {
         let body = JSONWriter.line {
             $0.member("action", action)
             more(&$0)

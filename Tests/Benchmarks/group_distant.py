@@ -44,7 +44,8 @@ def measure(test):
         return clients / run.rate / unit
 
     links = SlowLinks(0.010)
-    store = Orders(test, 5000, lambda node: node.flags.extend(["--advertise", f"127.0.0.1:{links.to(node.address[1])}"]))
+    store = Orders(test, 5000,
+                   lambda node: node.flags.extend(["--advertise", f"127.0.0.1:{links.to(node.address[1])}"]))
     etcd = Etcd(test, 3)
     etcd.start(PUT.items, PUT.item_bytes, links.to)
     unit = round_trip_seconds(links.to(store.ports[0]))

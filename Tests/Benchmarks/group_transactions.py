@@ -31,5 +31,6 @@ def measure(test):
     runs = alternate(cases, test.values.rounds, perform)
     rows = [(case, *cells(runs[case]), ratios(case)) for case in cases]
     return Section([table((f"{CLIENTS} clients, {ITEMS:,} items", *HEADINGS, "ratios"), rows)],
-                   [rate_target(f"{case} / {base}", runs[case], runs[base], goal) for case, (base, goal) in GOALS.items()],
+                   [rate_target(f"{case} / {base}", runs[case], runs[base], goal) for case,
+                    (base, goal) in GOALS.items()],
                    {"MongoDB": (mongod(), "--version")} if mongo else {})

@@ -39,7 +39,8 @@ class MongoTransactions(Server):
         members = [{"_id": index, "host": f"127.0.0.1:{port}", "priority": int(index == 0)}
                    for index, port in enumerate(self.ports)]
         self._ask({"replSetInitiate": {"_id": "bench", "members": members}, "$db": "admin"})
-        wait_until(lambda: element("isWritablePrimary", True) in self._ask({"hello": 1}), "MongoDB elects a primary", 90)
+        wait_until(lambda: element("isWritablePrimary", True) in self._ask({"hello": 1}), "MongoDB elects a primary",
+                   90)
         documents = [{"_id": key_of(number), **order(number)} for number in range(items)]
         if element("n", items) not in self._ask({"insert": TABLE, "documents": documents, "writeConcern": {"w": 3}}):
             raise CheckFailed("MongoDB refuses the documents")

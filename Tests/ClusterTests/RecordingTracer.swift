@@ -73,6 +73,7 @@ final class RecordingTracer: ClusterTracer {
         case .readStore: "read"
         case .writeStore: "write"
         case .keepHint(let target): "hint \(target)"
+        case .transaction(let step, _, _): step.rawValue
         }
     }
 

@@ -32,6 +32,7 @@ extension PeerCall.Operation {
         case .repair(_, let key, let item): "repair \(text(key)) with \(item.isTombstone ? "a tombstone" : "a value")"
         case .readTable, .writeTable: "table"
         case .page, .sums: "scan"
+        case .snapshot: "snapshot"
         case .readCatalog: "catalog"
         case .compare: "compare"
         case .leaves(let partitions): "leaves of \(partitions.count == 1 ? "one partition" : "\(partitions.count)")"

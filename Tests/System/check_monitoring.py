@@ -26,6 +26,7 @@ from faults.monitoring_faults import CONNECTIONS, COPY_RATE, HINT_BUDGET, TABLES
 from harness.alertmanager import Alertmanager
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
+from harness.control import CONTROL
 from harness.feed import wait_for_feed_level
 from harness.node import ROOT
 from harness.prometheus_server import PrometheusServer
@@ -125,6 +126,8 @@ class CheckMonitoring:
             put_all(self.cluster.nodes[0], table)
         wait_for_feed_level(self.cluster.nodes)
         call(self.cluster.nodes[0], "PATCH", TABLES[0], {"changes": True})
+        first, backup = self.cluster.nodes[0], os.path.join(self.test.folder, "backup")
+        subprocess.run([*self.network.hosts[0].prefix, CONTROL, "backup", backup, "--url", first.url], check=True)
         self.alertmanager.start()
         self.prometheus.start(self._config())
         self.started = time.time()

@@ -5,8 +5,8 @@ deleted table, hints for node-3, and what each node knows of the others. node-3 
 killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in table files. With OLD, the test writes
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
 increment that stopped half way. From format 4 on, it holds the table of fixture_options.py, and at feature level 4
-those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup. From format 5 on, a
-transfer that has committed and is not resolved takes the place of the increment.
+those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup. From format 5 on,
+a transfer that has committed and is not resolved takes the place of the increment.
 """
 
 import contextlib
@@ -199,7 +199,8 @@ def check_archive(test, path):
     if "interrupted" in expected:
         check_counters(first, expected["interrupted"])
     if count := expected.get("transfer"):
-        require(transact(first, [add(COUNTERS, "a", -1), add(COUNTERS, "b", 1)]).status == 200, "a new transfer commits")
+        require(transact(first, [add(COUNTERS, "a", -1), add(COUNTERS, "b", 1)]).status == 200,
+                "a new transfer commits")
         require(numbers(first, COUNTERS, "a", "b") == [-count - 1, count + 1], "the interrupted one is whole")
     if "options" in expected:
         fixture_options.check(cluster.nodes)

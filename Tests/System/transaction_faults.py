@@ -30,7 +30,8 @@ from harness.member_changes import begin_adding, wait_for_membership
 from harness.node_queries import ask_json, metric
 from harness.transactions import get, update
 
-FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16", "--access-log", "errors",
+FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16", "--access-log",
+         "errors",
          *SHORT_GRACE]
 TABLES = "checking", "savings"
 ACCOUNTS = [(table, f"account-{number}") for table in TABLES for number in range(6)]

@@ -106,10 +106,11 @@ def stalled(db):
     wait_until(lambda: db.total("hedgehog_intents") == 0, "no intent is left")
     number = freeze_in_transfer(first, second, "stalled", rows=3)
     attempt(second, "GET", "stalled/items/a?consistency=strong")
+    third.kill()
     wait_until(lambda: any(f"the transaction of request stalled-{number}" in cause for cause in causes()),
                "a read that has waited names the transaction")
-    third.kill()
-    wait_until(lambda: "rows of transactions" in control(second, "doctor", *db.token).out, "doctor finds old intents", 90)
+    wait_until(lambda: "transactions_unfinished" in control(second, "doctor", "--json", *db.token).out,
+               "doctor finds old intents", 90)
     db.expect(metric(second, "hedgehog_intent_age_seconds") >= 30, "their age is a metric")
     done = control(second, "backup", db.folder / "torn", *db.token)
     db.expect(done.code == 1 and "half a transaction" in done.err, f"no backup is made without a snapshot: {done.err}")
@@ -130,7 +131,7 @@ def increments(db):
 
     def restored(backup, table, name):
         done = db.command("restore", backup, "--table", table, "--as", name)
-        lines = db.command("export", name, "--consistency", "strong").out.splitlines()
+        lines = db.command("export", name).out.splitlines()
         return done.err if done.code else {row["key"]: row["item"] for row in map(json.loads, lines) if "key" in row}
 
     node, folder = db.nodes[0], db.folder / "chain"
@@ -156,7 +157,8 @@ def increments(db):
     db.equal(restored(folder / "second", "again", "copy-2"), {"new": {}}, "a new table of a name has no old items")
     shutil.rmtree(folder / "full")
     back_up("full")
-    db.expect("needs the earlier backup" in restored(folder / "second", "chained", "copy-3"), "a wrong parent is refused")
+    db.expect("needs the earlier backup" in restored(folder / "second", "chained", "copy-3"),
+              "a wrong parent is refused")
     wait_until(lambda: all(metric(each, "hedgehog_last_backup_timestamp_seconds") > 0 for each in db.nodes),
                "all members know the time of the backup")
     db.expect("the last complete backup ended" in db.command("doctor").out, "doctor shows it")

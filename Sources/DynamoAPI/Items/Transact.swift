@@ -36,7 +36,7 @@ struct Transact: DynamoRequest {
         guard bytes.reduce(0, +) <= TransactionLimits.valueBytes else { throw Self.tooLarge }
         guard let text = try given.text("ClientRequestToken") else { return }
         try given.check("ClientRequestToken", "length", text.count, in: Self.tokenLengths, shown: text.shown)
-        token = (Array(text), hash(ofJSON: given["TransactItems"] ?? []))
+        token = ItemService.RequestToken(Array(text), requestHash: hash(ofJSON: given["TransactItems"] ?? []))
     }
 
     private static func actions(
@@ -68,7 +68,9 @@ struct Transact: DynamoRequest {
         try call.tables(tables) { found throws(DynamoError) in
             for table in found { try collectionMetrics.check(table) }
             call.compute(bytes: call.exchange.body.count) {
-                zip(actions, found).map { action, table in Result { () throws(DynamoError) in try action.key(in: table) } }
+                zip(actions, found).map { action, table in
+                    Result { () throws(DynamoError) in try action.key(in: table) }
+                }
             } then: { keys in
                 do throws(DynamoError) { try start(keys, in: found, call) } catch { call.fail(error) }
             }
@@ -87,6 +89,7 @@ struct Transact: DynamoRequest {
         guard Set(steps.map(\.item.place)).count == steps.count else {
             throw .invalid("Transaction request cannot include multiple operations on one item")
         }
+        let token = token?.within(tablePrefix: call.exchange.context.client?.tablePrefix)
         call.items.transact(steps, token: token, trace: call.exchange.trace) { result in
             guard call.exchange.isOpen else { return }
             call.details.noteTransaction(on: steps.map(\.item), result)
@@ -120,7 +123,8 @@ struct Transact: DynamoRequest {
         case .transactionConflict(let positions, let failure):
             call.exchange.context.note(Failure(error))
             guard failure.outcome == .notApplied else {
-                return call.fail(DynamoError(.transactionInProgress, "The transaction with this token may be in progress"))
+                return call.fail(
+                    DynamoError(.transactionInProgress, "The transaction with this token may be in progress"))
             }
             let conflict = DynamoError(.transactionConflict, "Transaction is ongoing for the item")
             call.fail(.cancelled(actions.indices.map { positions.contains($0) || positions.isEmpty ? conflict : nil }))

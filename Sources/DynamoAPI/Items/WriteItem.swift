@@ -4,7 +4,7 @@ final class WriteItem: DynamoRequest {
         case put, update, delete, check
     }
 
-    /// What the answer shall tell beside the outcome.
+    /// The details that the answer shall have beside the outcome.
     struct Wishes {
         var returned: Returned = .nothing
         let detail: ConsumedCapacity.Detail
@@ -180,7 +180,11 @@ final class WriteItem: DynamoRequest {
 
     private func answer(old: AttributeMap?, new: AttributeMap?, in table: DynamoTable) -> Answer {
         var capacity = ConsumedCapacity(detail, of: table)
-        if case .check = change { capacity?.addWrite(from: old, to: old) } else { capacity?.addWrite(from: old, to: new) }
+        if case .check = change {
+            capacity?.addWrite(from: old, to: old)
+        } else {
+            capacity?.addWrite(from: old, to: new)
+        }
         let part: AttributeMap? =
             switch (returned, change) {
             case (.updatedOld, .update(let update)): old.map(update.paths.project)

@@ -52,7 +52,8 @@ extension DynamoError {
     static func cancelled(_ reasons: [DynamoError?]) -> DynamoError {
         let codes = reasons.map(code).joined(separator: ", ")
         var error = DynamoError(
-            .transactionCanceled, "Transaction cancelled, please refer cancellation reasons for specific reasons [\(codes)]")
+            .transactionCanceled,
+            "Transaction cancelled, please refer cancellation reasons for specific reasons [\(codes)]")
         error.reasons = reasons
         return error
     }
@@ -68,7 +69,9 @@ extension DynamoError {
 }
 
 extension DynamoError.Kind {
-    var isOfTransactions: Bool { self == .transactionCanceled || self == .transactionInProgress || self == .tokenMismatch }
+    var isOfTransactions: Bool {
+        self == .transactionCanceled || self == .transactionInProgress || self == .tokenMismatch
+    }
 }
 
 extension JSONWriter {

@@ -87,7 +87,9 @@ package struct RequestCause: Sendable {
 
     private var history: [String] {
         var clauses: [String] = []
-        if notes.deletedRows >= Self.notableDeletedRows { clauses.append("it passed \(notes.deletedRows) deleted rows") }
+        if notes.deletedRows >= Self.notableDeletedRows {
+            clauses.append("it passed \(notes.deletedRows) deleted rows")
+        }
         if phase != .transaction, let awaitedTransaction { clauses.append("it waited for \(awaitedTransaction)") }
         return clauses
     }

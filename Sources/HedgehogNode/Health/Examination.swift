@@ -178,7 +178,8 @@ struct Examination {
                 .warning, "transactions_unfinished",
                 "\(own) holds \(intents.count) rows of transactions, one for \(intents.oldestMilliseconds / 1_000) s",
                 impact: "Strong requests for their items may fail, and queries and eventual reads show old values.",
-                advice: "Bring back the other replicas, and let all members sync every write. They finish by themselves.")
+                advice:
+                    "Bring back the other replicas, and let all members sync every write. They finish by themselves.")
         }
         var summary = "no complete backup of this cluster is known"
         if let time = member.catalog.lastBackupMilliseconds {

@@ -52,7 +52,8 @@ package final class ClusterSnapshot {
         if record.isRescue { return Failure(reason: "a rescue is under way") }
         let counts = { [sources] (member: MemberIndex) in sources[member] != nil }
         let isEnough =
-            record.isQuorum(.complete, where: counts) && placement.allSatisfy { $0.isQuorum(.everyWrite, where: counts) }
+            record.isQuorum(.complete, where: counts)
+            && placement.allSatisfy { $0.isQuorum(.everyWrite, where: counts) }
         if isEnough || PlantedFault.cutOfTooFew.isPlanted && !sources.isEmpty { return nil }
         let details = missing.map { "\($0.node): \($0.problem)" }.joined(separator: "; ")
         return Failure(reason: "too few members have the snapshot (\(details))")
@@ -108,6 +109,7 @@ package final class ClusterSnapshot {
         var rests = pages.map { $0.value.entries[...] }
         let marks = pages.map { sources[$0.member]?.marks }
         var entries: [Page.Entry] = []
+        var bytes = 0
         for key in rows.lazy.map(\.key) {
             let partition = KeyPlace(key: key, partitions: record.partitions).partition
             var newest = StoredItem(tombstone: .zero)
@@ -119,7 +121,11 @@ package final class ClusterSnapshot {
                 let row = listed ?? StoredItem(tombstone: .deleted(at: HybridTimestamp(rawValue: mark)))
                 if row.version > newest.version { newest = row }
             }
-            if let item = resolved(newest).live { entries.append(Page.Entry(key: key, item: item)) }
+            guard let item = resolved(newest).live else { continue }
+            // The pages of all members together may not fit into one answer.
+            if bytes > BackupLimits.bytesPerPage { return Page(entries: entries, next: entries.last?.key) }
+            bytes += item.value.count
+            entries.append(Page.Entry(key: key, item: item))
         }
         return Page(entries: entries, next: next)
     }
@@ -130,7 +136,8 @@ package final class ClusterSnapshot {
             return row.withoutIntent
         }
         let clock = HybridTimestamp(rawValue: row.version.clock.rawValue + 1)
-        return StoredItem(applying: intent.effect, to: row, as: Version(clock: clock, writeID: row.version.writeID), nil)
+        return StoredItem(
+            applying: intent.effect, to: row, as: Version(clock: clock, writeID: row.version.writeID), nil)
     }
 
     /// Asks all sources, and leaves out those whose answers are not accepted.

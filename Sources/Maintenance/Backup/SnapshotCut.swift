@@ -73,7 +73,11 @@ final class SnapshotCut: Operation {
             context.call(member, .snapshot(.hold), over: .reads) { [self] answer in
                 if case .success(.held(let token, let marks)) = answer {
                     let counts = state == .holding && marks.count == context.roster.partitions
-                    if counts { holding[member] = .init(token: token, marks: marks) } else { discard(token, at: member) }
+                    if counts {
+                        holding[member] = .init(token: token, marks: marks)
+                    } else {
+                        discard(token, at: member)
+                    }
                 }
                 answered(member, in: .holding)
             }

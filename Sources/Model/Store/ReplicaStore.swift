@@ -299,7 +299,8 @@ package protocol ReplicaStore: AnyObject {
     /// Returns whether the store has committed nothing since it took the snapshot.
     func releaseHold(_ token: UInt64) -> Bool
 
-    func page(_ request: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void)
+    func page(
+        _ request: PageRequest, ofSnapshot token: UInt64, completion: @escaping (Result<Page, StoreError>) -> Void)
 
     func endSnapshot(_ token: UInt64)
 

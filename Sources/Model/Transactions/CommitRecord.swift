@@ -13,7 +13,7 @@ package struct CommitRecord: Equatable, Sendable {
         package var place: RowPlace { RowPlace(table: table.id, key: key) }
     }
 
-    /// What a strong read of a record's key says about its attempt.
+    /// The state of an attempt, as a strong read of its record's key shows it.
     package enum State: String, Sendable {
         case open, committed
         /// The attempt can no longer commit. It was given up, or it has committed and all its intents are resolved.

@@ -1,11 +1,11 @@
-/// What a transaction will do to an item if it commits. It lies in the item's row beside the old value, so every copy
+/// The write that a transaction will make if it commits. It lies in the item's row beside the old value, so every copy
 /// of the row carries it. docs/internals/transactions.md has the protocol.
 package final class Intent: Equatable, Sendable {
     /// One attempt of a transaction.
     package struct Owner: Equatable, Sendable {
         /// Names the attempt, and is the version of its commit record.
         package let id: Version
-        /// The id of the transaction's first attempt. Of two transactions in conflict, the older one keeps its intents.
+        /// The time of the transaction's arrival. In a conflict, the older transaction keeps its intents.
         package let age: Version
         /// Lets a request that has waited for the transaction name it.
         package let requestID: [UInt8]

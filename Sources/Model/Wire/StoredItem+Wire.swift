@@ -1,7 +1,7 @@
 // Wire layout of an item or a tombstone (`StoredItem`), field sizes in bytes: version (16), flags (1, bit 0: tombstone,
 // bit 2: expires, bit 3: stored by a conditional write), expiry (8, only if bit 2 is set), list of the item's recent
-// writes (only if bit 3 is set), length of the value (4), value. The value of a tombstone is empty. With bit 4, an intent
-// comes before the length of the value.
+// writes (only if bit 3 is set), length of the value (4), value. The value of a tombstone is empty. With bit 4, an
+// intent comes before the length of the value.
 extension StoredItem {
     static let minimumWireBytes = Version.byteCount + 1 + 4
     static let tombstoneFlag: UInt8 = 1

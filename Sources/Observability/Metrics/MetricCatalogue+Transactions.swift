@@ -27,7 +27,8 @@ extension MetricFamily {
         "How long this replica has held the oldest of hedgehog_intents. After 10 s it finishes the transaction itself.",
         unit: .seconds)
     package static let intentsSwept: MetricFamily = counter(
-        "hedgehog_intents_swept_total", "Tries of this replica to finish an intent or record that it has held for 10 s.")
+        "hedgehog_intents_swept_total", "Tries of this replica to finish an intent or record that it has held for 10 s."
+    )
     package static let lastBackup: MetricFamily = gauge(
         "hedgehog_last_backup_timestamp_seconds",
         "When the last complete backup of all tables ended, in seconds since 1970; 0 if none is known.")

@@ -112,8 +112,8 @@ extension Coordinator {
         return nil
     }
 
-    /// A strong read that also returns tombstones. `preferred` is asked first. With `returnsIntents` it does not wait for
-    /// a transaction.
+    /// A strong read that also returns tombstones. `preferred` is asked first. With `returnsIntents` it does not wait
+    /// for a transaction.
     package func readRow(
         _ key: ItemKey, in table: TableState, preferring preferred: MemberIndex? = nil, returnsIntents: Bool = false,
         trace: RequestTrace, completion: @escaping (Result<StoredItem?, Obstacle>) -> Void

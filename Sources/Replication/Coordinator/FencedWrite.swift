@@ -67,7 +67,7 @@ extension FencedWrite {
         }
         switch first.goal.change.decision(on: own) {
         case .put(let value): valueBytes = value.count
-        case .delete, .rewrite: valueBytes = own?.intent?.valueBytes ?? 0
+        case .delete, .rewrite: break
         case .nothing:
             // This node's replica may not have stored the intent yet that its coordinator is to resolve.
             guard case .resolve = first.goal.change.role else { return look() }
@@ -125,7 +125,9 @@ extension FencedWrite {
         // A `.settle` operation only rewrites the current item under a new version, so that an interrupted write cannot
         // take effect later. This is a repair, and admission control applies only to client writes.
         guard !settles else { return sendFence(knowing: item) }
-        let bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
+        var bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
+        // The steps of a transaction write again what the row holds.
+        if changes.first?.goal.change.role != .write { bytes += item?.payloadBytes ?? 0 }
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
         self.room = room
         room.request(for: context.trace.ticket) { [self] isGranted in

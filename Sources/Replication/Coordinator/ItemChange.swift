@@ -10,7 +10,7 @@ package struct ItemChange {
         case rewrite
     }
 
-    /// What becomes of the decision. The steps of a transaction never wait for an intent, and their answer `unchanged`
+    /// The use of the decision. The steps of a transaction never wait for an intent, and their answer `unchanged`
     /// has the whole row, also if that is a tombstone.
     package enum Role: Equatable {
         case write

@@ -103,7 +103,8 @@ package final class PeerLink {
     /// queue and its own limit on batches in flight.
     package func flush() {
         for lane in PeerLane.allCases {
-            while lanes[lane.rawValue].batchesInFlight < distance.batchesInFlight(over: lane), lanes[lane.rawValue].isDue {
+            let most = distance.batchesInFlight(over: lane)
+            while lanes[lane.rawValue].batchesInFlight < most, lanes[lane.rawValue].isDue {
                 sendBatch(over: lane)
             }
         }
@@ -179,8 +180,8 @@ package final class PeerLink {
             var flight = Flight(Period(from: sentAt, to: links.notebook.now), times: nil, rest: .noAnswer)
             if case .success(let answers) = result {
                 flight.times = answers?.times
-                distance.note(flight)
                 flight.rest = flight.times == nil ? .replica : .network
+                distance.note(flight)
             }
             if let theirs = flight.times?.clusterMilliseconds, theirs > 0 {
                 links.time.compare(with: theirs, of: links.roster.nodeID(of: member), during: flight.period)

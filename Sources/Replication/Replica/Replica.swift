@@ -303,7 +303,8 @@ package final class Replica {
         // for them, the replica queues an operation that changes nothing. The store works through its queue in order,
         // so this operation ends after those writes.
         store.submit(forgetting: []) { [self] result in
-            if store.intents.keys.contains(where: { $0.table == table.id }), !PlantedFault.sealIgnoresIntents.isPlanted {
+            let hasIntents = store.intents.keys.contains { $0.table == table.id }
+            if hasIntents, !PlantedFault.sealIgnoresIntents.isPlanted {
                 catalog.unseal(table.id)
                 return completion(.refused("a transaction is writing to the table"))
             }

@@ -45,7 +45,8 @@ final class IntentWait: Operation {
         if case .permanent(let text)? = services.fenceSupport.problem {
             return finish(.notReady("the item has an unfinished transaction, and \(text)"))
         }
-        let pause = min(max(waitedMilliseconds / 4, Self.pauseMilliseconds.lowerBound), Self.pauseMilliseconds.upperBound)
+        let pause = min(
+            max(waitedMilliseconds / 4, Self.pauseMilliseconds.lowerBound), Self.pauseMilliseconds.upperBound)
         services.scheduler.resume(afterMilliseconds: pause) { [self] in
             if !isFinished { readItem() }
         }
@@ -109,7 +110,8 @@ extension OperationContext {
         let mark = beginWait(for: intent.owner.requestID)
         let subject = IntentWait.Subject(place: replicas.place, id: intent.id)
         let running = services.intentWaits[subject]
-        let wait = running ?? IntentWait(for: intent.id, on: .init(replicas.key, in: replicas.table), Coordinator(services))
+        let wait =
+            running ?? IntentWait(for: intent.id, on: .init(replicas.key, in: replicas.table), Coordinator(services))
         wait.completions.append { [notebook] failure in
             notebook.end(mark)
             completion(failure)

@@ -42,15 +42,20 @@ extension Committer {
     func tendSnapshots(of database: Database, nowNanoseconds now: UInt64) {
         let snapshots = database.backupSnapshots
         if snapshots.count > 0 { snapshots.endUnaffordable(freeBytes: freeBytes, nowNanoseconds: now) }
-        unlinkDroppedFiles(in: database)
+        if health.fault == nil { unlinkDroppedFiles(in: database, isLate: true) }
     }
 
     /// Waits until no snapshot is left. [Otherwise: the rows of a deleted table silently vanish from a backup.]
-    func unlinkDroppedFiles(in database: Database) {
+    func unlinkDroppedFiles(in database: Database, isLate: Bool) {
         while database.backupSnapshots.count == 0, let table = droppedWithFiles.popLast() {
             compactions.countUnknown()
             do throws(RocksFailure) {
                 try DroppedTableCleanup.unlinkFiles(table, database)
+                guard isLate else { continue }
+                // By now, the deletion of the rows may have been in one of those files.
+                let deletion = WriteBatch()
+                DroppedTableCleanup.stage(table, in: deletion, of: database)
+                try database.write(deletion, synced: true)
             } catch {
                 health.fail(error)
             }

@@ -156,6 +156,12 @@ extension Committer {
         return finishes ? 1 : command.reserveQuarters
     }
 
+    private func mayUseReserve(_ command: CommitCommand) -> Bool {
+        let quarters =
+            if case .shared(let shared) = command { reserveQuarters(of: shared) } else { command.reserveQuarters }
+        return quarters < CommitCommand.allQuarters
+    }
+
     /// Commits the table catalog changes at the start of `commands` in one RocksDB write batch, as many as fit. Returns
     /// the number of changes that were committed or refused. Batching avoids a disk sync for each table when a node
     /// that lost its disk stores the whole catalog again.
@@ -241,7 +247,7 @@ extension Committer {
         if health.fault == nil, let database = engine.commitThreadDatabase, database.backgroundErrors > harmlessErrors {
             tick(nowNanoseconds: now)
         }
-        if health.isShortOfSpace, commands.contains(where: { $0.reserveQuarters < CommitCommand.allQuarters }) {
+        if health.isShortOfSpace, commands.contains(where: mayUseReserve) {
             makeRoom(nowNanoseconds: now)
         }
         batch.begin(nowNanoseconds: now, commands: commands.count)
@@ -324,7 +330,7 @@ extension Committer {
         journal.drop(table)
         batch.ceilings.remove(table)
         droppedWithFiles.append(table)
-        unlinkDroppedFiles(in: database)
+        unlinkDroppedFiles(in: database, isLate: false)
     }
 
     /// Writes the rows of the commit batch to RocksDB and removes them from the batch. Returns the failure, if there

@@ -31,7 +31,8 @@ struct EntryHeader: Equatable {
     init(of item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry, hasIntent: item.intent != nil)
+            checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry,
+            hasIntent: item.intent != nil)
     }
 
     func replaces(_ held: EntryHeader) -> Bool { heldVersion.replaces(held.heldVersion) }

@@ -73,7 +73,9 @@ package struct SerialHistory {
         var longer = prefix
         for (key, value) in operations[index].reads where prefix.values[key] ?? Self.absent != value {
             let used = prefix.usedDeletes[key] ?? 0
-            guard value == Self.absent, let called = deletes[key]?.dropFirst(used).first, called <= end else { return nil }
+            guard value == Self.absent, let called = deletes[key]?.dropFirst(used).first, called <= end else {
+                return nil
+            }
             longer.usedDeletes[key] = used + 1
             longer.values[key] = Self.absent
         }

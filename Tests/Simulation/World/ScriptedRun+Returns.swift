@@ -11,7 +11,8 @@ extension ScriptedRun {
         wait(until: "no member is behind") { nodes.allSatisfy { $0.member?.arrears(of: $0.id) == nil } }
         cut(c, from: a, b)
         wait(for: item.put("new", at: a))
-        run(milliseconds: 5_000)
+        // A member that has taken its peers for dead also doubts its rows without their hints.
+        run(milliseconds: 1_400)
         network.holds = { $0.isPut || $0.isComparison }
         network.reconnectAll()
         wait(until: "the member hears from its peers") { c.member?.members.allSatisfy { $0.state == .alive } == true }

@@ -34,12 +34,16 @@ extension SimulatedDisk {
     }
 
     var expiries: [TableID: Expiry] {
-        let expiring = items.lazy.filter { !$0.value.isTombstone && $0.value.expiry != .never && $0.value.intent == nil }
+        let expiring = items.lazy.filter {
+            !$0.value.isTombstone && $0.value.expiry != .never && $0.value.intent == nil
+        }
         return Dictionary(expiring.map { ($0.key.table, $0.value.expiry) }, uniquingKeysWith: min)
     }
 
     func due(in table: TableID, at now: Expiry) -> [ReplicaWrite] {
         let due = rows(of: table).filter { !$0.item.isTombstone && $0.item.expiry <= now && !delaysBackgroundWork }
-        return due.filter { $0.item.intent == nil }.prefix(8).map { ReplicaWrite(expiring: $0.item, at: RowPlace(table: table, key: $0.key)) }
+        return due.filter { $0.item.intent == nil }.prefix(8).map {
+            ReplicaWrite(expiring: $0.item, at: RowPlace(table: table, key: $0.key))
+        }
     }
 }

@@ -333,7 +333,8 @@ extension SimulatedStore {
     }
 
     private func commit() {
-        guard committing == nil, !queue.isEmpty, heldToken == nil || PlantedFault.cutWithoutHold.isPlanted else { return }
+        let isHeld = heldToken != nil && !PlantedFault.cutWithoutHold.isPlanted
+        guard committing == nil, !queue.isEmpty, !isHeld else { return }
         if let token = queue[0].heldToken { return beginHold(token, queue.removeFirst()) }
         let commands = Array(queue.prefix { $0.heldToken == nil })
         queue.removeFirst(commands.count)

@@ -147,7 +147,9 @@ extension TransactionClient {
     private func judge(_ numbers: [Int], atLeast transfers: Int, _ reader: String) {
         world.note("\(reader) has found \(numbers)")
         if numbers.dropLast().reduce(0, +) != 0 { invariants.fail("\(reader) has half a transfer: \(numbers)") }
-        if numbers.last ?? 0 < transfers { invariants.fail("\(reader) lacks one of \(transfers) transfers: \(numbers)") }
+        if numbers.last ?? 0 < transfers {
+            invariants.fail("\(reader) lacks one of \(transfers) transfers: \(numbers)")
+        }
     }
 
     /// A request with a token is often sent again, whether it was answered or not.
@@ -175,7 +177,7 @@ extension TransactionClient {
 
     /// Returns the numbers that a successful transaction has found. A cancelled one counts as the read `refusal`.
     private func record(_ answer: TransactionAnswer, of request: Request, or refusal: Request, keys: [Int]) -> [Int]? {
-        func reads(_ results: [TransactionAnswer.Result]) -> [Int: Int] {
+        func reads(_ results: [TransactionAnswer.Finding]) -> [Int: Int] {
             Dictionary(uniqueKeysWithValues: zip(keys, results.map(\.found.number)))
                 .filter { Self.registers.contains($0.key) }
         }

@@ -137,7 +137,7 @@ extension TransactionScript {
         let gate = Gate()
         let reply = begin([adding(1), gate.rule])
         wait(at: gate)
-        run.network.holds = { $0.involves(a) && ($0.isHeartbeat || $0.isFence) }
+        run.network.holds = { $0.involves(a) && $0.isHeartbeat }
         run.run(milliseconds: 5)
         _ = base.ask(a) { $0.services.tables.adopt($1.deleted(atMilliseconds: 0), completion: $2) }
         gate.open(at: a)

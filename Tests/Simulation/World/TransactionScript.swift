@@ -113,7 +113,8 @@ struct TransactionScript {
     }
 
     func increment(_ key: Int) -> IndexScript.Reply<Coordinator.ChangeAnswer> {
-        let change = ItemChange(identity: .init(hash: run.world.random.next(), fingerprint: 0), decide: adding(1).decision)
+        let change = ItemChange(
+            identity: .init(hash: run.world.random.next(), fingerprint: 0), decide: adding(1).decision)
         return base.begin(b) { $0.change(IndexedTable.key(key), in: $1, change, trace: .none, completion: $2) }
     }
 

@@ -121,7 +121,8 @@ def test_dynamodb_refusals_and_tokens(cluster, typed):
     one = update(typed, "a", 1)
     for actions, result in (
             ([one, one], INVALID), ([], INVALID), ([{}], INVALID), ([one | get(typed, "b")], INVALID),
-            ([update(typed, str(key), 1) for key in range(101)], INVALID), ([one, update("nowhere", "a", 1)], NOT_FOUND),
+            ([update(typed, str(key), 1) for key in range(101)], INVALID), ([one, update("nowhere", "a", 1)],
+                                                                            NOT_FOUND),
             ([update(typed, 7, 1)], CANCELLED), ([one], "ok"), ([one], "ok"),
             ([update(typed, "a", 2)], "IdempotentParameterMismatchException")):
         assert result_of(write(cluster, *actions, ClientRequestToken="token")) == result, actions

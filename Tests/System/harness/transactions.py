@@ -36,7 +36,8 @@ def numbers(node, table, *keys):
 
 
 def update(table, key, by, **more):
-    return {"Update": {"TableName": table, "Key": item(id=key), "UpdateExpression": "ADD n :by", **values(by=by), **more}}
+    return {"Update": {"TableName": table, "Key": item(id=key), "UpdateExpression": "ADD n :by", **values(by=by),
+                       **more}}
 
 
 def get(table, key, **more):
