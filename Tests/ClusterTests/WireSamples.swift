@@ -55,6 +55,13 @@ enum WireSamples {
     static let keyOnly = StoredItem(version: version, isTombstone: false, value: [])
     static let large = StoredItem(version: version, isTombstone: false, value: [UInt8](repeating: 0x61, count: 1 << 20))
 
+    static let prepared: [StoredItem] = [
+        Intent.Effect.keep, .delete, .put(item.value, .never), .put(item.value, Expiry(milliseconds: 1_800_000_000_000)),
+    ].flatMap { effect in
+        let intent = Intent(effect, of: Intent.Owner(id: version, age: version, requestID: trace.requestID))
+        return [item, nil].map { StoredItem(rewriting: $0, as: version, conditional.lineage, intent: intent) }
+    }
+
     static var fullPageRequest: PageRequest {
         var request = PageRequest(table: users)
         request.start = Array("a".utf8)
@@ -108,7 +115,11 @@ enum WireSamples {
         .change(.request(.setQuorums(quorums(5, 2, 4)))), .change(.plan(.setQuorums(quorums(1, 1, 1)))),
         .change(.pace(CopyPace(epoch: 2))), .change(.pace(pace)),
         .change(.progress), .change(.promise(Ballot(rawValue: .max))), .change(.accept(acceptance)),
-    ]
+        .snapshot(.probe), .snapshot(.hold), .snapshot(.release(token: 1)), .snapshot(.tables(token: 2)),
+        .snapshot(.page(token: .max, fullPageRequest)), .snapshot(.end(token: 3)),
+    ] + preparations
+
+    private static let preparations: [PeerCall.Operation] = prepared.map { .put(users, key("a"), $0) }
 
     static func quorums(_ replicas: Int, _ read: Int, _ write: Int) -> Quorums {
         guard let quorums = try? Quorums(replicas: replicas, members: replicas, read: read, write: write) else {

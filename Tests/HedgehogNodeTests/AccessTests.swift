@@ -37,6 +37,7 @@ import Testing
 
     private static let rows: [Row] = (
         Route.documented + [.replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows]
+            + [.snapshot]
     ).flatMap { route in route.methods.filter { $0 != .head }.map { Row(route: route, method: $0) } }
 
     private static func line(_ name: String, _ role: Role, prefix: String = "") -> String {
@@ -102,7 +103,7 @@ import Testing
         for row in Self.rows {
             let isOpen = row.admits(.none)
             let listsTables = ["/api/v1/tables", "/openapi.json"].contains(row.route.template)
-                || row.name.hasSuffix("/requests") || row.name.hasSuffix("/top")
+                || row.name.hasSuffix("/requests") || row.name.hasSuffix("/top") || isTransaction(row)
             let admitted = [
                 "guessed": isOpen, "other": isOpen || listsTables,
                 "own": isOpen || listsTables || row.name.contains("{name}"),
@@ -116,7 +117,12 @@ import Testing
     }
 
     /// Whether the request changes the cluster or a node, and not items or tables.
-    private func isCommand(_ row: Row) -> Bool { row.method != .get && !row.name.contains("/api/v1/tables") }
+    private func isCommand(_ row: Row) -> Bool {
+        row.method != .get && !row.name.contains("/api/v1/tables") && !isTransaction(row)
+    }
+
+    /// Its tables are named in its body, which these tests do not send.
+    private func isTransaction(_ row: Row) -> Bool { row.name.hasSuffix("/transactions") }
 
     @Test("With a secret and no tokens, commands need a signature, and all other routes are open")
     func secretAlone() throws {

@@ -16,7 +16,7 @@ import Testing
 
     private func events(of span: [String: Any]?) -> [[String: Any]] { span?["events"] as? [[String: Any]] ?? [] }
 
-    @Test("An undisturbed conditional write has a span with its steps, and is counted with three rounds")
+    @Test("An undisturbed conditional write has a span with its steps, and is counted with two rounds")
     func undisturbedWrite() throws {
         let cluster = try TestCluster(of: 3, [.sync: "always"])
         let client = cluster.client(0)
@@ -30,12 +30,12 @@ import Testing
         let listing = client.get("/api/v1/debug/traces?trace_id=\(trace)")
         let found = spans(in: listing, named: "coordinator.route_conditional")
         let names = events(of: found.first).compactMap { $0["name"] as? String }
-        #expect(found.count == 1 && names.first(where: ["base", "evaluated"].contains) == "evaluated")
+        #expect(found.count == 1 && names.first(where: ["base", "evaluated"].contains) == "base")
         #expect(names.suffix(3) == ["base", "evaluated", "quorum.reached"])
 
         #expect(client.put(path + "?consistency=strong")?.status == 200)
         let page = try #require(client.get("/metrics")?.text)
-        for line in ["conditional_rounds_count 2", "conditional_rounds_sum 4", "writes_through_fence_total 1"] {
+        for line in ["conditional_rounds_count 2", "conditional_rounds_sum 3", "writes_through_fence_total 1"] {
             #expect(page.contains("\nhedgehog_\(line)\n"), "\(line)")
         }
     }

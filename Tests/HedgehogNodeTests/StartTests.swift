@@ -131,7 +131,7 @@ import Testing
         try TestNode(in: directory).stop()
         try overwriteFormat(in: directory, with: StoreIdentity.supportedFormat + 1)
         let refusal = TestNode.refusal(in: directory)
-        #expect(refusal == "the data directory \(directory.path) has storage format 5, and this version reads only 4; "
+        #expect(refusal == "the data directory \(directory.path) has storage format 6, and this version reads only 5; "
             + "start it with the version of hedgehogdb that wrote it")
     }
 

@@ -154,7 +154,7 @@ def write_archive(test, old, name):
     cluster.node(2).start_and_wait()
     if int(test.values.format.partition("-")[0]) >= 5:
         # The two items, the receipt and the commit record.
-        expected["transfer"] = freeze_in_transfer(cluster.node(2), cluster.node(1), COUNTERS, rows=4)
+        expected["transfer"] = freeze_in_transfer(cluster.node(2), [cluster.node(1)], COUNTERS, rows=4)
     elif has_fences:
         expected["interrupted"] = leave_fence(cluster)
     cluster.kill(1)

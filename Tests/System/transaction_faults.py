@@ -26,13 +26,12 @@ from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import control
 from harness.dynamo_cluster import SHORT_GRACE, values
-from harness.member_changes import begin_adding, wait_for_membership
+from harness.member_changes import wait_for_membership
 from harness.node_queries import ask_json, metric
 from harness.transactions import get, update
 
-FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16", "--access-log",
-         "errors",
-         *SHORT_GRACE]
+FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16",
+         "--access-log", "errors", *SHORT_GRACE]
 TABLES = "checking", "savings"
 ACCOUNTS = [(table, f"account-{number}") for table in TABLES for number in range(6)]
 CLIENTS, BALANCE = 6, 100
@@ -132,7 +131,8 @@ class Bank:
         self.members.remove(node)
         self.cluster.hosts.append(self.network.add_host())
         new = self.cluster.start_candidate(self.cluster.hosts[-1])
-        begin_adding(self.members[0], new, node)
+        words = ["add-node", new.node_id, "--replace", node.node_id, *self.secret]
+        wait_until(lambda: control(self.members[0], *words).code == 0, "the node is replaced")
         new.wait_until_ready()
         wait_for_membership(self.members, node, is_member=False)
         self.connect()

@@ -17,6 +17,9 @@ from harness.node_queries import ask_json, metric
 from harness.tables import attempt, call
 from harness.transactions import add, freeze_in_transfer, get, numbers, transact, update
 
+# A read closes a stalled transaction after a fifth of its timeout, which must come before the sweep's ten seconds.
+TIMEOUTS = ["--operation-timeout-ms", "20000", "--replica-timeout-ms", "8000"]
+
 
 def two_accounts(db):
     def client(number):
@@ -103,8 +106,7 @@ def stalled(db):
 
     first, second, third = db.nodes
     db.cluster.make_table("stalled")
-    wait_until(lambda: db.total("hedgehog_intents") == 0, "no intent is left")
-    number = freeze_in_transfer(first, second, "stalled", rows=3)
+    number = freeze_in_transfer(first, [second, third], "stalled", rows=3)
     attempt(second, "GET", "stalled/items/a?consistency=strong")
     third.kill()
     wait_until(lambda: any(f"the transaction of request stalled-{number}" in cause for cause in causes()),
@@ -172,6 +174,6 @@ def run(test):
     alone = DynamoCluster(test, "alone", count=1).start()
     alone.check(two_accounts, largest, one_trace)
     alone.end()
-    db = DynamoCluster(test, "three", has_tokens=True, flags=["--slow-ms", "1"])
+    db = DynamoCluster(test, "three", has_tokens=True, flags=["--slow-ms", "1", *TIMEOUTS])
     db.limited, db.reader = db.add_key("limited", "write", "own-"), db.add_key("reader", "read")
     db.start().check(two_accounts, largest, rights, one_trace, increments, stalled)

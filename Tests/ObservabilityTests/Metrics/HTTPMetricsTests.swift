@@ -22,7 +22,7 @@ import Testing
     func tableStartsAtZero() {
         let http = HTTPMetrics(registry: registry)
         _ = http.table("users")
-        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 24)
+        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 27)
         #expect(lines(registry, with: "hedgehog_item_operations_total{", and: #"table="users""#) == [
             #"hedgehog_item_operations_total{operation="get",result="success",table="users"} 0"#,
             #"hedgehog_item_operations_total{operation="get",result="failure",table="users"} 0"#,
@@ -44,7 +44,7 @@ import Testing
         #expect(lines(registry, with: counts, and: #"table="users""#) == [
             #"\#(counts)method="GET",operation="get_item",status="2xx",table="users"} 1"#
         ])
-        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 24)
+        #expect(lines(registry, with: "hedgehog_http_requests_total{", and: #"table="users""#).count == 27)
     }
 
     @Test("The status label is a class, and a code out of range is a server error", arguments: [

@@ -4,7 +4,7 @@ import contextlib
 import json
 import time
 
-from harness.checks import CheckFailed
+from harness.checks import CheckFailed, wait_until
 from harness.dynamo_cluster import item, values
 from harness.http_client import request
 from harness.node_queries import metric
@@ -44,19 +44,23 @@ def get(table, key, **more):
     return {"Get": {"TableName": table, "Key": item(id=key), **more}}
 
 
-def freeze_in_transfer(coordinator, witness, table, rows=2):
-    """Freezes the coordinator later and later in transfers from a to b, until the witness has `rows` unfinished rows of
-    one. Returns the number of that transfer, whose idempotency key and request id are TABLE-NUMBER."""
+def freeze_in_transfer(coordinator, witnesses, table, rows):
+    """Freezes the coordinator later and later in transfers from a to b, until each witness has `rows` unfinished rows
+    of one. Returns the number of that transfer, whose idempotency key and request id are TABLE-NUMBER."""
+    def hold(count):
+        return all(metric(witness, "hedgehog_intents") == count for witness in witnesses)
+
     for number in range(1, 600):
+        wait_until(lambda: hold(0), "no intent is left")
         fields = [f"{name}: {table}-{number}" for name in ("Idempotency-Key", "X-Request-ID")]
         with contextlib.closing(coordinator.connect()) as connection:
             connection.send(request("POST", PATH, encoded([add(table, "a", -1), add(table, "b", 1)]), fields))
             time.sleep(0.0001 * 1.1 ** (number % 70))
             coordinator.pause()
             time.sleep(0.05)
-            if metric(witness, "hedgehog_intents") >= rows:
+            if hold(rows):
                 time.sleep(0.3)
-                if metric(witness, "hedgehog_intents") >= rows:
+                if hold(rows):
                     return number
             coordinator.resume()
             if (answer := connection.receive()).status != 200:

@@ -57,6 +57,10 @@ BINARY_SEGMENTS = MotoError("fails on segments of binary partition keys", "any t
 SORT_CONDITION_FIRST = MotoError("misreads a key condition that begins with a range", "observed: any order is valid")
 KEY_ON_THE_RIGHT = MotoError("refuses a key condition with the value first", "observed: either side may be the key")
 
+# Transactions
+TRANSACTION_PROJECTION = MotoError("ignores projections in TransactGetItems", "each Get may have one", READ_ITEMS)
+CRASH_CANCELS = MotoError("cancels a transaction on one of its own failures", "only an action's failure cancels")
+
 # Legacy parameters
 LEGACY_OR = MotoError("ignores ConditionalOperator", "with OR, one true condition is enough")
 EXISTS_WITH_VALUE = MotoError("ignores Value beside Exists", "the attribute must have that value")

@@ -1,5 +1,6 @@
 """Generates transactions from the requests for single items."""
 
+from workloads.differential import moto_errors as moto
 from workloads.differential.case import Refusal, Undecided
 from workloads.differential.item_requests import check_condition, draw_batch
 from workloads.differential.projections import add_projection
@@ -16,6 +17,7 @@ def transact_get_items(case, tables):
     for table, key in distinct_items(case, tables):
         case.body, item = {"TableName": table.name, "Key": key}, table.get(key)
         projection = add_projection(case, item, [*table.keys, *table.attributes]) if case.chance(0.2) else dict
+        case.note(moto.TRANSACTION_PROJECTION, "ProjectionExpression" in case.body)
         actions.append({"Get": case.body})
         responses.append({"Item": projection(item)} if item else {})
     case.body = {"TransactItems": actions}
@@ -60,6 +62,7 @@ def transact_write_items(case, tables):
         actions.append({kind: case.body})
         case.written.append((table, key))
     case.body = {"TransactItems": actions}
+    case.note(moto.CRASH_CANCELS, any(error.parts and error.parts >= moto.CRASH for error in case.moto_errors))
     if any(reason["Code"] != "None" for reason in reasons):
         raise Refusal("TransactionCanceledException", CancellationReasons=reasons)
     for table, key, new in results:
