@@ -56,7 +56,8 @@ enum WireSamples {
     static let large = StoredItem(version: version, isTombstone: false, value: [UInt8](repeating: 0x61, count: 1 << 20))
 
     static let prepared: [StoredItem] = [
-        Intent.Effect.keep, .delete, .put(item.value, .never), .put(item.value, Expiry(milliseconds: 1_800_000_000_000)),
+        Intent.Effect.keep, .delete, .put(item.value, .never),
+        .put(item.value, Expiry(milliseconds: 1_800_000_000_000)),
     ].flatMap { effect in
         let intent = Intent(effect, of: Intent.Owner(id: version, age: version, requestID: trace.requestID))
         return [item, nil].map { StoredItem(rewriting: $0, as: version, conditional.lineage, intent: intent) }
@@ -173,7 +174,7 @@ enum WireSamples {
         .version(HeldVersion(conditional), floor: version.clock),
         .item(nil), .item(item), .item(tombstone), .item(large), .item(conditional),
         .stored, .storedByNonvoter, .superseded(by: version), .overtaken(by: version),
-        .fenced(by: version),
+        .fenced(by: version), .held(token: .max, marks: [0, 7]), .item(prepared[7]),
         .granted(FenceGrant(.known)), .granted(FenceGrant(.item(nil), isRecovering: true)),
         .granted(FenceGrant(.item(conditional))),
         .table(nil), .table(users), .table(usersDeleted), .table(users),

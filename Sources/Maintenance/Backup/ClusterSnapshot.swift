@@ -99,7 +99,8 @@ package final class ClusterSnapshot {
         request.limit = BackupLimits.rowsPerPage
         request.maximumBytes = BackupLimits.bytesPerPage
         let share = request.share(of: record)
-        askAll({ .page(token: $0, share) }, accept: share.page) { [self] pages in
+        let call = { (token: UInt64) in SnapshotCall.page(token: token, share) }
+        askAll(call, accept: share.page) { [self] pages in
             completion(failure.map { .failure($0) } ?? .success(merge(pages)))
         }
     }
