@@ -50,7 +50,8 @@ groups:
               sum by (job) (
                 rate(hedgehog_http_requests_total{status="5xx",operation=~".*(item|table|index|range|action).*|batch"}[5m]))
             or
-              0 * sum by (job) (rate(hedgehog_http_requests_total{operation=~".*(item|table|index|range|action).*|batch"}[5m]))
+              0 * sum by (job) (rate(hedgehog_http_requests_total{
+                operation=~".*(item|table|index|range|action).*|batch"}[5m]))
           )
           / clamp_min(
               sum by (job) (

@@ -18,7 +18,6 @@ extension Scenario {
         return scenario
     }
 
-    /// Nothing repairs a replica, and no member is suspected, while such a script runs.
     static func transactions(seed: UInt64) -> Scenario {
         var scenario = indexedItems(seed: seed)
         if seed % 16 == 0 {
@@ -32,6 +31,7 @@ extension Scenario {
         return scenario
     }
 
+    /// Nothing repairs a replica, and no member is suspected, while such a script runs.
     mutating func configureIndexScript(_ situation: Situation) {
         (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
         (timing.operationMilliseconds, timing.failureMilliseconds) = (5_000, 5_000)
