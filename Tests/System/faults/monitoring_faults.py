@@ -188,7 +188,8 @@ class MonitoringFaults:
         for _ in range(TOO_MANY_CONNECTIONS):
             try:
                 self.connections.append(Connection(self.cluster.node(1).address, 2))
-                self.connections[-1].send(b"GET /livez HTTP/1.1\r\n")  # an idle client would make way
+                # Only a whole request is refused. The next one is begun, because an idle client would make way.
+                self.connections[-1].send(request("GET", "/api/v1/tables") + b"GET /livez HTTP/1.1\r\n")
             except OSError:
                 pass
 
