@@ -15,7 +15,7 @@ func checkRecords(_ bytes: Span<UInt8>) {
 }
 
 private func checkItem(_ record: Span<UInt8>) {
-    if let header = try? ItemRecord.header(record), !header.isConditional {
+    if let header = try? ItemRecord.header(record), !header.isConditional, !header.hasIntent {
         var again: [UInt8] = []
         if header.expiry == .never {
             again.append(addingCapacity: ItemRecord.headerBytes) { ItemRecord.appendHeader(header, to: &$0) }
