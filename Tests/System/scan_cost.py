@@ -128,13 +128,14 @@ class ScanCost:
             for connection in scanners:
                 connection.send(request("GET", items_path("deleted", limit=1)))
             reader.send(request("GET", item_target("live", key_of(7), "eventual")))
-            for connection in scanners[0], reader:
+            for connection in connections:
                 connection.send(request("GET", "/metrics"))
         statuses = {connection.receive().status for connection in connections}
         self.checks.expect(statuses == {200}, f"{SCANS} scans and a read of an item are answered")
         total = metric(node, ROWS_READ) - before
-        at_scan, at_read = ((sum_of_samples(connection.receive(), ROWS_READ) - before) / total
-                            for connection in (scanners[0], reader))
+        *at_scans, at_read = ((sum_of_samples(connection.receive(), ROWS_READ) - before) / total
+                              for connection in connections)
+        at_scan = min(at_scans)
         self.checks.expect(at_read < 0.5, f"the read is answered after {at_read:.0%} of the scans' rows")
         self.checks.expect(at_scan > 0.5, f"the scans take turns: the first ends after {at_scan:.0%} of all rows")
         for connection in connections:
