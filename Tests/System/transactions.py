@@ -88,6 +88,11 @@ def rights(db):
             (db.reader, "TransactWriteItems", [update("other", "a", 1)], "AccessDenied")):
         answer = Caller(db.next_node, key).attempt(operation, {"TransactItems": actions})
         db.equal(result_of(answer).removesuffix("Exception"), result, f"{operation} with a limited key is {result}")
+    for key, table, result in ((db.limited, "own-a", "ok"), (db.credentials, "other", "ok"),
+                               (db.credentials, "own-a", "IdempotentParameterMismatchException")):
+        body = {"TransactItems": [update(table, "b", 1)], "ClientRequestToken": "shared"}
+        answer = Caller(db.next_node, key).attempt("TransactWriteItems", body)
+        db.equal(result_of(answer), result, f"each table prefix has its own transaction tokens: {table} is {result}")
 
 
 def one_trace(db):
