@@ -539,6 +539,16 @@ groups:
           description: >-
             A reader repeats a token that is gone, or the log is trimmed before the reader has copied the table.
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogfeedtokensgone"
+      - alert: HedgehogStreamBehind
+        expr: hedgehog_stream_delay_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A change on {{ $labels.node_id }} has waited {{ $value | humanizeDuration }} for its stream"
+          description: >-
+            Consumers get changes late, and writes may be throttled. A stream needs a quorum of every partition, and
+            disks that take writes.
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogstreambehind"
 
   - name: hedgehog-process
     rules:

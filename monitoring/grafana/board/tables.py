@@ -245,8 +245,54 @@ def dynamodb(board: Board) -> None:
     )
 
 
+def streams(board: Board) -> None:
+    board.row("DynamoDB Streams", leads_to="replication")
+    board.add(
+        8,
+        8,
+        series(
+            "Stream delay",
+            "How long the oldest change on each replica has waited for its stream, over all tables.",
+            "s",
+            per_node("hedgehog_stream_delay_seconds{@}"),
+            limit=60,
+        ),
+        series(
+            "Stream backlog",
+            "Items on each replica with changes that wait for their stream, over all tables.",
+            "short",
+            per_node("hedgehog_stream_backlog_items{@}"),
+        ),
+        series(
+            "Stream moves by outcome",
+            "Tries per second to move a batch of changes, over all tables. Overtaken means another node was first.",
+            "ops",
+            per("outcome", rate("hedgehog_stream_moves_total")),
+        ),
+    )
+    board.add(
+        12,
+        8,
+        series(
+            "Stream records",
+            "Records per second that are added to streams, and that consumers read, over all tables.",
+            "ops",
+            [
+                total(rate("hedgehog_stream_records_moved_total"), "added"),
+                total(rate("hedgehog_stream_records_read_total"), "read"),
+            ],
+        ),
+        series(
+            "Stream reader lag",
+            "How far the slowest consumer of the last 30 to 60 seconds was behind. One that has stopped is not shown.",
+            "s",
+            per_node("hedgehog_stream_reader_lag_seconds{@}"),
+        ),
+    )
+
+
 def make():
     board = Board("hedgehog-tables", "HedgehogDB tables", __doc__.strip(), variables(table_variable()))
-    for section in (traffic, operations, contents, indexes, feed, dynamodb):
+    for section in (traffic, operations, contents, indexes, feed, dynamodb, streams):
         section(board)
     return board
