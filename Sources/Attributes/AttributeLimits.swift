@@ -17,4 +17,8 @@ package enum AttributeLimits {
     static let choices: Int = 100
     /// The most parentheses, negations and functions around an operand. The parser's stack grows with them.
     static let nesting: Int = 300
+    package static let statementCharacters: Int = 8_192
+    static let statementNesting: Int = 64
+    /// The most ranges of keys that the condition of a SELECT may name.
+    static let statementRanges: Int = 500
 }

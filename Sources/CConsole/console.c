@@ -90,6 +90,9 @@ static const unsigned char operations_js[] = {
 static const unsigned char dynamodb_edit_js[] = {
 #embed "page/dynamodb-edit.js"
 };
+static const unsigned char dynamodb_statement_js[] = {
+#embed "page/dynamodb-statement.js"
+};
 static const unsigned char dynamodb_query_js[] = {
 #embed "page/dynamodb-query.js"
 };
@@ -135,6 +138,7 @@ static const hedgehog_console_file files[] = {
     FILE("operations.js", operations_js),
     FILE("dynamodb-edit.js", dynamodb_edit_js),
     FILE("dynamodb-query.js", dynamodb_query_js),
+    FILE("dynamodb-statement.js", dynamodb_statement_js),
 };
 
 size_t hedgehog_console_file_count(void) { return sizeof files / sizeof *files; }

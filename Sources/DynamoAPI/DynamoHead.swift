@@ -30,14 +30,5 @@ package struct DynamoHead {
             checksBrowsers: true)
     }
 
-    var refusal: DynamoError {
-        let name = target.split(separator: UInt8(ascii: ".")).last?.shown ?? ""
-        let feature =
-            switch name {
-            case _ where target.starts(with: "DynamoDBStreams".utf8): "Streams"
-            case "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction": "PartiQL"
-            default: "this operation"
-            }
-        return .notServed("\(feature) (\(target.shown))", as: .unknownOperation)
-    }
+    var refusal: DynamoError { .notServed("this operation (\(target.shown))", as: .unknownOperation) }
 }

@@ -10,6 +10,8 @@ enum DynamoLimits {
     static let pageBytes: Int = 1 << 20
     static let batchReads: Int = 100
     static let batchWrites: Int = 25
+    static let batchStatements: Int = 25
+    static let iteratorMilliseconds: UInt64 = 15 * 60_000
     static let segments: Int = 1_000_000
     static let listedTables: Int = 100
     static let globalIndexes: Int = 20

@@ -14,15 +14,13 @@ final class DynamoMetrics {
         (self.registry, reexecutions) = (registry, registry.counter(.dynamoReexecutions))
         let onItems: [DynamoOperation] = [
             .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem,
-            .transactGetItems,
-            .transactWriteItems,
+            .transactGetItems, .transactWriteItems, .executeStatement, .batchExecuteStatement, .executeTransaction,
+            .getRecords,
         ]
-        let ofTables: [DynamoError.Kind] = [.unknownOperation, .tableNotFound, .resourceInUse, .limitExceeded]
-        let errors = DynamoError.Kind.allCases.filter { !ofTables.contains($0) && $0 != .transactionConflict }
         for operation in DynamoOperation.allCases {
             _ = counter(operation, nil)
-            for error in onItems.contains(operation) ? errors : [.validation]
-            where !error.isOfTransactions || operation.counterpart == .transaction {
+            for error in onItems.contains(operation) ? DynamoError.Kind.allCases : [.validation]
+            where error.canEnd(operation) {
                 _ = counter(operation, error)
             }
         }
@@ -42,4 +40,16 @@ final class DynamoMetrics {
     }
 
     func countReexecution() { registry.increment(reexecutions) }
+}
+
+extension DynamoError.Kind {
+    /// Whether an operation on items can fail in this way.
+    fileprivate func canEnd(_ operation: DynamoOperation) -> Bool {
+        switch self {
+        case .unknownOperation, .tableNotFound, .resourceInUse, .limitExceeded, .transactionConflict: false
+        case .duplicateItem: operation == .executeStatement
+        case .expiredIterator, .trimmedData: operation == .getRecords
+        default: !isOfTransactions || operation.counterpart == .transaction
+        }
+    }
 }

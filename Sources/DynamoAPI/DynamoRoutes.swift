@@ -11,15 +11,18 @@ package final class DynamoRoutes {
     let metrics: DynamoMetrics
     private let access: AccessControl
     private let lateWrites: LateWrites
-    private let obstacle: () -> Failure?
+    let host: DynamoHost
 
-    /// `obstacle` returns why this node is no member of a cluster.
     package init(
         _ items: ItemService, _ tables: TableLookup, _ access: AccessControl, _ lateWrites: LateWrites,
-        _ registry: MetricRegistry, obstacle: @escaping () -> Failure?
+        _ registry: MetricRegistry, host: DynamoHost
     ) {
-        (self.items, self.tables, self.access, self.lateWrites) = (items, tables, access, lateWrites)
-        (metrics, self.obstacle) = (DynamoMetrics(registry), obstacle)
+        self.items = items
+        self.tables = tables
+        self.access = access
+        self.lateWrites = lateWrites
+        self.host = host
+        metrics = DynamoMetrics(registry)
     }
 
     /// A client without a key cannot make the node hold a large body.
@@ -63,15 +66,16 @@ package final class DynamoRoutes {
 
     private func signature(of head: RequestHead) -> Result<RequestSignature, DynamoError>? {
         guard let tokens = access.tokens, bearer(of: head) == nil else { return nil }
-        let now = obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
+        let now = host.obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
         return Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: now) }
     }
 
-    /// The console cannot sign, so it shows its token. That opens only operations on items, which the token can also
-    /// read and import through the native API. [Otherwise: it could turn the protection of a table off.]
+    /// The console cannot sign, so it shows its token. That opens only operations on items and their streams.
+    /// [Otherwise: it could turn the protection of a table off.]
     private func bearer(of head: RequestHead) -> AccessToken? {
         guard let client = access.bearer(of: head), let operation = DynamoHead(head)?.operation else { return nil }
-        return [.query, .putItem, .updateItem, .deleteItem].contains(operation) ? client : nil
+        let isOnItems = [.query, .putItem, .updateItem, .deleteItem, .executeStatement].contains(operation)
+        return isOnItems || operation.isOfStreams ? client : nil
     }
 
     private func run(_ call: DynamoCall, _ parsed: Parsed) {
@@ -96,7 +100,12 @@ package final class DynamoRoutes {
         if let client = context.client, !tables.allSatisfy(call.mayUse) {
             try access.enforce(.tableForbidden(client), exchange)
         }
-        if let failure = obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
-        if call.head.operation?.role == .write { try lateWrites.check(exchange, isRepeated: true) }
+        if request.writesByStatement, let client = context.client, client.role < .write {
+            try access.enforce(.roleMissing(.write, client), exchange)
+        }
+        if let failure = host.obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
+        if call.head.operation?.role == .write || request.writesByStatement {
+            try lateWrites.check(exchange, isRepeated: true)
+        }
     }
 }

@@ -95,7 +95,7 @@ extension ErrorCode {
     init(_ reason: Unavailable.Reason) {
         self =
             switch reason {
-            case .overloaded: .overloaded
+            case .overloaded, .streamBehind: .overloaded
             case .diskFull: .diskFull
             case .storage: .storageUnavailable
             case .timedOut: .operationTimeout

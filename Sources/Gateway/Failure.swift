@@ -190,7 +190,7 @@ extension Failure {
         return failure
     }
 
-    static func roleMissing(_ needed: Role, _ client: AccessToken) -> Failure {
+    package static func roleMissing(_ needed: Role, _ client: AccessToken) -> Failure {
         var failure = Failure(
             .forbidden,
             "the token of \(client.name) has the role \(client.role.rawValue), and this request needs the role "
@@ -451,6 +451,9 @@ extension Unavailable {
                 + "eventual PUTs or DELETEs race edits of one item"
         case .contended: "other conditional writes of the item came first; try again"
         case .notReady(let problem): problem
+        case .streamBehind:
+            "too many changes wait for the stream of the table; try again shortly, and if this lasts, run "
+                + "`hedgehogctl doctor`"
         case .indexBuilding: "the index is being built; GET of the index shows the progress"
         }
     }
@@ -472,7 +475,7 @@ extension ShedReason {
         case .overloaded: self = .queueFull
         case .shuttingDown: self = .draining
         case .diskFull, .storage, .timedOut, .tooFewReplicas, .partitionUnavailable, .clock, .contended, .notReady,
-            .indexBuilding:
+            .indexBuilding, .streamBehind:
             return nil
         }
     }

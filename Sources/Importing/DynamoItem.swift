@@ -13,6 +13,30 @@ struct DynamoItem {
         return item.json[...]
     }
 
+    /// Returns the write that a row asks for: an item, a line of a full or an incremental export, or a request of
+    /// `batch-write-item`. No item looks like the latter two, because each of its values names a type.
+    static func write(in row: ArraySlice<UInt8>) throws(RowRefusal) -> InputRow.Item {
+        let members = JSONMembers(row)
+        func inner(_ outer: String, _ name: String) -> ArraySlice<UInt8>? { members[outer].flatMap { JSONMembers($0)[name] } }
+        if members.hasOnly(["Item"]) { return InputRow.Item(key: [], value: members["Item"] ?? row) }
+        if members.hasOnly(["PutRequest"]), let item = inner("PutRequest", "Item") {
+            return InputRow.Item(key: [], value: item)
+        }
+        if members.hasOnly(["DeleteRequest"]), let key = inner("DeleteRequest", "Key") {
+            return InputRow.Item(key: [], value: key, isDeletion: true)
+        }
+        guard let time = inner("Metadata", "WriteTimestampMicros"), let key = members["Keys"] else {
+            return InputRow.Item(key: [], value: row)
+        }
+        let image = members["NewImage"]
+        // [Otherwise: a line with a misspelt NewImage deletes its item.]
+        guard image != nil || members.hasOnly(["Metadata", "Keys", "OldImage"]) else {
+            throw RowRefusal("it has no NewImage, but other members than a delete of an incremental export")
+        }
+        let microseconds = jsonString(JSONMembers(time)["N"] ?? time).flatMap { UInt64($0) }
+        return InputRow.Item(key: [], value: image ?? key, isDeletion: image == nil, writtenAtMicroseconds: microseconds)
+    }
+
     private mutating func append(typed value: ArraySlice<UInt8>) throws(RowRefusal) {
         let members = JSONMembers(value).all
         guard members.count == 1, let type = jsonString(members[0].quotedName) else { throw Self.refusal(value) }

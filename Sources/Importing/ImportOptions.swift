@@ -15,8 +15,10 @@ package struct ImportOptions: Sendable {
 
     /// The field or column that holds each row's key; nil if the rows are those of an export.
     package var keyField: String?
-    /// Whether the items go into a table of the DynamoDB API. They keep their types, and have no keys beside them.
-    package var keepsTypes: Bool = false
+    /// Set if the items go into a table of the DynamoDB API. They keep their types, and have no keys beside them.
+    package var typedTable: TypedTable?
+    /// The names of the members that lead to the list of rows.
+    package var listPath: [String]?
     package var format: Format?
     package var encoding: Encoding?
     package var delimiter: UInt8?
@@ -28,6 +30,18 @@ package struct ImportOptions: Sendable {
     package var maximumRowBytes: Int = (32 << 20) + (16 << 10)
 
     package init(keyField: String? = nil) { self.keyField = keyField }
+}
+
+/// A table of the DynamoDB API, as far as the reading of a file depends on it.
+package struct TypedTable: Sendable {
+    let name: String
+    /// `S`, `N` or `B` for each attribute of its keys and indexes, and for its TTL attribute.
+    let types: [String: String]
+
+    package init(name: String, types: [String: String]) {
+        self.name = name
+        self.types = types
+    }
 }
 
 enum ImportLimits {

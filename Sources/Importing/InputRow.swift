@@ -7,6 +7,10 @@ package struct InputRow: Equatable, Sendable {
         /// The JSON text of the members `ttl` and `expires_at` beside the key and the item. The node checks them.
         package var ttl: ArraySlice<UInt8>?
         package var expiresAt: ArraySlice<UInt8>?
+        /// Whether the row deletes the item whose key attributes `value` has.
+        package var isDeletion: Bool = false
+        /// The time of the change, which only the rows of an incremental export have.
+        package var writtenAtMicroseconds: UInt64?
 
         package var lifetime: [(name: String, text: ArraySlice<UInt8>)] {
             guard ttl != nil || expiresAt != nil else { return [] }

@@ -33,9 +33,7 @@ struct JSONRowDecoder {
         if list == .dynamoItems { return InputRow.Item(key: [], value: text) }
         switch try? ExportLine(text) {
         case .row?, .end?: return try exportedItem(text)
-        default:
-            let members = JSONMembers(text)
-            return InputRow.Item(key: [], value: members.hasOnly(["Item"]) ? members["Item"] ?? text : text)
+        default: return try DynamoItem.write(in: text)
         }
     }
 
@@ -75,7 +73,9 @@ struct JSONRowDecoder {
             let names = JSONMembers(item).first(ImportLimits.quotedNames + 1).compactMap {
                 jsonStringContent($0.quotedName)
             }
-            throw RowRefusal("it has no field \(quoted(field.utf8)) for --key; its fields: \(quoted(names: names))")
+            throw RowRefusal(
+                "it has no field \(quoted(field.utf8)) for --key; its fields: \(quoted(names: names))"
+                    + (list == nil ? JSONList.advice(for: item) : ""))
         }
         guard let bytes = Self.key(key) else {
             throw RowRefusal("its key \(quoted(field.utf8)) is neither a string nor a number")

@@ -4,7 +4,8 @@ internal import Document
 /// another, or are the elements of lists.
 ///
 /// Among rows that follow one another, a broken one ends where a line begins that is not indented under it, so it costs
-/// no other row. In a list nothing shows where the row after a broken one begins, so reading ends with an error.
+/// no other row. A whole one may break its lines anywhere. In a list nothing shows where the row after a broken one
+/// begins, so reading ends with an error.
 final class JSONSplitter {
     struct Piece {
         let place: InputPlace
@@ -21,6 +22,8 @@ final class JSONSplitter {
     private let input: TextInput
     private let options: ImportOptions
     private var state: State = .beforeList
+    /// Once it is known, it holds for the whole input. [Otherwise: joined files for two tables go into one.]
+    private var listPath: [String]?
     /// The number of blanks with which the current line begins.
     private var indentation: Int = 0
     /// Whether CR alone ends the lines of this file. In other files it is white space, which an exported item may have.
@@ -29,6 +32,7 @@ final class JSONSplitter {
     init(_ input: TextInput, _ options: ImportOptions) {
         self.input = input
         self.options = options
+        listPath = options.listPath
         let sample = input.sample()
         endsLinesWithReturn =
             !sample.contains(.lineFeed)
@@ -40,7 +44,7 @@ final class JSONSplitter {
         while true {
             skipSpace(andCommas: true)
             switch state {
-            case .beforeList: openList()
+            case .beforeList: try openList()
             case .betweenRows: return input.peek() == nil ? nil : try readRow()
             case .inList(let list, _) where input.peek() == .closeBracket: try close(list)
             case .inList(let list, let elements):
@@ -97,11 +101,15 @@ extension JSONSplitter {
     /// Reads an object. Returns false if it breaks off; the input is then at the next row.
     private func readObject(into row: inout RowBytes, _ lastLine: inout Int) throws(InputError) -> Bool {
         let margin = indentation
+        var isWhole = false
         var nesting = JSONNesting()
         while let byte = input.peek() {
             if byte.isLineEnd, endsLinesWithReturn || nesting.isInString || !input.isAtLoneReturn {
                 skipSpace()
-                guard continues(row, margin: margin, depth: nesting.depth) else { return false }
+                if !isWhole, !continues(row, margin: margin, depth: nesting.depth) {
+                    guard input.completes(row, nesting) ?? (options.format != .jsonl) else { return false }
+                    isWhole = true
+                }
                 // No string has a line end. Closing it here lets the end of the broken row be found.
                 while nesting.isInString { nesting.pass(.quote) }
                 try row.append(.lineFeed)
@@ -139,10 +147,18 @@ extension JSONSplitter {
 
 // Lists.
 extension JSONSplitter {
-    private func openList() {
+    private func openList() throws(InputError) {
         state = .betweenRows
-        guard options.format != .jsonl else { return }
-        guard let (list, bytes) = JSONList.opening(input.sample(), keyField: options.keyField) else { return }
+        guard options.format != .jsonl, input.peek() != nil else { return }
+        if listPath == nil, let table = options.typedTable {
+            listPath = JSONList.writeRequests(input.sample(), for: table)
+            if let name = listPath?.last, name != table.name {
+                input.notes.append("the requests of the file are those for the table \(quoted(name.utf8))")
+            }
+        }
+        let known = JSONList.opening(input.sample(), keyField: options.keyField)
+        if let listPath, known?.list.isAt(listPath) != true { return try openList(at: listPath) }
+        guard let (list, bytes) = known else { return }
         for _ in 0..<bytes {
             if input.peek() == .lineFeed || input.isAtLoneReturn { input.takeLineEnd() } else { input.advance() }
         }
@@ -152,6 +168,10 @@ extension JSONSplitter {
     private func close(_ list: JSONList) throws(InputError) {
         input.advance()
         state = .beforeList
+        if case .named(let depth) = list {
+            for _ in 0..<depth { try skipMembers(upTo: nil) }
+            return
+        }
         if list == .dynamoItems { input.notes = [] }
         skipSpace(andCommas: true)
         while list != .bare, !input.take(.closeBrace) {
@@ -167,6 +187,37 @@ extension JSONSplitter {
             }
             skipSpace(andCommas: true)
         }
+    }
+
+    private func openList(at path: [String]) throws(InputError) {
+        for name in path {
+            guard input.take(.openBrace) else {
+                throw InputError("line \(input.line): there is no object that could have the list \(quoted(name.utf8))")
+            }
+            try skipMembers(upTo: name)
+        }
+        guard input.take(.openBracket) else { throw InputError("line \(input.line): the value for --list is no list") }
+        state = .inList(.named(depth: path.count), elements: 0)
+    }
+
+    /// Reads up to the value of the member `wanted`, or with nil to the end of the object.
+    private func skipMembers(upTo wanted: String?) throws(InputError) {
+        var names: [ArraySlice<UInt8>] = []
+        skipSpace(andCommas: true)
+        while !input.take(.closeBrace) {
+            let name = jsonStringContent(try readValue(endedBy: [.colon]).bytes[...]) ?? []
+            _ = input.take(.colon)
+            skipSpace()
+            if wanted?.utf8.elementsEqual(name) == true { return }
+            if names.count <= ImportLimits.quotedNames { names.append(name) }
+            let value = try readValue(endedBy: [.comma, .closeBrace])
+            if JSONList.hasObjects(value.bytes[...]), input.notes.count < ImportLimits.quotedNames {
+                input.notes.append("line \(value.line): the list \(quoted(name)) is not imported")
+            }
+            skipSpace(andCommas: true)
+        }
+        guard let wanted else { return }
+        throw InputError("there is no list \(quoted(wanted.utf8)); give --list with one of \(quoted(names: names))")
     }
 
     /// Reads one value. Throws unless one of the bytes `ends` follows it.

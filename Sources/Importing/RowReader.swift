@@ -1,3 +1,4 @@
+internal import Base
 internal import Document
 
 /// Reads the rows of a file one by one, with memory for one row. Every byte of the file belongs to a row that is
@@ -20,14 +21,17 @@ package final class RowReader {
     /// Reads the beginning of the file to recognise its format. `name` decides only where the content does not.
     package init(name: String, _ options: ImportOptions, source: @escaping Source) throws(InputError) {
         input = TextInput(try TextDecoder(source, encoding: options.encoding).next)
-        if let key = options.keyField, !options.keepsTypes, Self.isTable(input, name: name.lowercased(), options) {
+        guard !input.sample().drop(while: \.isFiller).starts(with: "$ion_1_0".utf8) else {
+            throw InputError("it is in the format Amazon Ion, which is not read; export the table as DYNAMODB_JSON")
+        }
+        if let key = options.keyField, options.listPath == nil, Self.isTable(input, name: name.lowercased(), options) {
             rows = .table(try TableReader(input, keyColumn: key, options))
             return
         }
         guard options.types == nil, options.delimiter == nil, options.headerLine == nil else {
             throw InputError("--types, --delimiter and --header-line are for CSV and TSV, and this is read as JSON")
         }
-        let decoder = JSONRowDecoder(keyField: options.keyField, keepsTypes: options.keepsTypes)
+        let decoder = JSONRowDecoder(keyField: options.keyField, keepsTypes: options.typedTable != nil)
         rows = .json(JSONSplitter(input, options), decoder)
     }
 
@@ -37,6 +41,9 @@ package final class RowReader {
         switch input.sample().first(where: { !$0.isJSONSpace }) {
         case .openBrace: return false
         case .openBracket: return endings.contains("csv") || endings.contains("tsv")
+        // An export stays one if its first line is damaged.
+        case _ where options.typedTable != nil && input.sample().includes(Array("\n{\"".utf8)):
+            return endings.contains("csv") || endings.contains("tsv")
         default: return !endings.contains { ["json", "jsonl", "ndjson"].contains($0) }
         }
     }

@@ -23,8 +23,9 @@ struct TableHeader {
             candidates += records.indices.compactMap { TableHeader(row: $0, of: records, delimiter, keyColumn) }
         }
         guard let header = candidates.min(by: { $0.rank.lexicographicallyPrecedes($1.rank) }) else {
+            let source = options.typedTable == nil ? "--key" : "the table's key"
             throw InputError(
-                "no header names the column \(quoted(keyColumn.utf8)) of --key; found: \(quoted(names: widest))"
+                "no header names the column \(quoted(keyColumn.utf8)) of \(source); found: \(quoted(names: widest))"
                     + (widest.allSatisfy(\.isUTF8) ? "" : "; \(RowRefusal.notUTF8)"))
         }
         try header.check()

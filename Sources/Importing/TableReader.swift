@@ -5,13 +5,18 @@ final class TableReader {
     private struct Column {
         let name: ArraySlice<UInt8>
         /// The name as a JSON string, and a colon.
-        let opening: [UInt8]
+        var opening: [UInt8]
         /// Whether the header has a name for the column. The empty cells of other columns are left out.
         let isNamed: Bool
         var type: CellType
+        var hasGivenType: Bool = false
+        /// Whether the cells are binaries of DynamoDB, in base64.
+        var isBinary: Bool = false
     }
 
     private var splitter: CSVSplitter
+    /// Whether the items are typed JSON. As in DynamoDB's own import, an empty cell then gives no attribute.
+    private let isTyped: Bool
     private var columns: [Column] = []
     private var keyIndex: Int = 0
     /// The number of cells up to the last named column, which every row must have.
@@ -19,6 +24,7 @@ final class TableReader {
     private var hasNotedQuotes: Bool = false
 
     init(_ input: TextInput, keyColumn: String, _ options: ImportOptions) throws(InputError) {
+        isTyped = options.typedTable != nil
         let sample = input.sample()
         let isEmpty = sample.count < ImportLimits.sampleBytes && sample.allSatisfy(\.isFiller)
         let header = isEmpty ? nil : try TableHeader.find(in: sample, keyColumn: keyColumn, options)
@@ -33,6 +39,21 @@ final class TableReader {
         guard record?.cells == header.record.cells else { throw InputError("line \(line): the header is too long") }
         try name(header.record.cells, line: line, types: options.types ?? ColumnTypes())
         keyIndex = header.keyIndex
+        if let table = options.typedTable { adopt(table, key: keyColumn) }
+    }
+
+    /// The attributes that the table defines get its types, unless `--types` names others. The key's column was found
+    /// in any case of its letters, and gets the table's spelling.
+    private func adopt(_ table: TypedTable, key: String) {
+        columns[keyIndex].opening = []
+        columns[keyIndex].opening.appendJSONString(key)
+        columns[keyIndex].opening.append(.colon)
+        for (index, column) in columns.enumerated() where !column.hasGivenType {
+            let name = index == keyIndex ? key : String(decoding: column.name, as: UTF8.self)
+            guard let type = table.types[name] else { continue }
+            columns[index].isBinary = type == "B"
+            columns[index].type = type == "N" ? .number : .string
+        }
     }
 
     private func name(_ cells: [ArraySlice<UInt8>], line: Int, types: ColumnTypes) throws(InputError) {
@@ -52,6 +73,7 @@ final class TableReader {
                 throw InputError("--types names \(quoted(name.utf8)), but the columns are \(quoted(names: cells))")
             }
             columns[index].type = type
+            columns[index].hasGivenType = true
         }
         splitter.isPadded = cells.count > 1 && cells.dropFirst().allSatisfy { $0.first == .blank }
     }
@@ -75,12 +97,16 @@ final class TableReader {
         }
         var json: [UInt8] = [.openBrace]
         json.reserveCapacity(zip(columns, cells).reduce(2) { $0 + $1.0.opening.count + 2 * $1.1.count + 4 })
-        for (column, cell) in zip(columns, cells) where column.isNamed || !cell.isEmpty {
+        for (column, cell) in zip(columns, cells) where column.isNamed && !isTyped || !cell.isEmpty {
             if json.count > 1 { json.append(.comma) }
             json += column.opening
+            let start = json.count
             guard column.type.append(cell, to: &json) else {
                 throw RowRefusal("\(quoted(cell)) in the column \(quoted(column.name)) is not \(column.type.example)")
             }
+            guard isTyped else { continue }
+            let typed = column.isBinary ? Array(#"{"B":"#.utf8) + json[start...] + [.closeBrace] : typedJSON(json[start...])
+            json.replaceSubrange(start..., with: typed)
         }
         json.append(.closeBrace)
         return InputRow.Item(key: Array(cells[keyIndex]), value: json[...])

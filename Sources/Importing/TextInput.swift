@@ -45,6 +45,11 @@ final class TextInput {
         return buffer[position...].prefix(count)
     }
 
+    /// Returns a byte ahead of the position, and leaves it unread.
+    func byte(at offset: Int) -> UInt8? {
+        position + offset < buffer.count ? buffer[position + offset] : sample(offset + 1).dropFirst(offset).first
+    }
+
     func take(_ byte: UInt8) -> Bool {
         guard peek() == byte else { return false }
         advance()

@@ -15,6 +15,7 @@ extension ItemService {
     }
 
     func refusal(ofOptions options: [TableOption]) -> ItemError? {
+        if options.contains(where: \.enablesStream) { return streamRefusal }
         if options.contains(where: \.isOfFeed) { return refusal(below: .changesFeed, of: "changes feeds") }
         return options.isEmpty ? nil : optionsRefusal
     }

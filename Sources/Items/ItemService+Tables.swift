@@ -65,6 +65,15 @@ extension ItemService {
         }
     }
 
+    /// `completion` may be called before this method returns.
+    package func partitionBytes(
+        of keys: [ItemKey], in table: TableState, trace: RequestTrace, completion: @escaping Completion<[UInt64]>
+    ) {
+        host.coordinator.partitionBytes(of: keys, in: table, trace: trace) { [self] in
+            completion($0.mapError { error($0, table) })
+        }
+    }
+
     /// Counts the items of all tables on each member. `completion` may be called before this method returns.
     package func countReplicas(
         for caller: any Caller, completion: @escaping Completion<[TableID: Coordinator.LiveCounts]>

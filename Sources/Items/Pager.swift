@@ -56,7 +56,7 @@ package final class Pager {
     /// Reads the next page. `completion` is not called if the pager is closed or the caller is gone.
     package func next(completion: @escaping ItemService.Completion<Part>) {
         self.completion = completion
-        caller.account(-exchange(&reservedBytes, with: 0))
+        releasePage()
         if timed == .reading, let deliveredAt { deadline += now - deliveredAt }
         if timed == .eachPage { deadline = now + service.timeoutMilliseconds }
         awaitTurn()
@@ -71,8 +71,10 @@ package final class Pager {
     package func awaitClient() {
         note(.client)
         // The page now counts as an unsent answer.
-        caller.account(-exchange(&reservedBytes, with: 0))
+        releasePage()
     }
+
+    package func releasePage() { caller.account(-exchange(&reservedBytes, with: 0)) }
 
     /// Ends the present wait, and begins one in `phase`.
     private func note(_ phase: RequestPhase?) {

@@ -37,6 +37,8 @@ package struct Unavailable: Error, Equatable, Sendable {
         case notReady(String)
         /// Too few replicas have the whole index that a query reads.
         case indexBuilding
+        /// Too many earlier changes wait for the stream of the table.
+        case streamBehind
     }
 
     package let reason: Reason

@@ -42,10 +42,10 @@ extension StoredItem {
         let step = Lineage.Step(version: successor, identity: .none)
         return StoredItem(
             version: successor, isTombstone: true, value: [],
-            lineage: keepsLineage ? Lineage(adding: step, to: self) { _ in true } : nil, expiry: expiry)
+            lineage: keepsLineage ? Lineage(adding: step, to: self) { _ in true } : nil, expiry: expiry, outbox: outbox)
     }
 
-    /// Returns the item as a page lists it: without its lineage, and perhaps with less of its value.
+    /// Returns the item as a page lists it: without its lineage and outbox, and perhaps with less of its value.
     package func listed(with value: [UInt8]) -> StoredItem {
         StoredItem(version: version, isTombstone: isTombstone, value: value, expiry: expiry, intent: intent)
     }
@@ -77,9 +77,9 @@ extension HeldVersion {
 
     /// [By its version alone, the tombstone of an item that lived long is purged before all replicas have it.]
     package func isPurged(at mark: HybridTimestamp) -> Bool {
-        guard isTombstone, !hasIntent || PlantedFault.intentPurged.isPlanted, version.clock <= mark else {
-            return false
-        }
+        guard isTombstone, version.clock <= mark, !hasIntent || PlantedFault.intentPurged.isPlanted,
+            !hasOutbox || PlantedFault.outboxPurged.isPlanted
+        else { return false }
         return changedAtMilliseconds <= mark.milliseconds || PlantedFault.expiryPurgedByVersion.isPlanted
     }
 

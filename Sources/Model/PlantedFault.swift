@@ -195,6 +195,22 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case endedHoldCounts = "ended-hold-counts"
     case cutOfTooFew = "cut-of-too-few"
     case cutIgnoresRecords = "cut-ignores-records"
+    case plainWriteUnrecorded = "plain-write-unrecorded"
+    case restoreUnrecorded = "restore-unrecorded"
+    case streamNotLearned = "stream-not-learned"
+    case putErasesOutbox = "put-erases-outbox"
+    case transactionUnrecorded = "transaction-unrecorded"
+    case copyDropsOutbox = "copy-drops-outbox"
+    case outboxPurged = "outbox-purged"
+    case outboxUnbounded = "outbox-unbounded"
+    case emptyBatchPaged = "empty-batch-paged"
+    case failedPageIgnored = "failed-page-ignored"
+    case wholeOutboxRemoved = "whole-outbox-removed"
+    case failedRemovalIgnored = "failed-removal-ignored"
+    case headReplacedBlindly = "head-replaced-blindly"
+    case onlyLeaderMoves = "only-leader-moves"
+    case closedWithEntries = "closed-with-entries"
+    case trimmedRecordsSkipped = "trimmed-records-skipped"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

@@ -80,6 +80,7 @@ package struct TableOptions: Hashable, Sendable {
         let consistency: Consistency?
         let indexes: [IndexDefinition]
         let keySchema: KeySchema?
+        let streams: TableStreams?
         /// Nil if all options are defaults.
         let defaults: TableOptions?
 
@@ -94,7 +95,9 @@ package struct TableOptions: Hashable, Sendable {
             var schema = key?.option.value?[...] ?? []
             keySchema = KeySchema(taking: &schema)
             let feed = entries.filter(\.option.isOfFeed)
-            let kept = feed + [level, key, ttl].compactMap(\.self)
+            let stream = entries.first(where: \.option.isStream)
+            streams = stream.map { TableStreams(decoding: $0.option.value ?? [], version: $0.version) }
+            let kept = feed + [level, key, stream, ttl].compactMap(\.self)
             defaults = kept.count == entries.count ? nil : TableOptions(sorted: kept)
         }
     }
@@ -132,6 +135,11 @@ package struct TableOptions: Hashable, Sendable {
     package var indexes: [IndexDefinition] { contents?.indexes ?? [] }
     /// Only the tables of the DynamoDB API have one.
     package var keySchema: KeySchema? { contents?.keySchema }
+    /// Nil if the table has never had a stream.
+    package var streams: TableStreams? { contents?.streams }
+    package var streamsVersion: Version { contents?.streams?.version ?? .zero }
+    /// The version of the options with which a table of the DynamoDB API was created.
+    package var creationVersion: Version? { entries.first { $0.option.name == TableOption.keySchemaName }?.version }
     package var expiryIndex: IndexDefinition? { indexes.first { $0.attributes?.kind == .expiry } }
     /// The number of indexes that count towards `maximumIndexes`.
     package var visibleIndexCount: Int { indexes.count { $0.attributes?.kind != .expiry } }

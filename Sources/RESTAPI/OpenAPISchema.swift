@@ -263,6 +263,7 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["name","created_at","item_count"],"properties":{"name":{"type":"string"},\
             "created_at":{"type":"string"},"item_count":{"type":"integer"},"bytes":{"type":"integer"},\
             "tombstones":{"type":"integer"},"partitions":{"type":"integer"},"ttl_attribute":{"type":"string"},\
+            "stream":{"type":"string"},\
             "ttl":{"type":"integer"},"consistency":{"type":"string"},"deletion_protection":{"type":"boolean"},\
             "changes":{"type":"boolean"},"changes_retention":{"type":"integer"},"changes_max_bytes":{"type":"integer"},\
             "key_schema":{"type":"array","description":"Only a table of the DynamoDB API has it.",\

@@ -78,6 +78,7 @@ extension JSONWriter {
         for limit in TableOption.FeedLimit.allCases {
             if let number = options.feed(limit) { member(named: limit.rawValue) { $0.number(number) } }
         }
+        if let stream = options.streams?.enabled { member("stream", stream.view.name) }
         if options.isProtected { member("deletion_protection", true) }
         if let schema = options.keySchema { keySchema(schema) }
         if let attribute = options.expiryIndex?.attributes?.key.attributes.first {

@@ -4,6 +4,11 @@ internal import Model
 /// opens, or only the changes of one commit. The event loop and the commit thread use it to keep the metadata in
 /// memory.
 struct MetaSnapshot: Sendable {
+    enum OutboxChange {
+        case row(RowPlace, OutboxMark?)
+        case droppedTable(TableID)
+    }
+
     var storeID: StoreID?
     /// The encoded value of each row of cluster metadata. An empty value means that the row was deleted, except in the
     /// row with the member list and replication settings, which can exist and be empty.
@@ -19,6 +24,9 @@ struct MetaSnapshot: Sendable {
     var fences: [RowPlace: Version] = [:]
     /// The rows with intents and the live commit records, with their attempts. As a change, zero stands for a removal.
     var intents: [RowPlace: Version] = [:]
+    var outboxes: OutboxList = OutboxList()
+    /// Only the changes of a commit have these.
+    var outboxChanges: [OutboxChange] = []
     /// The backfills that are under way. As a change, a complete one stands for its removal.
     var backfills: [IndexPlace: Backfill] = [:]
     /// For each table with items that expire, a time that is not after the first expiry.
@@ -37,6 +45,12 @@ struct MetaSnapshot: Sendable {
         hintTotals.merge(changes.hintTotals) { $1 }
         for (place, version) in changes.fences { fences[place] = version == .zero ? nil : version }
         for (place, id) in changes.intents { intents[place] = id == .zero ? nil : id }
+        for change in changes.outboxChanges {
+            switch change {
+            case .row(let place, let mark): outboxes.set(mark, at: place)
+            case .droppedTable(let table): outboxes.remove(table)
+            }
+        }
         for (place, backfill) in changes.backfills { backfills[place] = backfill.isComplete ? nil : backfill }
         for (table, expiry) in changes.expiries { noteExpiry(expiry, in: table) }
         for (table, bounds) in changes.logs { logs[table] = bounds.map(Optional.some) }

@@ -4,6 +4,8 @@ package import Model
 extension Store {
     package var intents: [RowPlace: Version] { meta.intents }
 
+    package var outboxes: OutboxList { meta.outboxes }
+
     package func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) {
         let hold = CommitHold(token: token)
         holds = holds.filter { !$0.isOver } + [hold]

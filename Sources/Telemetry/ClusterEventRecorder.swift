@@ -144,6 +144,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         case .wroteBack: coordinator.countWriteBack()
         case .fencing(let event): coordinator.fences.count(event)
         case .transaction(let event): coordinator.transactions.count(event)
+        case .streamMoved(let move): coordinator.streams.count(move)
         case .optionsChanged(let table): optionsChanged(table)
         case .expired(let items): indexes.countExpired(items)
         case .backfilled(let rows): indexes.countBackfilled(rows)

@@ -9,7 +9,8 @@ struct BackupCommand: ParsableCommand {
             The backup has the cluster at one instant: every write that was acknowledged before, and only whole \
             transactions. It holds each item once, compressed. If fewer nodes than the write quorum cannot be reached, \
             it is made without them: then it has every strong write, but may lack eventual ones. Nodes with tokens or \
-            a cluster secret ask for an admin token or the secret.
+            a cluster secret ask for an admin token or the secret. During an upgrade there is no such instant: the \
+            command then warns, and reads the tables one after another.
             """)
 
     @Argument(help: "The folder, which must not exist.") var folder: String

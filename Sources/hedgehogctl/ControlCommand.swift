@@ -28,7 +28,7 @@ struct ControlCommand: ParsableCommand {
                 subcommands: [
                     GetCommand.self, PutCommand.self, PatchCommand.self, IncrementCommand.self, DeleteCommand.self,
                     TouchCommand.self, ScanCommand.self, WatchCommand.self, ExportCommand.self, ImportCommand.self,
-                    TransactCommand.self,
+                    TransactCommand.self, StatementCommand.self,
                 ]),
             CommandGroup(
                 name: "Indexes",

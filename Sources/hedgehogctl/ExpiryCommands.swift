@@ -71,6 +71,7 @@ struct DescribeTableCommand: ShowingCommand {
         let deletionProtection: Bool?
         let itemCount: Int
         let ttlAttribute: String?
+        let stream: String?
         let ttl: Int?
         let consistency: String?
         let changes: Bool?
@@ -85,6 +86,7 @@ struct DescribeTableCommand: ShowingCommand {
                     "ttl          \(ttl.map { "\($0)s" } ?? "none")"
                 ]
             if let ttlAttribute { lines.append("ttl          by the attribute \(ttlAttribute)") }
+            if let stream { lines.append("stream       \(stream)") }
             lines.append("consistency  \(consistency ?? "eventual")")
             if keySchema == nil { lines.append("changes      \(feed)") }
             if deletionProtection == true { lines.append("protected    against deletion") }

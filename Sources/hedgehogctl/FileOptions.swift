@@ -13,6 +13,8 @@ struct FileOptions: ParsableArguments {
             decimal-comma, boolean, json and auto; auto alone stands for all other columns.
             """)
     var types: String?
+    @Option(help: "The member of a JSON file whose list has the rows, or a JSON pointer such as /data/users.")
+    var list: String?
     @Option(help: "The file's format, if it is not recognised.") var format: ImportOptions.Format?
     @Option(help: "The encoding of a file without a byte order mark.") var encoding: ImportOptions.Encoding?
     @Option(help: "The character between cells, or tab, if it is not recognised.") var delimiter: String?
@@ -20,16 +22,28 @@ struct FileOptions: ParsableArguments {
     @Flag(help: "Quotes in CSV or TSV are text like any other.") var noQuotes: Bool = false
 
     func validate() throws {
-        if let key { return try checkNotEmpty(key, "field of --key") }
+        if let key { try checkNotEmpty(key, "field of --key") }
+        guard list == nil || format ?? .json == .json else { throw ValidationError("--list is for the format json") }
+    }
+
+    /// Only a table of the DynamoDB API names the key's column by itself.
+    func requireKeyForColumns() throws {
+        guard key == nil else { return }
         guard types == nil, delimiter == nil, headerLine == nil, format != .csv, format != .tsv else {
-            throw ValidationError("CSV and TSV need --key COLUMN")
+            throw ValidationError("CSV and TSV need --key COLUMN, unless a node describes the table as one of DynamoDB")
         }
+    }
+
+    private static func path(of list: String) -> [String] {
+        guard list.hasPrefix("/") else { return [list] }
+        return list.split(separator: "/").map { String($0.replacing("~1", with: "/").replacing("~0", with: "~")) }
     }
 
     func options() throws -> ImportOptions {
         var options = ImportOptions(keyField: key)
         (options.format, options.encoding, options.headerLine) = (format, encoding, headerLine)
         options.hasQuoting = !noQuotes
+        options.listPath = list.map(Self.path)
         do throws(InputError) {
             if let types { options.types = try ColumnTypes(parsing: types) }
         } catch {

@@ -37,6 +37,7 @@ final class Import {
     var ttl: TTLOption?
     private let parallel: Int
     private(set) var savedCount = 0
+    private(set) var deletedCount: Int = 0
     /// A line before which the import has saved or refused every row. If the import fails, the user is told to continue
     /// at this line.
     private(set) var firstUnfinishedLine: Int
@@ -84,7 +85,7 @@ final class Import {
     private static func batches(of rows: [Row]) -> [[Row]] {
         var batches: [[Row]] = []
         var bytes = 0
-        for row in rows {
+        for row in rows where !row.last.item.isDeletion {
             bytes += row.last.item.value.count
             if let last = batches.indices.last, batches[last].count < Limits.batchRows, bytes <= Limits.batchBytes {
                 batches[last].append(row)
@@ -93,13 +94,14 @@ final class Import {
                 bytes = row.last.item.value.count
             }
         }
-        return batches
+        return batches + rows.filter(\.last.item.isDeletion).map { [$0] }
     }
 
     private static func isPut(_ batch: [Row]) -> Bool { batch[0].last.item.value.count > Limits.batchBytes }
 
     private func call(for batch: [Row]) -> Call {
         let items = batch.map(\.last.item)
+        if items[0].isDeletion { return .deleteTyped(table, key: items[0].value) }
         if input.schema != nil { return .importTyped(table, items.map(\.value)) }
         if Self.isPut(batch) {
             let key = String(decoding: items[0].key, as: UTF8.self)
@@ -162,6 +164,10 @@ final class Import {
         }
         lazy var refusal = ServerRefusal(status: response.status, body: response.body)
         switch response.status {
+        case _ where batch[0].last.item.isDeletion:
+            if response.status == 200 { return try verdict(batch, [(200, [])]) }
+            guard refusal.status >= 500 else { throw ControlFailure.refused(refusal) }
+            return .later(batch, .refused(refusal))
         case 200 where input.schema != nil: return try typedResults(batch, response.body)
         case 200 where Self.isPut(batch):
             savedCount += 1 + batch[0].earlier.count
@@ -194,7 +200,10 @@ final class Import {
         for (row, (status, result)) in zip(batch, results) {
             lazy var refusal = ServerRefusal(status: status, body: Array(result))
             switch status {
-            case 200: savedCount += 1 + row.earlier.count
+            case 200:
+                let deletions = row.earlier.count(where: \.item.isDeletion) + (row.last.item.isDeletion ? 1 : 0)
+                deletedCount += deletions
+                savedCount += 1 + row.earlier.count - deletions
             case 503:
                 again.append(row)
                 reason = .refused(refusal)

@@ -10,7 +10,8 @@ struct ImportCommand: ParsableCommand {
         discussion: """
             Without --key, each line is {"key":"...","item":{...}}. With it, each row is an item: of JSON lines, a \
             JSON array, CSV, TSV, or an export of MongoDB, CouchDB or DynamoDB. Files may have gzip or UTF-16. A table \
-            of the DynamoDB API takes DynamoDB's export without --key, and keeps its types.
+            of the DynamoDB API needs no --key, and takes CSV, files for batch-write-item, and DynamoDB's full and \
+            incremental exports, with their deletes.
 
             An item that exists is replaced, so an import can be repeated. Rows that are refused are named on standard \
             error; the others are stored. If several rows have the same key, the last one wins. The table must exist.
@@ -39,35 +40,26 @@ struct ImportCommand: ParsableCommand {
     func run() throws {
         let options = try reading.options()
         try server.run { session in
-            let schema = keySchema(session)
+            // If no node describes the table, the first batch reports the reason.
+            let table = (try? session.answer(to: .describe(place.table)).body).flatMap(DynamoDefinition.init)
+            if table == nil { try reading.requireKeyForColumns() }
             let input = try ImportInput(
-                path: file, try schema.map { try typed(options, $0) } ?? options, schema: schema, fromLine: fromLine,
-                maximumRefusals: maxErrors)
+                path: file, try table.map { try typed(options, $0) } ?? options, schema: table?.schema,
+                fromLine: fromLine, maximumRefusals: maxErrors)
             try dryRun ? check(input, session) : store(input, session)
             if input.refusedCount > 0 { throw ControlFailure.linesRefused(input.refusedCount) }
         }
     }
 
-    /// Returns the schema of a table of the DynamoDB API. If no node tells it, the first batch reports the reason.
-    private func keySchema(_ session: Session) -> KeySchema? {
-        guard let body = try? session.answer(to: .describe(place.table)).body,
-            let list = JSONMembers(body[...])["key_schema"].flatMap({ jsonElements(of: $0) })
-        else { return nil }
-        let attributes = list.map(JSONMembers.init).compactMap { members -> KeyAttribute? in
-            guard let kind = members["type"].flatMap(jsonString).flatMap(KeyAttribute.Kind.init) else { return nil }
-            return members["name"].flatMap(jsonStringContent).map { KeyAttribute($0, kind) }
-        }
-        return attributes.isEmpty ? nil : KeySchema(attributes)
-    }
-
-    private func typed(_ options: ImportOptions, _ schema: KeySchema) throws -> ImportOptions {
-        let key = schema.attributes[0].name.shown
+    private func typed(_ options: ImportOptions, _ table: DynamoDefinition) throws -> ImportOptions {
+        let key = table.schema.attributes[0].name.shown
         guard lifetime.ttl == nil else { throw ValidationError(ExportLine.typedLifetimeExplanation) }
-        guard options.keyField ?? key == key, options.format != .csv, options.format != .tsv else {
-            throw ValidationError(ExportLine.untypedExplanation + ", and needs no --key")
+        guard options.keyField ?? key == key else {
+            throw ValidationError("the table belongs to the DynamoDB API and has its own key, so it needs no --key")
         }
         var options = options
-        (options.keyField, options.keepsTypes) = (key, true)
+        options.keyField = key
+        options.typedTable = TypedTable(name: place.table, types: table.types)
         return options
     }
 
@@ -82,10 +74,12 @@ struct ImportCommand: ParsableCommand {
                     + "--from-line \(work.firstUnfinishedLine)")
             throw error
         }
+        let deleted = work.deletedCount > 0 ? ", deleted \(work.deletedCount)" : ""
         try session.show(JSONWriter.line {
             $0.member("saved", work.savedCount)
+            if work.deletedCount > 0 { $0.member("deleted", work.deletedCount) }
             $0.member("refused", input.refusedCount)
-        }) { "imported \(work.savedCount) items, refused \(input.refusedCount) lines\n".utf8 }
+        }) { "imported \(work.savedCount) items\(deleted), refused \(input.refusedCount) lines\n".utf8 }
     }
 
     private func check(_ input: ImportInput, _ session: Session) throws {
@@ -101,7 +95,7 @@ struct ImportCommand: ParsableCommand {
             guard count <= Self.shownItems else { continue }
             shown.append(JSONWriter.line {
                 $0.member("key") { $0.text(row.item.key.span) }
-                $0.member("item") { $0.raw { $0 += printableJSON(row.item.value) } }
+                $0.member(row.item.isDeletion ? "delete" : "item") { $0.raw { $0 += printableJSON(row.item.value) } }
                 for (name, text) in row.item.lifetime {
                     $0.member(named: name) { $0.raw { $0 += printableJSON(text) } }
                 }

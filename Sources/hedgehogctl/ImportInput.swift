@@ -26,6 +26,8 @@ final class ImportInput {
     private let maximumRefusals: Int
     private let progress: TransferProgress = TransferProgress()
     private var keyHashes: Set<UInt64> = []
+    /// The time of the latest change of each key in incremental exports, by the key's hash.
+    private var changeTimes: [UInt64: UInt64] = [:]
     private var leadingRefusals: (reason: String, count: Int, lines: ClosedRange<Int>?) = ("", 0, nil)
     private var repetitions: (count: Int, first: InputPlace)?
     private var ignoredExpiry: Bool = false
@@ -62,7 +64,7 @@ final class ImportInput {
                 refuse(row.place, "its key is empty, is . or .., or is longer than \(ItemKey.maximumBytes) bytes")
             case .success(var item):
                 chooseLifetime(of: &item)
-                if let reason = takeTypedKey(of: &item) {
+                if let reason = takeTypedKey(of: &item) ?? checkOrder(of: item) {
                     refuse(row.place, reason)
                     continue
                 }
@@ -115,11 +117,22 @@ final class ImportInput {
         guard item.lifetime.isEmpty else { return ExportLine.typedLifetimeExplanation }
         do {
             let attributes = try AttributeMap(item: item.value)
-            (item.key, item.value) = (try schema.key(of: attributes, indexes: []).text, attributes.json[...])
+            item.key = try (item.isDeletion ? schema.key(attributes) : schema.key(of: attributes, indexes: [])).text
+            item.value = attributes.json[...]
             return nil
         } catch {
             return error.message + (error.kind == .serialization ? "; " + ExportLine.untypedExplanation : "")
         }
+    }
+
+    /// [Otherwise: exports that were joined in the wrong order let an old delete remove a newer item.]
+    private func checkOrder(of item: InputRow.Item) -> String? {
+        guard let time = item.writtenAtMicroseconds else { return nil }
+        let hash = xxh3(item.key)
+        let latest = changeTimes[hash]
+        if time < latest ?? 0 { return "an earlier row has a later change of its item; import the oldest export first" }
+        if latest != nil || changeTimes.count < Limits.watchedKeys { changeTimes[hash] = time }
+        return nil
     }
 
     /// Treats `expires_at` as a node does in the lines of an import.

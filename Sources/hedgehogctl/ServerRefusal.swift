@@ -1,3 +1,5 @@
+internal import Document
+
 /// An error answer of the API, described by the server's own sentence.
 struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     private struct Body: Decodable {
@@ -10,6 +12,8 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     }
 
     var description: String
+    /// Whether a write may take effect although it has failed.
+    private(set) var hasUnknownOutcome: Bool = false
     let status: Int
     /// The error code in the response body, such as `table_not_found`; nil if the response does not come from a
     /// database node but, for example, from a proxy.
@@ -29,14 +33,24 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     ]
 
     init(status: Int, body: [UInt8]) {
-        self.status = status
         self.body = body
+        let members = JSONMembers(body[...])
+        if let exception = members["__type"].flatMap(jsonString)?.split(separator: "#").last {
+            // In the DynamoDB API, throttling is a 400.
+            self.status = exception == "ThrottlingException" ? 503 : status
+            code = String(exception)
+            hasUnknownOutcome = status == 500
+            description = printable("\(members["message"].flatMap(jsonString) ?? "") (\(exception))")
+            return
+        }
+        self.status = status
         guard let body = try? Body(decodingJSON: body) else {
             code = nil
             description = "status \(status) with a body that is not a HedgehogDB error; check for a proxy in between"
             return
         }
         code = body.code
+        hasUnknownOutcome = body.outcome == "unknown"
         if ["path_not_found", "method_not_allowed"].contains(code) {
             description = "the node does not know this command; it may be older than hedgehogctl"
             return

@@ -18,4 +18,6 @@ enum Terminal {
     }
 
     static func wait(seconds: UInt32) { sleep(seconds) }
+
+    static func wait(milliseconds: UInt32) { usleep(milliseconds * 1_000) }
 }

@@ -54,7 +54,7 @@ struct TransactCommand: CallingCommand {
                 throw ControlFailure.notCarriedOut("no answer from \(address): \(error); \(advice)")
             } catch ControlFailure.refused(var refusal) {
                 refusal.description.replace("the condition of --if-match or --if-absent", with: "its condition")
-                if refusal.description.contains("outcome: unknown") { refusal.description += "; " + advice }
+                if refusal.hasUnknownOutcome { refusal.description += "; " + advice }
                 throw ControlFailure.refused(refusal)
             }
         }

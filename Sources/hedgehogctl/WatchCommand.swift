@@ -7,6 +7,7 @@ struct WatchCommand: CallingCommand {
             The table needs --changes on. Each line has put, delete or expire, the key and the item, between tabs. \
             With --output json each page is one JSON object, with jsonl each change. A change may be printed twice. \
             If a node fails, the command goes on at another one of --url or, if it may list them, of the members.
+            A table of the DynamoDB API needs a stream instead, whose oldest record --since 0 then stands for.
             """)
 
     @OptionGroup var place: TablePlace
@@ -29,9 +30,16 @@ struct WatchCommand: CallingCommand {
             do {
                 try follow(session)
             } catch ControlFailure.refused(let refusal) {
+                if refusal.code == "wrong_state", let table = try definition(session) {
+                    return try StreamWatch(self, table, session).follow()
+                }
                 throw ControlFailure.refused(advising(refusal))
             }
         }
+    }
+
+    private func definition(_ session: Session) throws -> DynamoDefinition? {
+        DynamoDefinition(try session.answer(to: .describe(place.table)).body)
     }
 
     /// The first request does not wait, so that `now` becomes a token before a node can fail. A token is saved after
@@ -69,7 +77,7 @@ struct WatchCommand: CallingCommand {
         if refusal.code == "changes_gone" {
             let removal: String = stateFile.map { "delete \(printable($0)), " } ?? ""
             advised.description = "\(reason); drop your copy of the table, \(removal)and begin again with --since 0"
-        } else if refusal.code == "wrong_state", !refusal.description.contains("DynamoDB") {
+        } else if refusal.code == "wrong_state" {
             let command = "hedgehogctl update-table \(printable(place.table)) --changes on"
             advised.description = "\(reason); turn the feed on with `\(command)`"
         }

@@ -126,11 +126,13 @@ struct CompatibilityOptions: ParsableArguments {
     var plainClusterSecret: String?
     @Option(help: "off: a table with items is deleted without the parameter confirm (on).")
     var confirmTableDeletion: String?
+    @Option(help: "on: DynamoDB's encryption and point-in-time recovery are stored and shown, without effect (off).")
+    var storeUnsupportedOptions: String?
 
     var settings: [Setting: String] {
         compact([
             .maximumFeatureLevel: maxFeatureLevel, .plainClusterSecret: plainClusterSecret,
-            .confirmTableDeletion: confirmTableDeletion,
+            .confirmTableDeletion: confirmTableDeletion, .storeUnsupportedOptions: storeUnsupportedOptions,
         ])
     }
 }

@@ -64,10 +64,10 @@ class Orders(Hedgehog):
             if item.get("Item") != wanted[place] or page["Items"] != wanted:
                 raise CheckFailed(f"GetItem and Query of order {number} answered {item} and {page}")
 
-    def run_wrk(self, operation, seed, seconds=None, connections=None):
+    def run_wrk(self, operation, seed, seconds=None, connections=None, name=ORDERS, requests=MOST_REQUESTS):
         path = os.path.join(self.folder, "requests")
-        write_requests(path, (request_for(self.nodes[0], operation, ORDERS, number, self.items)
-                              for number in scattered(self.items, MOST_REQUESTS, seed)))
+        write_requests(path, (request_for(self.nodes[0], operation, name, number, self.items)
+                              for number in scattered(self.items, requests, seed)))
         before = self.cpu_seconds()
         result = wrk(self.ports, path, connections or self.values.connections, seconds or self.values.seconds_each,
                      self.generator_prefix, script="dynamodb.lua").checked()

@@ -9,6 +9,7 @@ from traffic import FILL, ITEMS_PATH, key_of
 
 ORDERS_PER_CUSTOMER = 10
 FILL_BYTES = 135
+BATCH_ITEMS = 25
 # dynamodb.lua replaces this by an id of the same length. A write with a repeated id would be answered as a retry.
 INVOCATION = "00000000-0000-4000-8000-############"
 SDK_HEADERS = {
@@ -48,6 +49,26 @@ PARAMETERS = {
 }
 
 
+# The statement for each plain request, and the number of key attributes that are its parameters.
+STATEMENTS = {
+    "GetItem as statement": ("SELECT * FROM {} WHERE customer = ? AND placed = ?", 2),
+    "Query as statement": ("SELECT * FROM {} WHERE customer = ?", 1),
+    "UpdateItem as statement": ("UPDATE {} SET views = views + 1 WHERE customer = ? AND placed = ?", 2),
+}
+
+
+def statement(case, table, number):
+    text, count = STATEMENTS[case]
+    return "ExecuteStatement", {"Statement": text.format(table), "Limit": ORDERS_PER_CUSTOMER,
+                                "Parameters": list(typed(order_key(number)).values())[:count]}
+
+
+def batch(table, items):
+    """Each put changes its item, because it has the id of its request."""
+    orders = [typed(order(number) | {"mark": INVOCATION[-12:]}) for number in random.sample(range(items), BATCH_ITEMS)]
+    return {"RequestItems": {table: [{"PutRequest": {"Item": each}} for each in orders]}}
+
+
 def transaction(case, table, number, items):
     """Returns the operation and the parameters for this order and a random other one."""
     pair = number, (number + random.randrange(1, items)) % items
@@ -65,6 +86,10 @@ def request_for(node, operation, table, number, items):
         return request("PUT", f"{ITEMS_PATH}/{key_of(number)}", compact(order(number)), ["If-Match: *"])
     if operation.startswith("Transact"):
         operation, parameters = transaction(operation, table, number, items)
+    elif operation in STATEMENTS:
+        operation, parameters = statement(operation, table, number)
+    elif operation == "BatchWriteItem":
+        parameters = batch(table, items)
     else:
         parameters = {"TableName": table, **PARAMETERS[operation](number)}
     body = json.dumps(parameters).encode()

@@ -5,6 +5,7 @@ import Cluster
 final class MemoryReplica: ReplicaStore {
     // The simulation tests transactions and snapshots.
     var intents: [RowPlace: Version] { [:] }
+    var outboxes: OutboxList { OutboxList() }
     func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) { completion(.refused(.closing)) }
     func releaseHold(_ token: UInt64) -> Bool { false }
     func endSnapshot(_ token: UInt64) {}

@@ -46,6 +46,7 @@ def use_table(test, user):
     open_item(test, user)
     query(test, user)
     edit(test, user, caller)
+    run_statements(test, user)
     user.open("top")
     user.see("Partition keys", "top")
     user.open("tables/songs")
@@ -106,6 +107,23 @@ def query(test, user):
     find(user, ARTIST, "7")
     user.browser.wait_for("document.querySelectorAll('main tbody tr').length === 1", "the item with this key")
     user.browser.click("7")
+
+
+def run_statements(test, user):
+    def run(text, result):
+        user.browser.fill("textarea", text)
+        user.browser.click("Run")
+        user.see(result)
+
+    user.open("tables/songs/partiql")
+    user.see("Run")
+    run("SELECT track FORM songs", "expected FROM")
+    run(f"UPDATE songs SET stars = 3 WHERE artist = '{ARTIST}' AND track = 51", "Done.")
+    run("SELECT track, stars FROM songs", "Next page")
+    user.browser.click("Next page")
+    user.see('"track": 51', "dynamodb-statement")
+    test.checks.expect(rows_of(user, "main tbody") == [['{"track": 50}'], ['{"stars": 3, "track": 51}']],
+                       "statements change items, and list them page by page")
 
 
 def edit(test, user, caller):

@@ -4,10 +4,24 @@ The clusters `one` and `five` are new, and have that many nodes. The cluster `us
 had deletes, purges, restarts and a replaced node before it is checked.
 """
 
-from dynamodb_rules import copies, indexes, limits, outages, reads, tables, telemetry, writes
+from dynamodb_rules import (
+    copies,
+    generated_statements,
+    indexes,
+    limits,
+    moving_in,
+    outages,
+    reads,
+    records,
+    statements,
+    tables,
+    telemetry,
+    writes,
+)
 from harness.dynamo_cluster import SHORT_GRACE, DynamoCluster, deletes, item, puts
 
 NODES = {"one": 1, "five": 5, "used": 3}
+MODULES = tables, limits, reads, writes, indexes, telemetry, copies, moving_in, statements, generated_statements, records
 
 
 def use(db):
@@ -27,7 +41,7 @@ def run(test):
         db = DynamoCluster(test, name, NODES[name], has_tokens=is_used, flags=SHORT_GRACE if is_used else ()).start()
         if is_used:
             use(db)
-        for module in tables, limits, reads, writes, indexes, telemetry, copies:
+        for module in MODULES:
             db.check(*module.PARTS)
         if len(db.nodes) > 1:
             db.check(*outages.PARTS)

@@ -6,7 +6,8 @@ killed, and has its rows in RocksDB's log; node-2 was restarted, and has them in
 the archive of that program first. From format 3 on, an archive also holds a conditional item, and the fence of an
 increment that stopped half way. From format 4 on, it holds the table of fixture_options.py, and at feature level 4
 those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup. From format 5 on,
-a transfer that has committed and is not resolved takes the place of the increment.
+a transfer that has committed and is not resolved takes the place of the increment, and in `5-streams` a change that
+waits for its stream.
 """
 
 import contextlib
@@ -19,6 +20,7 @@ import time
 import fixture_changes
 import fixture_dynamodb
 import fixture_options
+import fixture_streams
 from faults.network import Host
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
@@ -152,7 +154,10 @@ def write_archive(test, old, name):
         wait_until(lambda: Backlog(cluster.node(1)).pending("node-3") == expected["hints"], "node-1 stores the hint")
     cluster.terminate(2)
     cluster.node(2).start_and_wait()
-    if int(test.values.format.partition("-")[0]) >= 5:
+    if test.values.format.endswith("streams"):
+        expected["stream"] = fixture_streams.fill(cluster.node(1), [cluster.node(2)])
+        expected["hints"] = Backlog(cluster.node(1)).stored("node-3")
+    elif int(test.values.format.partition("-")[0]) >= 5:
         # The two items, the receipt and the commit record.
         expected["transfer"] = freeze_in_transfer(cluster.node(2), [cluster.node(1)], COUNTERS, rows=4)
     elif has_fences:
@@ -204,6 +209,8 @@ def check_archive(test, path):
         require(numbers(first, COUNTERS, "a", "b") == [-count - 1, count + 1], "the interrupted one is whole")
     if "options" in expected:
         fixture_options.check(cluster.nodes)
+    if "stream" in expected:
+        fixture_streams.check(first, expected["stream"])
     if expected.get("feed_token"):
         fixture_changes.check(cluster.nodes, expected["feed_token"])
     new = cluster.start_candidate(Host(4))

@@ -9,9 +9,7 @@ each transfer counts itself in the client's own item. The test fails if:
   - a backup, of which three in four are increments, restores another total or lacks an acknowledged transfer.
 """
 
-import itertools
 import random
-import threading
 import time
 import uuid
 from collections import Counter
@@ -19,44 +17,30 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from botocore.exceptions import BotoCoreError, ClientError
-from faults.network import Network
 from harness import dynamo
-from harness.certificates import write_secret
 from harness.checks import require, wait_until
-from harness.cluster import Cluster
 from harness.control import control
-from harness.dynamo_cluster import SHORT_GRACE, values
-from harness.member_changes import wait_for_membership
-from harness.node_queries import ask_json, metric
+from harness.dynamo_cluster import values
+from harness.faulty_cluster import FaultyCluster
+from harness.node_queries import metric
 from harness.transactions import get, update
 
-FLAGS = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16",
-         "--access-log", "errors", *SHORT_GRACE]
 TABLES = "checking", "savings"
 ACCOUNTS = [(table, f"account-{number}") for table in TABLES for number in range(6)]
 CLIENTS, BALANCE = 6, 100
 TOTAL = BALANCE * len(ACCOUNTS)
 
 
-class Bank:
+class Bank(FaultyCluster):
     def __init__(self, test):
-        self.test, self.expect, self.chance = test, test.checks.expect, random.Random(test.values.seed)
-        self.secret = ["--cluster-secret-file", write_secret(Path(test.folder, "secret"), "only-an-example")]
-        self.network = Network(3)
-        self.cluster = Cluster(test.folder, hosts=list(self.network.hosts), flags=[*FLAGS, *self.secret])
-        test.at_end(self.cluster.end)
-        self.members = self.cluster.nodes
-        self.stopping, self.has_ended = threading.Event(), False
+        super().__init__(test)
         self.transfers, self.errors, self.totals, self.backups = [0] * CLIENTS, Counter(), Counter(), []
-        self.cluster.start_all()
-        dynamo.wait_for_api(self.members)
-        self.connect()
         for table in TABLES:
             self.sdks[0].create_table(**dynamo.definition(table, id="S"))
         self.sdks[0].transact_write_items(TransactItems=[update(*account, BALANCE) for account in ACCOUNTS])
 
-    def connect(self):
-        self.sdks = [dynamo.client(node, connect_timeout=1, read_timeout=2) for node in self.members]
+    def progress(self):
+        return sum(self.transfers)
 
     def attempt(self, operation, **parameters):
         """Returns the answer, False if a condition is false, and None if the request must be repeated."""
@@ -105,55 +89,6 @@ class Bank:
             since = ["--since", self.backups[-1][0]] if len(self.backups) % 4 else []
             if control(random.choice(self.members), "backup", folder, *since, *self.secret).code == 0:
                 self.backups.append((folder, before))
-
-    def kill(self, node):
-        victims = {node, self.chance.choice(self.members)}
-        for victim in victims:
-            victim.kill()
-            time.sleep(self.chance.uniform(0.5, 2.5))
-        for victim in victims:
-            victim.start()
-
-    def freeze(self, node):
-        node.pause()
-        time.sleep(self.chance.uniform(1, 4))
-        node.resume()
-
-    def cut(self, node):
-        own = self.cluster.hosts[self.members.index(node)].number
-        self.network.cut_only([(host.number, own) for host in self.cluster.hosts if host.number != own])
-        time.sleep(self.chance.uniform(1, 4))
-        self.network.cut_only([])
-
-    def replace(self, node):
-        node.kill()
-        del self.cluster.hosts[self.members.index(node)]
-        self.members.remove(node)
-        self.cluster.hosts.append(self.network.add_host())
-        new = self.cluster.start_candidate(self.cluster.hosts[-1])
-        words = ["add-node", new.node_id, "--replace", node.node_id, *self.secret]
-        wait_until(lambda: control(self.members[0], *words).code == 0, "the node is replaced")
-        new.wait_until_ready()
-        wait_for_membership(self.members, node, is_member=False)
-        self.connect()
-
-    def cause_faults(self):
-        kinds = [self.kill, self.freeze, *([self.cut] if self.network.can_cut else []), self.replace]
-        self.wait_for_progress()
-        for fault in itertools.islice(itertools.cycle(kinds), self.test.values.faults):
-            self.test.say(f"{fault.__name__} after {sum(self.transfers)} transfers and {len(self.backups)} backups")
-            fault(self.chance.choice(self.members))
-            self.wait_for_progress()
-
-    def wait_for_progress(self):
-        def sees_all(node):
-            return all(each["state"] == "alive" for each in ask_json(node, "/api/v1/cluster/nodes")["nodes"])
-
-        for node in self.members:
-            node.wait_until_ready()
-        wait_until(lambda: all(map(sees_all, self.members)), "all members see each other")
-        goal = sum(self.transfers) + 100
-        wait_until(lambda: sum(self.transfers) >= goal, "transfers go on", 120)
 
     def contents(self, suffix=""):
         """Returns the total of the accounts, and the count of each client."""

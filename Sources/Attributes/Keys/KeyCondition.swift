@@ -96,7 +96,7 @@ package struct KeyCondition: Sendable {
 
 extension AttributeCondition.Test {
     /// The comparison that holds with its operands swapped; nil for tests that bound no range in that way.
-    fileprivate var mirrored: Self? {
+    var mirrored: Self? {
         switch self {
         case .equal: .equal
         case .less: .greater

@@ -36,6 +36,17 @@ extension AttributeValue {
         self = try reader.value(depth: 0)
     }
 
+    /// Reads the parameters of a statement. Requires: the texts are valid JSON.
+    package static func parameters(_ texts: [ArraySlice<UInt8>]) throws(DynamoError) -> [AttributeValue] {
+        var bytes = 0
+        return try texts.map { text throws(DynamoError) in
+            let value = try AttributeValue(json: text)
+            bytes += value.sizeBytes
+            guard bytes <= AttributeLimits.substitutionBytes else { throw .invalid("The parameters have over 2 MB") }
+            return value
+        }
+    }
+
     fileprivate func append(to bytes: inout [UInt8]) {
         bytes.append("{\"")
         bytes += typeName.utf8

@@ -7,10 +7,13 @@ export const keysOf = (entry) => entry.key_schema.map(({name}) => name);
 export const keyOf = (entry, item) => Object.fromEntries(keysOf(entry).map((name) => [name, item[name]]));
 export const addressOf = (entry, item) => `#/tables/${path(entry.name, "items", JSON.stringify(keyOf(entry, item)))}`;
 
-export const call = (operation, entry, body) => send("POST", "./", {
-  body: JSON.stringify({TableName: entry.name, ...body}), isReading: operation === "Query",
+export const request = (operation, body, isReading) => send("POST", "./", {
+  body: JSON.stringify(body), isReading,
   fields: {"X-Amz-Target": `DynamoDB_20120810.${operation}`, "Content-Type": "application/x-amz-json-1.0"},
 });
+
+export const call = (operation, entry, body) =>
+  request(operation, {TableName: entry.name, ...body}, operation === "Query");
 
 const differs = (one, other) => JSON.stringify(one) !== JSON.stringify(other);
 

@@ -4,6 +4,7 @@ import {attributesText, keyText, valueText} from "./attributes.js";
 import {readItem} from "./change.js";
 import {addressOf, create, keysOf, remove, typedEditor, update} from "./dynamodb-edit.js";
 import {keyForm, parseQueryPage, runQuery} from "./dynamodb-query.js";
+import {statementForm} from "./dynamodb-statement.js";
 import {confirm, element, problem, show, table} from "./element.js";
 import {moment} from "./format.js";
 import {longText, missingItem, showCopies, uncertainty} from "./item.js";
@@ -19,7 +20,7 @@ const VALUE_CHARACTERS = 2_000;
 const text = (content) => element("span", {class: "text"}, content);
 
 function heading(entry, current) {
-  const tabs = Object.entries({Items: "", Indexes: "/indexes"}).map(([label, part]) =>
+  const tabs = Object.entries({Items: "", Indexes: "/indexes", PartiQL: "/partiql"}).map(([label, part]) =>
     element("a", {href: `#/tables/${path(entry.name)}${part}`, "aria-current": label === current && "page"}, label));
   return [trail(), element("h1", {class: "text"}, entry.name),
     element("nav", {class: "tabs", "aria-label": "Table"}, tabs)];
@@ -43,6 +44,8 @@ const showQueryPage = (list, query, entry, index) => showListing(list, {
   query, whenEmpty: "No item has such a key.", ask: () => runQuery(query, entry, index), parse: parseQueryPage,
   tabulate: (items) => itemTable(entry, items),
 });
+
+export const showStatements = (place, {entry}) => show(place, heading(entry, "PartiQL"), statementForm(entry));
 
 export async function showDynamoIndexes(place, {names: [name], entry}) {
   const {indexes} = await read(`api/v1/tables/${path(name)}/indexes`);

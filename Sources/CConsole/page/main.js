@@ -11,7 +11,9 @@ import {showIndexes} from "./indexes.js";
 import {showQuery} from "./query.js";
 import {showFeed} from "./feed.js";
 import {showOptions} from "./options.js";
-import {showDynamoIndexes, showDynamoItem, showDynamoQuery, showDynamoTable, showNewDynamoItem} from "./dynamodb.js";
+import {
+  showDynamoIndexes, showDynamoItem, showDynamoQuery, showDynamoTable, showNewDynamoItem, showStatements,
+} from "./dynamodb.js";
 import {showActivity} from "./activity.js";
 import {showRequests} from "./requests.js";
 import {showTop} from "./top.js";
@@ -33,6 +35,7 @@ const views = [
   [/^tables\/([^/]+)\/indexes\/([^/]+)$/, ofTable(showQuery, showDynamoQuery)],
   [/^tables\/([^/]+)\/changes$/, ofTable(showFeed)],
   [/^tables\/([^/]+)\/options$/, ofTable(showOptions)],
+  [/^tables\/([^/]+)\/partiql$/, ofTable(showTable, showStatements)],
   [/^activity$/, showActivity],
   [/^top(?:\/(requests|bytes|throttled))?$/, showTop],
   [/^requests(?:\/(failed|slow|running))?$/, showRequests],

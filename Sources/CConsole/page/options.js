@@ -12,9 +12,12 @@ const ttlText = (seconds) => `${count(seconds)} s${seconds < 120 ? "" : ` (${dur
 export const keyPhrase = (schema) => schema.map(({name, type}) => `${name} (${type})`).join(" and ");
 
 /** Returns a phrase for each option that is set. */
-export const optionPhrases = ({ttl, ttl_attribute, consistency, changes, indexes, key_schema, deletion_protection}) => [
+export const optionPhrases = ({
+  ttl, ttl_attribute, consistency, changes, indexes, key_schema, deletion_protection, stream,
+}) => [
   key_schema && `DynamoDB table with the key ${keyPhrase(key_schema)}`,
   ttl_attribute && `TTL by the attribute ${ttl_attribute}`,
+  stream && `stream of ${stream}`,
   deletion_protection && "protected from deletion",
   ttl && `TTL ${ttlText(ttl)}`, consistency && `${consistency} consistency`, changes && "changes feed",
   indexes && plural(indexes.length, "index", "indexes"),

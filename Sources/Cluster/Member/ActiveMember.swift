@@ -15,6 +15,7 @@ final class ActiveMember {
     let sweep: ExpirySweep
     let attributeExpiry: AttributeExpiry
     let intentSweep: IntentSweep
+    let streamMovers: StreamMovers
     private let backfiller: Backfiller
     private let announcements: Announcements
     private let rowRepair: RowRepair
@@ -85,6 +86,7 @@ final class ActiveMember {
             replica: replica, coordinator: coordinator, dependencies: dependencies)
         backfiller = Backfiller(dependencies)
         intentSweep = IntentSweep(coordinator)
+        streamMovers = StreamMovers(coordinator)
         announcements = Announcements(roster, dependencies)
         rowRepair = RowRepair(replica: replica, calls: router, dependencies: dependencies)
         release = PartitionRelease(replica: replica, calls: router, dependencies: dependencies)
@@ -126,7 +128,7 @@ extension ActiveMember {
         let all: [(any BackgroundTask)?] = [
             handoff, announcements, rowRepair, handover, agreement,
             progressPoll, release, catchUp == nil ? nil : paceGossip, catchUp, antiEntropy, purger, sweep, backfiller,
-            attributeExpiry, intentSweep,
+            attributeExpiry, intentSweep, streamMovers,
         ]
         tasks = all.compactMap(\.self)
     }

@@ -4,6 +4,14 @@ extension ClusterNode {
     /// The intents and commit records at this replica, and for how long it has held the oldest.
     package var intentSummary: (count: Int, oldestMilliseconds: UInt64) { active?.intentSweep.summary ?? (0, 0) }
 
+    package var streamBacklog: StreamMovers.Backlog { active?.streamMovers.backlog ?? StreamMovers.Backlog() }
+
+    /// The time after which no write can still be under way that began before a change of a table's options.
+    package var optionDelayMilliseconds: UInt64 {
+        let timeout = active.map { OperationTimeouts($0.roster, dependencies).allEndMilliseconds } ?? 0
+        return timeout + dependencies.settings.maximumClockSkewMilliseconds
+    }
+
     /// Whether this node has a replica of every partition and may answer eventual reads, so that it can count the items
     /// of a table without its peers.
     package var holdsAllPartitions: Bool {

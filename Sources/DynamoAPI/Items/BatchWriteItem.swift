@@ -49,7 +49,6 @@ struct BatchWriteItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.tables(tables) { found throws(DynamoError) in
-            for table in found { try collectionMetrics.check(table) }
             call.compute(bytes: call.exchange.body.count) {
                 Result { () throws(DynamoError) in try operations(in: found) }
             } then: {
@@ -67,10 +66,13 @@ struct BatchWriteItem: DynamoRequest {
 
     private func start(_ lists: [[BatchOperation]], in tables: [DynamoTable], _ call: DynamoCall) throws(DynamoError) {
         let batches = try zip(tables, lists).map { table, list throws(DynamoError) in try TableBatch(table, list) }
-        TableBatch.run(batches, call) { answer(batches, call) }
+        collectionMetrics.estimate(zip(tables, lists).flatMap { table, list in list.map { (table, $0.key) } }, call) {
+            estimates in
+            TableBatch.run(batches, call) { answer(batches, estimates, call) }
+        }
     }
 
-    private func answer(_ batches: [TableBatch], _ call: DynamoCall) {
+    private func answer(_ batches: [TableBatch], _ estimates: CollectionMetrics.Estimates, _ call: DynamoCall) {
         var capacities = batches.map { ConsumedCapacity(detail, of: $0.table) }
         var unprocessed = JSONWriter()
         for (place, (part, batch)) in zip(parts, batches).enumerated() {
@@ -83,6 +85,7 @@ struct BatchWriteItem: DynamoRequest {
         call.answer {
             $0.object("UnprocessedItems") { $0.bytes += unprocessed.bytes }
             $0.capacities(capacities)
+            $0.collectionMetrics(byTable: estimates)
         }
     }
 }

@@ -43,10 +43,17 @@ struct ConsumedCapacity: Sendable {
 
     /// Returns the capacity of each table of a transaction, which counts twice that of its actions.
     static func ofTransaction(_ actions: [ConsumedCapacity?], writes: Bool) -> [ConsumedCapacity] {
+        byTable(actions).map { total in
+            var doubled = total
+            doubled.halves = total.halves.mapValues { 2 * $0 }
+            doubled.secondName = writes ? "WriteCapacityUnits" : "ReadCapacityUnits"
+            return doubled
+        }
+    }
+
+    static func byTable(_ actions: [ConsumedCapacity?]) -> [ConsumedCapacity] {
         var totals: [ConsumedCapacity] = []
-        for case var action? in actions {
-            action.halves = action.halves.mapValues { 2 * $0 }
-            action.secondName = writes ? "WriteCapacityUnits" : "ReadCapacityUnits"
+        for case let action? in actions {
             if let index = totals.firstIndex(where: { $0.table.state.id == action.table.state.id }) {
                 totals[index].halves.merge(action.halves, uniquingKeysWith: +)
             } else {
@@ -85,19 +92,5 @@ extension JSONWriter {
 
     fileprivate mutating func units(_ halves: Int, as name: StaticString = "CapacityUnits") {
         member(name, json: "\(halves / 2).\(halves % 2 * 5)".utf8)
-    }
-}
-
-/// Whether a write asks for the size of all items with its partition key, which DynamoDB tells for tables with local
-/// indexes only.
-enum CollectionMetrics: String, CaseIterable {
-    case size = "SIZE"
-    case nothing = "NONE"
-
-    init(_ given: Parameters) throws(DynamoError) { self = try given.choice("ReturnItemCollectionMetrics") ?? .nothing }
-
-    func check(_ table: DynamoTable) throws(DynamoError) {
-        guard self == .size, table.indexes.contains(where: { $0.kind == .local }) else { return }
-        throw .notServed("ReturnItemCollectionMetrics, because it does not limit item collections")
     }
 }

@@ -14,14 +14,27 @@ struct GetItem: DynamoRequest {
         view = try ItemView(given, isConsistent: shared != nil)
     }
 
+    /// The read into which a statement is translated.
+    init(_ key: AttributeMap, _ view: ItemView, for source: GivenStatement) {
+        self.key = key
+        self.view = view
+        name = source.table
+        detail = source.detail
+    }
+
+    /// May run on any thread.
+    func result(for item: StoredItem?, in table: DynamoTable) throws(DynamoError) -> WriteItem.Answer {
+        var capacity = ConsumedCapacity(detail, of: table)
+        return WriteItem.Answer(values: try view.text(of: item, &capacity), capacity: capacity)
+    }
+
     /// The read as an action of a transaction.
     func rule(in table: DynamoTable, loopBytes: Int) -> ItemRule<Result<WriteItem.Answer, DynamoError>> {
         ItemRule(loopBytes: loopBytes) { item in
             let answer = Result { () throws(DynamoError) in
-                var capacity = ConsumedCapacity(detail, of: table)
-                let text = try view.text(of: item, &capacity)
-                let bytes = try item?.attributes().sizeBytes ?? 0
-                return WriteItem.Answer(values: text, capacity: capacity, itemBytes: bytes)
+                var answer = try result(for: item, in: table)
+                answer.itemBytes = try item?.attributes().sizeBytes ?? 0
+                return answer
             }
             return (.nothing, answer)
         }
@@ -31,51 +44,66 @@ struct GetItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { table throws(DynamoError) in
-            call.details.key = table.schema.text(ofKeyIn: key)
-            let stored = try table.schema.key(key)
-            call.details.item = (table.state, stored)
-            call.items.get(stored, in: table.state, .strong, for: call.exchange) { result in
-                switch result {
-                case .success(let item): answer(item, of: table, call)
-                case .failure(.noItem): answer(nil, of: table, call)
-                case .failure(let error): call.fail(error)
-                }
+            try run(in: table, call) { json, text in
+                if let text { json.member("Item", json: text) }
             }
         }
     }
 
-    private func answer(_ item: StoredItem?, of table: DynamoTable, _ call: DynamoCall) {
-        guard view.isProjected || detail != .nothing else {
-            return call.answer { if let item { $0.member("Item", json: item.value) } }
+    /// `show` writes the member of the answer that has the item.
+    func run(
+        in table: DynamoTable, _ call: DynamoCall, show: @escaping @Sendable (inout JSONWriter, [UInt8]?) -> Void
+    ) throws(DynamoError) {
+        func answer(_ item: StoredItem?) {
+            guard view.parses || detail != .nothing else { return call.answer { show(&$0, item?.value) } }
+            call.answer(parsing: item?.value.count ?? 0) { json throws(DynamoError) in
+                let result = try result(for: item, in: table)
+                show(&json, result.values)
+                json.capacity(result.capacity)
+            }
         }
-        call.answer(parsing: item?.value.count ?? 0) { json throws(DynamoError) in
-            var capacity = ConsumedCapacity(detail, of: table)
-            if let text = try view.text(of: item, &capacity) { json.member("Item", json: text) }
-            json.capacity(capacity)
+        call.details.key = table.schema.text(ofKeyIn: key)
+        let stored = try table.schema.key(key)
+        call.details.item = (table.state, stored)
+        call.items.get(stored, in: table.state, .strong, for: call.exchange) { result in
+            switch result {
+            case .success(let item): answer(item)
+            case .failure(.noItem): answer(nil)
+            case .failure(let error): call.fail(error)
+            }
         }
     }
 }
 
 /// How GetItem and BatchGetItem show an item.
 struct ItemView: Sendable {
-    private let projection: PathTree?
+    private let projection: Projection?
+    /// Only a statement has one.
+    private var filter: AttributeCondition?
     private let isConsistent: Bool
 
     init(_ given: Parameters, isConsistent: Bool = false) throws(DynamoError) {
         let expressions = try Expressions(given)
-        projection = try expressions.projection()
+        projection = try expressions.projection().map(Projection.paths)
         self.isConsistent = try given.flag("ConsistentRead") ?? isConsistent
         try expressions.finish()
     }
 
-    var isProjected: Bool { projection != nil }
+    init(_ projection: Projection?, filter: AttributeCondition?, isConsistent: Bool) {
+        self.projection = projection
+        self.filter = filter
+        self.isConsistent = isConsistent
+    }
+
+    var parses: Bool { projection != nil || filter != nil }
 
     /// Usually the stored text is the answer, and is not parsed.
     func text(of stored: StoredItem?, _ capacity: inout ConsumedCapacity?) throws(DynamoError) -> [UInt8]? {
-        guard projection != nil || capacity != nil else { return stored?.value }
+        guard parses || capacity != nil else { return stored?.value }
         let item = try stored?.attributes()
         capacity?.addRead(bytes: item?.sizeBytes ?? 0, isConsistent: isConsistent)
-        return item.flatMap { projection?.project($0).json } ?? stored?.value
+        guard let item, filter?.holds(for: item) ?? true else { return nil }
+        return projection?.project(item).json ?? stored?.value
     }
 }
 

@@ -1,7 +1,7 @@
 internal import Base
 internal import Document
 
-/// A TransactWriteItems or TransactGetItems.
+/// A TransactWriteItems or TransactGetItems, or the translation of an ExecuteTransaction.
 struct Transact: DynamoRequest {
     enum Action {
         case get(GetItem)
@@ -32,11 +32,27 @@ struct Transact: DynamoRequest {
         writes = true
         collectionMetrics = wishes.collectionMetrics
         actions = try Self.actions(given) { item throws(DynamoError) in .write(try Self.write(item, wishes)) }
+        try checkSize()
+        token = try Self.token(given, for: "TransactItems")
+    }
+
+    init(_ actions: [Action], writes: Bool, token: ItemService.RequestToken?) throws(DynamoError) {
+        self.actions = actions
+        self.writes = writes
+        self.token = token
+        try checkSize()
+    }
+
+    private func checkSize() throws(DynamoError) {
         let bytes = actions.map { if case .write(let write) = $0 { write.givenBytes } else { 0 } }
         guard bytes.reduce(0, +) <= TransactionLimits.valueBytes else { throw Self.tooLarge }
-        guard let text = try given.text("ClientRequestToken") else { return }
-        try given.check("ClientRequestToken", "length", text.count, in: Self.tokenLengths, shown: text.shown)
-        token = ItemService.RequestToken(Array(text), requestHash: hash(ofJSON: given["TransactItems"] ?? []))
+    }
+
+    /// Takes `ClientRequestToken`. A repetition must have the same `list`.
+    static func token(_ given: Parameters, for list: StaticString) throws(DynamoError) -> ItemService.RequestToken? {
+        guard let text = try given.text("ClientRequestToken") else { return nil }
+        try given.check("ClientRequestToken", "length", text.count, in: tokenLengths, shown: text.shown)
+        return ItemService.RequestToken(Array(text), requestHash: hash(ofJSON: given[list] ?? []))
     }
 
     private static func actions(
@@ -66,7 +82,6 @@ struct Transact: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.tables(tables) { found throws(DynamoError) in
-            for table in found { try collectionMetrics.check(table) }
             call.compute(bytes: call.exchange.body.count) {
                 zip(actions, found).map { action, table in
                     Result { () throws(DynamoError) in try action.key(in: table) }
@@ -89,28 +104,37 @@ struct Transact: DynamoRequest {
         guard Set(steps.map(\.item.place)).count == steps.count else {
             throw .invalid("Transaction request cannot include multiple operations on one item")
         }
+        collectionMetrics.estimate(zip(tables, steps).map { ($0, $1.item.key) }, call) { transact(steps, $0, call) }
+    }
+
+    private func transact(
+        _ steps: [ItemAction<WriteItem.Answer, DynamoError>], _ estimates: CollectionMetrics.Estimates,
+        _ call: DynamoCall
+    ) {
         let token = token?.within(tablePrefix: call.exchange.context.client?.tablePrefix)
         call.items.transact(steps, token: token, trace: call.exchange.trace) { result in
             guard call.exchange.isOpen else { return }
             call.details.noteTransaction(on: steps.map(\.item), result)
             switch result {
-            case .success(let outcome): answer(outcome, call)
+            case .success(let outcome): answer(outcome, estimates, call)
             case .failure(let error): fail(error, call)
             }
         }
     }
 
-    private func answer(_ outcome: Outcome, _ call: DynamoCall) {
+    private func answer(_ outcome: Outcome, _ estimates: CollectionMetrics.Estimates, _ call: DynamoCall) {
+        let results: [WriteItem.Answer]
         switch outcome {
-        case .cancelled(let verdicts): call.fail(.cancelled(verdicts.map(\.error)))
-        case .repeated: call.answer { _ in }
-        case .succeeded(let results):
-            call.answer { json in
-                json.capacities(ConsumedCapacity.ofTransaction(results.map(\.value.capacity), writes: writes))
-                guard !writes else { return }
-                json.array("Responses", results) { json, result in
-                    json.object { if let item = result.value.values { $0.member("Item", json: item) } }
-                }
+        case .cancelled(let verdicts): return call.fail(.cancelled(verdicts.map(\.error)))
+        case .repeated: results = []
+        case .succeeded(let findings): results = findings.map(\.value)
+        }
+        call.answer { json in
+            json.capacities(ConsumedCapacity.ofTransaction(results.map(\.capacity), writes: writes))
+            json.collectionMetrics(byTable: estimates)
+            guard call.head.operation != .transactWriteItems else { return }
+            json.array("Responses", writes ? [] : results) { json, result in
+                json.object { if let item = result.values { $0.member("Item", json: item) } }
             }
         }
     }
@@ -141,7 +165,7 @@ extension Transact.Action {
         }
     }
 
-    fileprivate func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
+    func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
         switch self {
         case .get(let get): try table.schema.key(get.key)
         case .write(let write): try write.key(in: table)
@@ -162,5 +186,5 @@ extension Transact.Action {
 }
 
 extension Result {
-    fileprivate var error: Failure? { if case .failure(let error) = self { error } else { nil } }
+    var error: Failure? { if case .failure(let error) = self { error } else { nil } }
 }

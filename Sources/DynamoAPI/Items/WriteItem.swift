@@ -44,9 +44,10 @@ final class WriteItem: DynamoRequest {
     let name: TableName
     private let isInTransaction: Bool
     /// The item of a put, and otherwise the key.
-    private let attributes: AttributeMap
+    let attributes: AttributeMap
     private let condition: AttributeCondition?
     private let returnsItemOnFailure: Bool
+    private let isInsert: Bool
     private let collectionMetrics: CollectionMetrics
     let change: Change
     let returned: Returned
@@ -60,6 +61,7 @@ final class WriteItem: DynamoRequest {
     init(_ kind: Kind, _ given: Parameters, inTransactionWith shared: Wishes?) throws(DynamoError) {
         name = try given.table()
         isInTransaction = shared != nil
+        isInsert = false
         var wishes = if let shared { shared } else { try Wishes(given) }
         if shared == nil { wishes.returned = try given.choice("ReturnValues") ?? .nothing }
         detail = wishes.detail
@@ -82,12 +84,25 @@ final class WriteItem: DynamoRequest {
         try expressions.finish()
     }
 
+    /// The write into which a statement is translated.
+    init(_ change: Change, _ attributes: AttributeMap, if condition: AttributeCondition?, for source: GivenStatement) {
+        self.change = change
+        self.attributes = attributes
+        self.condition = condition
+        name = source.table
+        detail = source.detail
+        returned = source.returned
+        isInTransaction = source.isInTransaction
+        returnsItemOnFailure = source.returnsItemOnFailure
+        collectionMetrics = .nothing
+        isInsert = if case .put = change { true } else { false }
+    }
+
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { [self] table throws(DynamoError) in
             call.details.key = table.schema.text(ofKeyIn: attributes)
-            try collectionMetrics.check(table)
             let bytes = call.exchange.body.count
             guard bytes > DynamoLimits.sharedLoopBytes else { return start(try key(in: table), table, call) }
             call.compute(bytes: bytes) { [self] in
@@ -100,7 +115,17 @@ final class WriteItem: DynamoRequest {
 
     private func start(_ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall) {
         call.details.item = (table.state, key)
-        WriteRun(self, key, table, call).start(identity: call.identity)
+        collectionMetrics.estimate([(table, key)], call) { [self] estimates in
+            let send = call.then { (verdict: WriteRun.Verdict) throws(DynamoError) in
+                let answer = try verdict.get()
+                call.answer {
+                    if let values = answer.values { $0.member("Attributes", json: values) }
+                    if let text = estimates.first?.texts.first { $0.member("ItemCollectionMetrics", json: text) }
+                    $0.capacity(answer.capacity)
+                }
+            }
+            WriteRun(self, key, table, call, completion: send).start(identity: call.identity)
+        }
     }
 
     func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
@@ -144,6 +169,7 @@ final class WriteItem: DynamoRequest {
         let old = readsItem ? try stored?.attributes() : nil
         guard condition?.holds(for: old ?? AttributeMap()) ?? true else {
             var error = DynamoError(.conditionFailed, "The conditional request failed")
+            if isInsert { error = DynamoError(.duplicateItem, "Duplicate primary key exists in table") }
             if returnsItemOnFailure { error.item = stored?.value }
             throw error
         }

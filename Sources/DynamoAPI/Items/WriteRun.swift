@@ -1,14 +1,19 @@
 /// Carries out the write of one item. It is a conditional write also without a condition. [A plain put erases the
 /// lineage, so a racing update cannot tell whether it took effect: a 500 without any fault.]
 final class WriteRun {
-    private typealias Verdict = Result<WriteItem.Answer, DynamoError>
+    typealias Verdict = Result<WriteItem.Answer, DynamoError>
 
     private let request: WriteItem
     private let key: ItemKey
     private let table: DynamoTable
     private let call: DynamoCall
+    private let completion: ItemService.Completion<Verdict>
 
-    init(_ request: WriteItem, _ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall) {
+    init(
+        _ request: WriteItem, _ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall,
+        completion: @escaping ItemService.Completion<Verdict>
+    ) {
+        self.completion = completion
         self.request = request
         self.key = key
         self.table = table
@@ -25,14 +30,15 @@ final class WriteRun {
         let options = ItemService.ChangeOptions(
             kind, identity: identity.map { OperationIdentity(hash: $0, fingerprint: 0) })
         let rule = request.rule(in: table, loopBytes: DynamoLimits.sharedLoopBytes - call.exchange.body.count)
-        call.items.change(
-            key, in: table.state, by: rule, options, trace: call.exchange.trace, completion: call.then(finish))
+        call.items.change(key, in: table.state, by: rule, options, trace: call.exchange.beginStep(), completion: finish)
     }
 
-    private func finish(_ outcome: ItemService.Changed<Verdict>) {
+    private func finish(_ outcome: Result<ItemService.Changed<Verdict>, ItemError>) {
+        guard call.exchange.isOpen else { return }
         switch outcome {
-        case .written(let verdict, _), .unchanged(let verdict, _): send(verdict)
-        case .repeated(_, let item): answerRetry(item)
+        case .failure(let error): completion(.failure(error))
+        case .success(.written(let verdict, _)), .success(.unchanged(let verdict, _)): send(verdict)
+        case .success(.repeated(_, let item)): answerRetry(item)
         }
     }
 
@@ -53,14 +59,5 @@ final class WriteRun {
         }
     }
 
-    private func send(_ verdict: Verdict) {
-        switch verdict {
-        case .failure(let error): call.fail(error)
-        case .success(let answer):
-            call.answer {
-                if let values = answer.values { $0.member("Attributes", json: values) }
-                $0.capacity(answer.capacity)
-            }
-        }
-    }
+    private func send(_ verdict: Verdict) { completion(.success(verdict)) }
 }

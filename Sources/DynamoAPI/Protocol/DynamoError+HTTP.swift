@@ -40,12 +40,15 @@ extension DynamoError {
         if let item { json.member("Item", json: item) }
         guard !reasons.isEmpty else { return }
         json.array("CancellationReasons", reasons) { json, reason in
-            json.object {
-                $0.member("Code", Self.code(of: reason))
-                if let message = reason?.message { $0.member("Message", message) }
-                if let item = reason?.item { $0.member("Item", json: item) }
-            }
+            json.object { if let reason { reason.writeReason(to: &$0) } else { $0.member("Code", Self.code(of: nil)) } }
         }
+    }
+
+    /// Writes the error as that of an action in a transaction, or of a statement in a batch.
+    func writeReason(to json: inout JSONWriter) {
+        json.member("Code", Self.code(of: self))
+        json.member("Message", message)
+        if let item { json.member("Item", json: item) }
     }
 
     /// Programs search the message for the codes, as Orleans does for `ConditionalCheckFailed`.
@@ -63,6 +66,10 @@ extension DynamoError {
         case nil: "None"
         case .conditionFailed: "ConditionalCheckFailed"
         case .transactionConflict: "TransactionConflict"
+        case .duplicateItem: "DuplicateItem"
+        case .resourceNotFound: "ResourceNotFound"
+        case .throttling, .unavailable: "ThrottlingError"
+        case .unknownOutcome: "InternalServerError"
         default: "ValidationError"
         }
     }

@@ -23,35 +23,60 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     case describeLimits = "DescribeLimits"
     case describeEndpoints = "DescribeEndpoints"
     case describeContinuousBackups = "DescribeContinuousBackups"
+    case updateContinuousBackups = "UpdateContinuousBackups"
+    case executeStatement = "ExecuteStatement"
+    case batchExecuteStatement = "BatchExecuteStatement"
+    case executeTransaction = "ExecuteTransaction"
+    case listStreams = "ListStreams"
+    case describeStream = "DescribeStream"
+    case getShardIterator = "GetShardIterator"
+    case getRecords = "GetRecords"
 
     private static let targetPrefix: [UInt8] = Array("DynamoDB_20120810.".utf8)
+    private static let streamsPrefix: [UInt8] = Array("DynamoDBStreams_20120810.".utf8)
     private static let routes: [String] = allCases.map { "DynamoDB." + $0.rawValue }
 
     init?(target: ArraySlice<UInt8>) {
-        guard target.starts(with: Self.targetPrefix) else { return nil }
-        self.init(rawValue: target.dropFirst(Self.targetPrefix.count).shown)
+        let isForStreams = !target.starts(with: Self.targetPrefix)
+        guard !isForStreams || target.starts(with: Self.streamsPrefix) else { return nil }
+        self.init(rawValue: target.dropFirst((isForStreams ? Self.streamsPrefix : Self.targetPrefix).count).shown)
+        guard isOfStreams == isForStreams else { return nil }
+    }
+
+    var isOfStreams: Bool {
+        switch self {
+        case .listStreams, .describeStream, .getShardIterator, .getRecords: true
+        default: false
+        }
+    }
+
+    var isOfStatements: Bool {
+        switch self {
+        case .executeStatement, .batchExecuteStatement, .executeTransaction: true
+        default: false
+        }
     }
 
     /// The name in logs and spans.
     var route: String { Self.routes[ordinal] }
 
-    /// The native operation as which dashboards and alerts count it.
+    /// The native operation as which dashboards and alerts count it. A statement gets its own once it is translated.
     var counterpart: RequestOperation {
         switch self {
         case .getItem: .getItem
         case .putItem: .putItem
         case .updateItem: .patchItem
         case .deleteItem: .deleteItem
-        case .query: .queryIndex
-        case .scan: .scanItems
-        case .batchGetItem, .batchWriteItem: .batch
-        case .transactGetItems, .transactWriteItems: .transaction
+        case .query, .executeStatement: .queryIndex
+        case .scan, .getRecords, .getShardIterator: .scanItems
+        case .batchGetItem, .batchWriteItem, .batchExecuteStatement: .batch
+        case .transactGetItems, .transactWriteItems, .executeTransaction: .transaction
         case .createTable: .createTable
         case .deleteTable: .deleteTable
-        case .listTables: .listTables
-        case .updateTable, .updateTimeToLive, .tagResource, .untagResource: .updateTable
+        case .listTables, .listStreams: .listTables
+        case .updateTable, .updateTimeToLive, .tagResource, .untagResource, .updateContinuousBackups: .updateTable
         case .describeTable, .describeTimeToLive, .listTagsOfResource, .describeLimits, .describeEndpoints,
-            .describeContinuousBackups:
+            .describeContinuousBackups, .describeStream:
             .tableCount
         }
     }
@@ -59,7 +84,7 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     var role: Role {
         switch counterpart {
         case .getItem, .queryIndex, .scanItems, .listTables, .tableCount: .read
-        default: self == .batchGetItem || self == .transactGetItems ? .read : .write
+        default: self == .batchGetItem || self == .transactGetItems || isOfStatements ? .read : .write
         }
     }
 
@@ -85,13 +110,21 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         case .transactWriteItems: return try Transact(writing: given)
         case .createTable: return try CreateTable(given)
         case .updateTable: return try UpdateTable(given)
-        case .describeTable, .deleteTable, .describeTimeToLive, .describeContinuousBackups:
+        case .describeTable, .deleteTable, .describeTimeToLive:
             return TableInquiry(operation: self, name: try given.table())
         case .listTables: return try ListTables(given)
         case .updateTimeToLive: return try UpdateTimeToLive(given)
         case .listTagsOfResource: return try ListTags(given)
         case .tagResource, .untagResource: return try ChangeTags(self, given)
         case .describeLimits, .describeEndpoints: return ServiceInquiry(operation: self)
+        case .describeContinuousBackups, .updateContinuousBackups: return try ContinuousBackups(self, given)
+        case .executeStatement: return try ExecuteStatement(given)
+        case .batchExecuteStatement: return try BatchExecuteStatement(given)
+        case .executeTransaction: return try ExecuteTransaction(given)
+        case .listStreams: return try ListStreams(given)
+        case .describeStream: return try DescribeStream(given)
+        case .getShardIterator: return try GetShardIterator(given)
+        case .getRecords: return try GetRecords(given)
         }
     }
 }
@@ -102,5 +135,11 @@ extension DynamoOperation: LabelValue {}
 package protocol DynamoRequest: Sendable {
     /// The tables for which its client needs the right.
     var tables: [TableName] { get }
+    /// Whether it needs the role `write`, although its operation may also read.
+    var writesByStatement: Bool { get }
     func run(_ call: DynamoCall) throws(DynamoError)
+}
+
+extension DynamoRequest {
+    package var writesByStatement: Bool { false }
 }

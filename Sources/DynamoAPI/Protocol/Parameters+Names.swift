@@ -21,7 +21,7 @@ extension Parameters {
         return try name(text, parameter).description
     }
 
-    private func name(_ text: ArraySlice<UInt8>, _ parameter: StaticString) throws(DynamoError) -> TableName {
+    func name(_ text: ArraySlice<UInt8>, _ parameter: StaticString) throws(DynamoError) -> TableName {
         try check(parameter, "length", text.count, in: KeySchema.nameLengths, shown: text.shown)
         guard let name = TableName(stored: Array(text)) else {
             throw violation(parameter, text.shown, must: "satisfy regular expression pattern: [a-zA-Z0-9_.-]+")

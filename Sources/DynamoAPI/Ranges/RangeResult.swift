@@ -1,6 +1,6 @@
 /// The answer to a Query or Scan, which grows until it has examined `Limit` items or 1 MB.
 struct RangeResult: Sendable {
-    private let request: ReadRange
+    private let request: RangeOptions
     private let table: DynamoTable
     private let index: AttributeIndex?
     private let projectedNames: [ArraySlice<UInt8>]?
@@ -10,7 +10,7 @@ struct RangeResult: Sendable {
     /// The position of the last item, once the answer is full.
     private(set) var end: [UInt8]?
 
-    init(_ request: ReadRange, _ table: DynamoTable, _ index: AttributeIndex?) {
+    init(_ request: RangeOptions, _ table: DynamoTable, _ index: AttributeIndex?) {
         (self.request, self.table, self.index) = (request, table, index)
         projectedNames = index.flatMap(table.projectedNames)
     }
@@ -41,11 +41,14 @@ struct RangeResult: Sendable {
         }
     }
 
+    func writeCounts(to json: inout JSONWriter) {
+        json.member("Count", count)
+        json.member("ScannedCount", examined.count)
+    }
+
     /// `cursor` is the position after which the next request goes on; nil at the end of the range.
     func write(to json: inout JSONWriter, cursor: [UInt8]?) {
         if request.selection.kind != .count { json.member("Items") { $0.array { $0.bytes += items.bytes } } }
-        json.member("Count", count)
-        json.member("ScannedCount", examined.count)
         if let cursor { json.member("LastEvaluatedKey", json: table.schema.attributes(at: cursor, in: index).json) }
         var capacity = ConsumedCapacity(request.detail, of: table)
         capacity?.addRead(bytes: examined.bytes, isConsistent: request.isConsistent, index: index?.name)

@@ -1,6 +1,14 @@
-/// Reads pages until the answer to a Query or Scan is full, the range ends, or the time is over. [With one round:
+/// Reads pages until the answer is full, the last range ends, or the time is over. [With one round:
 /// `Limit=1` behind deleted items returns nothing, and an application takes its queue for empty.]
 final class RangeRun {
+    /// The place at which the next request goes on: after `cursor` in a range, or at the start of that.
+    struct Stop {
+        let range: Int
+        let cursor: [UInt8]?
+    }
+
+    /// No further range is begun after this time.
+    private static let rangesNanoseconds: UInt64 = 1_000_000_000
     private static let adviceForLocalIndex: String =
         ": a consistent read of a local index reads all items of the partition key; leave out ConsistentRead, or use "
         + "more partition keys"
@@ -8,11 +16,25 @@ final class RangeRun {
     private var result: RangeResult
     private let call: DynamoCall
     private var pager: Pager?
+    private var ranges: ArraySlice<PageRequest>
+    /// The local index of a consistent read. Its ranges are read from the table, and sorted here.
+    private let sorted: IndexDefinition?
+    private var windowBytes: Int = 0
+    private let completion: (RangeResult, Stop?) -> Void
 
-    init(_ result: RangeResult, _ call: DynamoCall) { (self.result, self.call) = (result, call) }
+    init(
+        _ ranges: ArraySlice<PageRequest>, _ options: RangeOptions, _ table: DynamoTable, _ index: IndexDefinition?,
+        _ call: DynamoCall, completion: @escaping (RangeResult, Stop?) -> Void
+    ) {
+        self.ranges = ranges
+        self.call = call
+        self.completion = completion
+        result = RangeResult(options, table, index?.attributes)
+        sorted = options.isConsistent ? index : nil
+    }
 
-    /// With a local index as `sorted`, the range is read from the table and sorted here.
-    func start(_ range: PageRequest, sorting sorted: IndexDefinition?) {
+    func start() {
+        guard let range = ranges.first else { return completion(result, nil) }
         let window = sorted.map { SortedWindow(range, of: $0) }
         pager = call.items.pager(window?.source ?? range, .strong, for: call.exchange, timing: .everything)
         guard pager != nil else { return call.fail(ItemError.tooManyScans) }
@@ -35,8 +57,9 @@ final class RangeRun {
         let take = { [self] (part: Pager.Part) in
             call.compute(
                 bytes: part.items.valueBytes, { window.adding(part.items) },
-                then: { [self, before = window.entries.valueBytes] window in
-                    call.exchange.account(window.entries.valueBytes - before)
+                then: { [self] window in
+                    let before = exchange(&windowBytes, with: window.entries.valueBytes)
+                    call.exchange.account(windowBytes - before)
                     guard part.progress == .complete || window.isSettled else { return fill(window) }
                     add(window.entries[...], isLast: !window.hasMore) {
                         self.answer(cursor: window.entries.last?.key.bytes)
@@ -63,5 +86,15 @@ final class RangeRun {
         }
     }
 
-    private func answer(cursor: [UInt8]?) { call.answer { result.write(to: &$0, cursor: cursor) } }
+    /// Without a cursor, the present range is complete.
+    private func answer(cursor: [UInt8]?) {
+        if cursor != nil { return completion(result, Stop(range: ranges.startIndex, cursor: cursor)) }
+        pager?.releasePage()
+        pager?.close()
+        call.exchange.account(-exchange(&windowBytes, with: 0))
+        ranges.removeFirst()
+        let elapsed = EventLoop.monotonicNanoseconds().subtractingToZero(call.exchange.receivedAtNanoseconds)
+        if ranges.isEmpty || elapsed < Self.rangesNanoseconds { return start() }
+        completion(result, Stop(range: ranges.startIndex, cursor: nil))
+    }
 }

@@ -10,20 +10,21 @@ final class ReadRange: DynamoRequest {
     private let extent: Extent
     private let start: AttributeMap?
     private let isReverse: Bool
-    /// The most items that are examined, whatever the filter says of them.
-    let limit: Int
-    let filter: AttributeCondition?
-    let selection: Selection
-    let isConsistent: Bool
-    let detail: ConsumedCapacity.Detail
+    private let options: RangeOptions
 
     init(_ operation: DynamoOperation, _ given: Parameters) throws(DynamoError) {
-        (name, indexName, detail) = (try given.table(), try given.name("IndexName"), try ConsumedCapacity.Detail(given))
-        limit = min(try given.number("Limit", in: 1...Int.max) ?? .max, DynamoLimits.pageBytes)
-        (start, isConsistent) = (try given.attributes("ExclusiveStartKey"), try given.flag("ConsistentRead") ?? false)
-        let (expressions, isQuery) = (try Expressions(given), operation == .query)
-        selection = try Selection(given, try expressions.projection())
-        filter = try expressions.condition("FilterExpression", or: isQuery ? "QueryFilter" : "ScanFilter")
+        name = try given.table()
+        indexName = try given.name("IndexName")
+        let detail = try ConsumedCapacity.Detail(given)
+        let limit = try RangeOptions.limit(given)
+        start = try given.attributes("ExclusiveStartKey")
+        let isConsistent = try given.flag("ConsistentRead") ?? false
+        let expressions = try Expressions(given)
+        let isQuery = operation == .query
+        let selection = try Selection(given, try expressions.projection())
+        let filter = try expressions.condition("FilterExpression", or: isQuery ? "QueryFilter" : "ScanFilter")
+        options = RangeOptions(
+            limit: limit, filter: filter, selection: selection, isConsistent: isConsistent, detail: detail)
         let condition = isQuery ? try expressions.keyCondition() : nil
         try expressions.finish()
         isReverse = isQuery ? try given.flag("ScanIndexForward") == false : false
@@ -45,44 +46,30 @@ final class ReadRange: DynamoRequest {
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
-        call.details.index = indexName
-        try call.table(name) { [self] table throws(DynamoError) in
-            guard indexName != nil, index(of: table) == nil else { return try read(table, call) }
-            call.latestTable(name) { [self] table throws(DynamoError) in try read(table, call) }
-        }
+        try call.table(name, index: indexName) { [self] table, index throws(DynamoError) in try read(table, index, call) }
     }
 
-    private func index(of table: DynamoTable) -> IndexDefinition? {
-        indexName.flatMap { name in table.state.options.indexes.first { $0.attributes?.name == name } }
-    }
-
-    private func read(_ table: DynamoTable, _ call: DynamoCall) throws(DynamoError) {
-        let definition = index(of: table)
-        if let indexName, definition == nil {
-            throw .invalid("The table does not have the specified index: \(indexName)")
-        }
-        if let index = definition?.attributes, index.kind == .global {
-            guard !isConsistent else {
-                throw .invalid("Consistent reads are not supported on global secondary indexes")
-            }
-            try selection.check(global: index, of: table)
-        }
+    private func read(_ table: DynamoTable, _ definition: IndexDefinition?, _ call: DynamoCall) throws(DynamoError) {
+        try options.check(definition?.attributes, of: table)
         if case .query(let condition) = extent {
             call.details.key = condition.partitionText(in: definition?.attributes?.key ?? table.schema)
         }
-        let range = try range(of: table, definition)
-        RangeRun(RangeResult(self, table, definition?.attributes), call).start(
-            range, sorting: isConsistent ? definition : nil)
+        RangeRun([try range(of: table, definition)], options, table, definition, call) { result, stop in
+            call.answer {
+                result.write(to: &$0, cursor: stop?.cursor)
+                result.writeCounts(to: &$0)
+            }
+        }.start()
     }
 
     private func range(of table: DynamoTable, _ definition: IndexDefinition?) throws(DynamoError) -> PageRequest {
         let index = definition?.attributes
-        var range = PageRequest(table: table.state)
-        (range.index, range.limit, range.reverse) = (definition?.id, limit, isReverse)
+        var range = options.whole(table, definition)
+        range.reverse = isReverse
         switch extent {
         case .query(let condition):
             try condition.narrow(&range, table: table.schema, index: index)
-            if let key = filter?.attributes.first(where: (index?.key ?? table.schema).names.contains) {
+            if let key = options.filter?.attributes.first(where: (index?.key ?? table.schema).names.contains) {
                 throw .invalid(
                     "Filter Expression can only contain non-primary key attributes: Primary key attribute: \(key.shown)"
                 )

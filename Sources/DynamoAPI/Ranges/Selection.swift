@@ -9,10 +9,15 @@ struct Selection: Sendable {
 
     let kind: Kind
     /// Only `specific` has paths.
-    let paths: PathTree?
+    let paths: Projection?
+
+    init(_ columns: Projection?, isOfIndex: Bool) {
+        paths = columns
+        kind = columns != nil ? .specific : isOfIndex ? .projected : .all
+    }
 
     init(_ given: Parameters, _ paths: PathTree?) throws(DynamoError) {
-        self.paths = paths
+        self.paths = paths.map(Projection.paths)
         kind = try given.choice("Select") ?? (paths != nil ? .specific : given.has("IndexName") ? .projected : .all)
         switch (kind, paths) {
         case (.specific, nil):

@@ -5,6 +5,7 @@ struct CreateTable: DynamoRequest {
 
     private let name: TableName
     private var options: [TableOption]
+    private let encryption: UnsupportedOption.Change?
 
     init(_ given: Parameters) throws(DynamoError) {
         name = try given.table()
@@ -12,7 +13,10 @@ struct CreateTable: DynamoRequest {
         let declared = try Self.indexes(.local, given) + Self.indexes(.global, given)
         let definitions = try given.required("AttributeDefinitions", given.definitions)
         options = [try provisioning.option(provisioning.billing)]
-        try given.refuseStreamsAndEncryption()
+        encryption = try given.encryption()
+        if let view = try given.object("StreamSpecification", StreamSpecification.init)?.view {
+            options.append(.stream(view))
+        }
         guard definitions.count >= key.names.count else {
             throw .invalid("Invalid KeySchema: Some index key attribute have no definition")
         }
@@ -42,11 +46,12 @@ struct CreateTable: DynamoRequest {
 
     var tables: [TableName] { [name] }
 
-    func run(_ call: DynamoCall) {
+    func run(_ call: DynamoCall) throws(DynamoError) {
         let identity = Array((call.identity ?? call.items.randomNumber()).hex.utf8)
         let inUse = DynamoError(.resourceInUse, "Table already exists: \(name)")
-        call.items.createTable(name, options: options + [.note(Self.requestNote, identity)], trace: call.exchange.trace)
-        {
+        var options = options + [.note(Self.requestNote, identity)]
+        if let encryption, encryption.value != nil { options.append(try encryption.stored(by: call)) }
+        call.items.createTable(name, options: options, trace: call.exchange.trace) {
             switch $0 {
             case .success, .failure(.tableNotCreated(_, .exists)): break
             case .failure(let error): return call.fail(error)
@@ -55,21 +60,6 @@ struct CreateTable: DynamoRequest {
                 guard table.state.options.note(Self.requestNote) == identity else { throw inUse }
                 TableDescription.gather(table, call) { $0.answer(as: "TableDescription") }
             }
-        }
-    }
-}
-
-extension Parameters {
-    /// Tools send both as disabled, which is accepted.
-    func refuseStreamsAndEncryption() throws(DynamoError) {
-        try object("StreamSpecification") { given throws(DynamoError) in
-            if try given.required("StreamEnabled", given.flag) { throw .notServed("Streams (StreamSpecification)") }
-            _ = given["StreamViewType"]
-        }
-        try object("SSESpecification") { given throws(DynamoError) in
-            if try given.flag("Enabled") == true { throw .notServed("encryption at rest (SSESpecification)") }
-            _ = given["SSEType"]
-            _ = given["KMSMasterKeyId"]
         }
     }
 }

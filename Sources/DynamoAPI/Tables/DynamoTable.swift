@@ -20,6 +20,8 @@ struct DynamoTable: Sendable {
         Set(schema.attributes + indexes.flatMap(\.key.attributes)).sorted { $0.name.lexicographicallyPrecedes($1.name) }
     }
 
+    func index(_ name: String) -> IndexDefinition? { state.options.indexes.first { $0.attributes?.name == name } }
+
     func key(of item: AttributeMap) throws(DynamoError) -> ItemKey {
         try schema.key(of: item, indexes: state.options.indexes)
     }
@@ -32,6 +34,10 @@ struct DynamoTable: Sendable {
 
 extension DynamoCall {
     typealias TableUse = (DynamoTable) throws(DynamoError) -> Void
+
+    var region: String { RequestSignature.region(of: exchange.head) ?? "local" }
+
+    func arn(of table: TableName) -> String { "arn:aws:dynamodb:\(region):000000000000:table/\(table)" }
 
     /// Finds a table, at once if this node knows it. Only a majority of the members can tell that there is none: SDKs
     /// do not repeat a request after that error.
@@ -48,6 +54,39 @@ extension DynamoCall {
             try use(table)
         }
         items.readTable(name, trace: exchange.trace, completion: found)
+    }
+
+    /// Finds a table and, unless `index` is nil, one of its indexes.
+    func table(
+        _ name: TableName, index: String?,
+        _ use: @escaping (DynamoTable, IndexDefinition?) throws(DynamoError) -> Void
+    ) throws(DynamoError) {
+        details.index = index
+        try table(name) { [self] known throws(DynamoError) in
+            guard let index else { return try use(known, nil) }
+            if let definition = known.index(index) { return try use(known, definition) }
+            latestTable(name) { latest throws(DynamoError) in
+                guard let definition = latest.index(index) else {
+                    throw .invalid("The table does not have the specified index: \(index)")
+                }
+                try use(latest, definition)
+            }
+        }
+    }
+
+    /// Finds those of the tables that exist.
+    func existingTables(
+        _ names: ArraySlice<TableName>, after found: [TableName: DynamoTable] = [:],
+        _ use: @escaping ([TableName: DynamoTable]) throws(DynamoError) -> Void
+    ) throws(DynamoError) {
+        guard let name = names.first else { return try use(found) }
+        let proceed = { [self] (state: TableState?) throws(DynamoError) in
+            var found = found
+            found[name] = DynamoTable(state)
+            try existingTables(names.filter { $0 != name }[...], after: found, use)
+        }
+        if let known = DynamoTable(noteTable(name)) { return try proceed(known.state) }
+        items.readTable(name, trace: exchange.trace, completion: then(proceed))
     }
 
     /// Finds the tables of a batch, which metrics and logs count for the last of them.

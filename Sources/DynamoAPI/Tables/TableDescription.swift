@@ -21,10 +21,7 @@ struct TableDescription {
         }
     }
 
-    private var arn: String {
-        let region = RequestSignature.region(of: call.exchange.head) ?? "local"
-        return "arn:aws:dynamodb:\(region):000000000000:table/\(table.name)"
-    }
+    private var arn: String { call.arn(of: table.state.name) }
 
     func answer(as name: StaticString, status: String = "ACTIVE") {
         call.answer { $0.object(name) { write(to: &$0, status: status) } }
@@ -45,10 +42,24 @@ struct TableDescription {
         json.member("DeletionProtectionEnabled", state.options.isProtected)
         json.object("BillingModeSummary") { $0.member("BillingMode", provisioning.billing.rawValue) }
         provisioning.write(to: &json, provisioning.billing)
+        writeStream(to: &json)
+        if let text = UnsupportedOption.encryption.value(in: state.options) { json.member("SSEDescription", json: text) }
         for kind in [AttributeIndex.Kind.global, .local] where table.indexes.contains(where: { $0.kind == kind }) {
             json.array(kind.listName, table.indexes.filter { $0.kind == kind }) { json, index in
                 json.object { write(index, provisioning.billing, to: &$0) }
             }
+        }
+    }
+
+    private func writeStream(to json: inout JSONWriter) {
+        guard let latest = call.streams(of: table).last else { return }
+        let name = StreamName(latest, of: table)
+        json.member("LatestStreamArn", name.arn(for: call))
+        json.member("LatestStreamLabel", name.label)
+        guard latest.endedAtMilliseconds == nil else { return }
+        json.object("StreamSpecification") {
+            $0.member("StreamEnabled", true)
+            $0.member("StreamViewType", latest.view.name)
         }
     }
 
@@ -78,7 +89,7 @@ struct TableDescription {
 }
 
 extension JSONWriter {
-    fileprivate mutating func keySchema(_ schema: KeySchema) {
+    mutating func keySchema(_ schema: KeySchema) {
         array("KeySchema", schema.attributes.enumerated()) {
             $0.attribute($1.element, "KeyType", $1.offset < schema.partitionCount ? "HASH" : "RANGE")
         }

@@ -9,10 +9,6 @@ struct TableInquiry: DynamoRequest {
         switch operation {
         case .deleteTable: call.latestTable(name, orElse: .notFound) { delete($0, call) }
         case .describeTimeToLive: call.latestTable(name) { describeTimeToLive($0, call) }
-        case .describeContinuousBackups:
-            call.latestTable(name, orElse: DynamoError(.tableNotFound, "Table not found: \(name)")) { _ in
-                describeBackups(call)
-            }
         default: call.latestTable(name) { TableDescription.gather($0, call) { $0.answer(as: "Table") } }
         }
     }
@@ -31,14 +27,4 @@ struct TableInquiry: DynamoRequest {
                 if let attribute = table.ttlAttribute { $0.member("AttributeName", attribute.shown) }
             }
         }
-    }
-
-    private func describeBackups(_ call: DynamoCall) {
-        call.answer {
-            $0.object("ContinuousBackupsDescription") {
-                $0.member("ContinuousBackupsStatus", "DISABLED")
-                $0.object("PointInTimeRecoveryDescription") { $0.member("PointInTimeRecoveryStatus", "DISABLED") }
-            }
-        }
-    }
-}
+    }}

@@ -1,4 +1,4 @@
-/// Changes the global indexes, the capacity or the protection of a table.
+/// Changes the global indexes, the capacity, the stream or the protection of a table.
 struct UpdateTable: DynamoRequest {
     private enum IndexChange {
         case create(IndexDeclaration)
@@ -18,6 +18,8 @@ struct UpdateTable: DynamoRequest {
     private let provisioning: Provisioning
     private let isProtected: Bool?
     private let changes: [IndexChange]
+    private let stream: StreamSpecification?
+    private let encryption: UnsupportedOption.Change?
 
     init(_ given: Parameters) throws(DynamoError) {
         (name, definitions) = (try given.table(), try given.definitions("AttributeDefinitions") ?? [])
@@ -25,7 +27,8 @@ struct UpdateTable: DynamoRequest {
             try Provisioning(given, isTable: true), try given.flag("DeletionProtectionEnabled")
         )
         changes = try given.objects("GlobalSecondaryIndexUpdates", Self.change) ?? []
-        try given.refuseStreamsAndEncryption()
+        stream = try given.object("StreamSpecification", StreamSpecification.init)
+        encryption = try given.encryption()
         guard Set(changes.map(\.name)).count == changes.count else {
             throw .invalidValue("Only one global secondary index update per index is allowed simultaneously")
         }
@@ -54,12 +57,16 @@ struct UpdateTable: DynamoRequest {
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
-        guard !provisioning.isEmpty || isProtected != nil || !changes.isEmpty else {
+        guard !provisioning.isEmpty || isProtected != nil || !changes.isEmpty || stream != nil || encryption != nil
+        else {
             throw .invalid(
-                "UpdateTable needs a change of capacity, billing mode, class, indexes or deletion protection")
+                "UpdateTable needs a change of capacity, billing mode, class, indexes, stream or deletion protection")
         }
         call.latestTable(name) { table throws(DynamoError) in
-            call.configure(table, try options(for: table)) {
+            var options = try options(for: table)
+            if let encryption { options.append(try encryption.stored(by: call)) }
+            if let stream { options += try stream.options(for: table, call, standsAlone: options.isEmpty) }
+            call.configure(table, options) {
                 TableDescription.gather($0, call) { $0.answer(as: "TableDescription") }
             }
         }

@@ -67,6 +67,7 @@ package struct RequestCause: Sendable {
         case .client: "waiting for the client"
         case .key: "waiting for other writes of the same key"
         case .transaction: "waiting for \(awaitedTransaction ?? "a transaction")"
+        case .stream: "waiting for the stream of the table to take earlier changes"
         case .processing: "working on \(node)"
         case .replica: "waiting for \(node)"
         case .admission: "waiting for \(node) (full queue)"

@@ -46,7 +46,7 @@ final class API: RequestHandler {
             node.items, lookup, loop: node.loop, partitions: node.partitions,
             confirmsDeletion: configuration.compatibility.confirmsTableDeletion)
         indexes = IndexRoutes(node.items, lookup, node.workers)
-        dynamo = DynamoRoutes(node.items, lookup, node.access, node.lateWrites, node.registry) { node.memberFailure }
+        dynamo = DynamoRoutes(node.items, lookup, node.access, node.lateWrites, node.registry, host: node.dynamoHost)
         backups = BackupRoutes(member: member, items: node.items, tables: lookup, metrics: node.recorder.coordinator)
         snapshots = SnapshotRoutes(member)
         changes = MemberChangeRoutes(member: member, loop: node.loop)
@@ -401,7 +401,7 @@ final class API: RequestHandler {
 
 extension NodeServices {
     /// The answer to requests that need a cluster, while this node is no member of one.
-    fileprivate var memberFailure: Failure? {
+    var memberFailure: Failure? {
         guard !member.isBootstrapped else { return nil }
         if member.hasLeft, let problem = clusterProblem { return .hasLeft(problem) }
         return .notBootstrapped(clusterProblem)

@@ -75,7 +75,7 @@ struct BackupRoutes {
             throw .notABackupPage(error)
         }
         let (name, rows) = (Array(page.table.name.description.utf8), page.rows.entries)
-        guard rows.allSatisfy({ $0.item.intent == nil }) else { throw .notABackupPage(.notOurs) }
+        guard rows.allSatisfy({ !$0.item.isUnfinished }) else { throw .notABackupPage(.notOurs) }
         if page.table.options.keySchema != nil, rows.isEmpty, tables.live[name] == nil {
             return try create(page.table, exchange) { answer([], nil) }
         }
@@ -90,11 +90,19 @@ struct BackupRoutes {
         }
         // An option that somebody has set or removed in this table stays as it is.
         let known = table.options.all.map(\.name)
-        let options = page.table.options.all.filter { $0.value != nil && !known.contains($0.name) }
-        guard !options.isEmpty else { return restore(rows, in: table, policy, exchange, answer: answer) }
+        let options = restoredOptions(of: page.table).filter { !known.contains($0.name) }
+        // A table with a key schema may have got a stream of which this node does not know yet.
+        guard !options.isEmpty || table.options.keySchema != nil else {
+            return restore(rows, in: table, policy, exchange, answer: answer)
+        }
         items.configure(table, options, trace: exchange.trace) {
             if let table = exchange.unwrap($0) { restore(rows, in: table, policy, exchange, answer: answer) }
         }
+    }
+
+    /// As in DynamoDB, a restored table has no stream.
+    private func restoredOptions(of table: TableState) -> [TableOption] {
+        table.options.all.filter { $0.value != nil && !$0.isStream }
     }
 
     /// A table gets its key schema only when it is created.
@@ -103,7 +111,7 @@ struct BackupRoutes {
             throw Failure(.invalidTableName, "a table of the DynamoDB API needs a name of at least 3 characters")
         }
         if let error = items.keySchemaRefusal { throw Failure(error) }
-        items.createTable(table.name, options: table.options.all.filter { $0.value != nil }, trace: exchange.trace) {
+        items.createTable(table.name, options: restoredOptions(of: table), trace: exchange.trace) {
             // The next pages are compared with the schema of a table that exists after all.
             if case .failure(.tableNotCreated(_, .exists)) = $0 { return answer() }
             if exchange.unwrap($0) != nil { answer() }

@@ -146,6 +146,8 @@ final class LocalReplica: ReplicaStore {
 
     var intents: [RowPlace: Version] { store.intents }
 
+    var outboxes: OutboxList { store.outboxes }
+
     func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) {
         store.hold(forSnapshot: token, completion: completion)
     }

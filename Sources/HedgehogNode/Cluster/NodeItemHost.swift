@@ -59,7 +59,8 @@ extension ItemError {
         switch unavailable.reason {
         case .timedOut: return .timeout
         case .tooFewReplicas, .partitionUnavailable: return .quorumFailed
-        case .overloaded, .diskFull, .storage, .shuttingDown, .clock, .contended, .notReady, .indexBuilding:
+        case .overloaded, .diskFull, .storage, .shuttingDown, .clock, .contended, .notReady, .indexBuilding,
+            .streamBehind:
             return .unavailable
         }
     }

@@ -31,6 +31,7 @@ struct Examination {
             examineReplicas()
             examineWork()
             examineTransactionsAndBackups()
+            findings += node.streamFindings + node.unsupportedOptionFindings
         }
         examineDisk()
         examineClockAndCertificate()

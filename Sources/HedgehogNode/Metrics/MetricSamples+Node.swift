@@ -110,12 +110,15 @@ extension MetricSamples {
         counter(.feedChanges, value: services.feeds.changesCount)
         counter(.feedGone, value: services.feeds.goneCount)
         gauge(.feedLag, value: Int64(min(services.feedLagMilliseconds, 1 << 40)) * 1_000_000)
+        let readerLag = services.recorder.coordinator.streams.readerLagMilliseconds
+        gauge(.streamReaderLag, value: Int64(min(readerLag, 1 << 40)) * 1_000_000)
+        gauge(.streamLogBytes, value: Int64(services.store.total(of: TableState.streams.id).bytes))
         gauge(.feedLogBytes, value: Int64(services.store.logBytes))
         gauge(.tables, value: Int64(services.tables.all.count))
         let labelled = services.tables.labelled
         var totals = labelled.map { (series: $0.series, source: services.store.total(of: $0.id)) }
         if let other = services.tables.all.first(where: \.series.isShared) {
-            let reserved = [TableState.receipts.id, TableState.claims.id, TableState.transactions.id]
+            let reserved = [TableState.receipts, .claims, .transactions, .streams].map(\.id)
             totals.append((other.series, services.store.total(without: labelled.map(\.id) + reserved)))
         }
         tableGauges(.storageItems, of: totals) { Int64($0.live) }

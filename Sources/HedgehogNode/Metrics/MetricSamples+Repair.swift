@@ -69,6 +69,9 @@ extension MetricSamples {
         let intents = member.intentSummary
         gauge(.intents, value: Int64(intents.count))
         gauge(.intentAge, value: Int64(min(intents.oldestMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
+        let backlog = member.streamBacklog
+        gauge(.streamBacklog, value: Int64(backlog.items))
+        gauge(.streamDelay, value: Int64(min(backlog.delayMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
         gauge(.lastBackup, value: Int64((member.catalog.lastBackupMilliseconds ?? 0) / 1_000))
         let fences = member.fences
         gauge(.fences, value: Int64(fences.count))

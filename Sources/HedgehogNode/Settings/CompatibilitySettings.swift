@@ -1,11 +1,12 @@
 internal import Storage
 
-/// The settings with which a node works with the peers and the clients of earlier releases.
+/// The settings with which a node works with the peers and the clients of earlier releases, and those of DynamoDB.
 struct CompatibilitySettings: Sendable {
     let allowedLevel: FeatureLevel
     /// The cluster secret, if it is also sent and accepted in clear, as `X-Cluster-Secret`.
     let plainSecret: ClusterSecret?
     let confirmsTableDeletion: Bool
+    let storesUnsupportedOptions: Bool
 
     init(from sources: SettingSources, secret: ClusterSecret?) throws(ConfigurationError) {
         let level = try sources.optionalInteger(.maximumFeatureLevel, in: 1...Int(UInt8.max))
@@ -16,6 +17,7 @@ struct CompatibilitySettings: Sendable {
         }
         plainSecret = isPlain ? secret : nil
         confirmsTableDeletion = try sources.isOn(.confirmTableDeletion, default: true)
+        storesUnsupportedOptions = try sources.isOn(.storeUnsupportedOptions, default: false)
     }
 
     func warnings(at level: FeatureLevel?) -> [String] {

@@ -55,6 +55,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case maximumFeatureLevel = "max-feature-level"
     case plainClusterSecret = "plain-cluster-secret"
     case confirmTableDeletion = "confirm-table-deletion"
+    case storeUnsupportedOptions = "store-unsupported-options"
 
     package var environmentName: String {
         "HEDGEHOG_" + rawValue.uppercased().map { $0 == "-" ? "_" : $0 }

@@ -101,7 +101,7 @@ final class LeafComparison {
             // The peer lacks this row and has purged tombstones up to the row's timestamp or later. So the item was
             // deleted, and this replica removes the row, too. If the row is a tombstone and a local purge follows this
             // comparison, the row is left for that purge to remove.
-            return our.held.isTombstone && !our.held.hasIntent && purgesLater ? nil : .drop(our)
+            return our.held.isTombstone && !our.held.hasIntent && !our.held.hasOutbox && purgesLater ? nil : .drop(our)
         case (nil, let their?):
             let mark = session.store.mark(of: place.partition)
             // Only the peer has this row. If this node has purged tombstones up to the row's timestamp or later, the
@@ -222,7 +222,7 @@ extension LeafComparison {
             switch outcome {
             case .committed:
                 result.pulled += 1
-                result.pulledBytes += row.place.key.bytes.count + item.value.count
+                result.pulledBytes += row.place.key.bytes.count + item.payloadBytes
                 record(.pulled, row)
                 settled(true)
             case .superseded, .overtaken, .tableDeleted: settled(true)

@@ -61,5 +61,5 @@ final class PartitionStream {
 
 extension [RowPage.Row] {
     /// The size of the keys and values of these rows.
-    package var bytes: Int { reduce(0) { $0 + $1.place.key.bytes.count + $1.item.value.count } }
+    package var bytes: Int { reduce(0) { $0 + $1.place.key.bytes.count + $1.item.payloadBytes } }
 }

@@ -49,6 +49,9 @@ final class RowRestore {
         guard isNewest, row.version.clock.milliseconds <= coordinator.services.time.milliseconds else {
             return writeWithNewVersion()
         }
+        // A row with its old version would pass the stream by, and erase an outbox.
+        let hasStream = found?.outbox != nil || coordinator.services.tables.streams(of: table.id) != nil
+        if hasStream, !PlantedFault.restoreUnrecorded.isPlanted { return writeWithNewVersion() }
         coordinator.writeRow(row, key, in: table, trace: trace) { [self] isStored in
             if isStored { completion(.done(.storedWithVersion)) } else { writeWithNewVersion() }
         }

@@ -53,8 +53,9 @@ package final class AttributeExpiry: BackgroundTask {
         replica.store.page(range) { [self] result in
             let page = try? result.get()
             if let page { noteBacklog(page, of: range.table.name) }
-            let keys = page?.entries.compactMap { range.key(at: $0.key) }.filter { leads($0) } ?? []
-            delete(keys, in: range) { [self] isDone in endStep(range, next: isDone ? page?.next : nil, begunAt: start) }
+            let keys = page?.entries.compactMap { range.key(at: $0.key) } ?? []
+            let own = keys.filter(coordinator.services.roster.isFirstLiveReplica)
+            delete(own, in: range) { [self] isDone in endStep(range, next: isDone ? page?.next : nil, begunAt: start) }
         }
     }
 
@@ -71,12 +72,6 @@ package final class AttributeExpiry: BackgroundTask {
         (range.index, range.keysOnly, range.limit) = (index.id, true, Self.rowsPerStep)
         (range.start, range.end) = (position(now.subtractingToZero(Self.oldestMilliseconds)), position(now))
         return range
-    }
-
-    private func leads(_ key: ItemKey) -> Bool {
-        let roster = coordinator.services.roster
-        let list = roster.preferenceList(partition: KeyPlace(key: key, partitions: roster.record.partitions).partition)
-        return roster.selfIndex != nil && list.first { roster.liveness(of: $0) == .alive } == roster.selfIndex
     }
 
     /// Reads the option from a majority first. [Otherwise: a node returns, and does not know that TTL was disabled.]
@@ -102,11 +97,13 @@ package final class AttributeExpiry: BackgroundTask {
 
     /// [Without the condition: a session is extended between the walk and the delete.]
     private func deletion(of key: ItemKey, in due: PageRequest) -> ItemChange {
-        ItemChange(identity: OperationIdentity(hash: xxh3(due.end ?? []), fingerprint: 0)) { item in
+        var change = ItemChange(identity: OperationIdentity(hash: xxh3(due.end ?? []), fingerprint: 0)) { item in
             let position = due.table.options.expiryIndex?.position(of: item?.value ?? [], key: key)
             let isDue = position.map { KeyRange(of: due).contains(ItemKey(stored: $0)) } ?? false
             return isDue || PlantedFault.extendedItemDeleted.isPlanted ? .delete : .nothing
         }
+        change.isExpiry = true
+        return change
     }
 
     private func endStep(_ range: PageRequest, next: ItemKey?, begunAt start: UInt64) {

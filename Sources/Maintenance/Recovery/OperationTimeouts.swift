@@ -25,7 +25,7 @@ package final class OperationTimeouts {
     }
 
     /// How many milliseconds to wait until every operation now running on any member has ended or timed out.
-    var allEndMilliseconds: UInt64 {
+    package var allEndMilliseconds: UInt64 {
         let own = settings.operationTimeoutMilliseconds
         if PlantedFault.recoveryWaitsOwnFlag.isPlanted { return own + settings.replicaTimeoutMilliseconds }
         let others = roster.record.nodeIDs.map(timeoutMilliseconds)

@@ -137,13 +137,15 @@ package struct HeldVersion: Equatable, Sendable {
     /// Whether a conditional write stored the item, so that it has a list of the writes that led to it (a lineage).
     package let isConditional: Bool
     package let hasIntent: Bool
+    package let hasOutbox: Bool
     package let checksum: UInt64
     package let expiry: Expiry
 
     package init(
         version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, expiry: Expiry = .never,
-        hasIntent: Bool = false
+        hasIntent: Bool = false, hasOutbox: Bool = false
     ) {
+        self.hasOutbox = hasOutbox
         self.hasIntent = hasIntent
         self.expiry = expiry
         self.version = version

@@ -4,23 +4,46 @@ package struct StoredItem: Equatable, Sendable {
     package let isTombstone: Bool
     /// The value of an item: a JSON object, byte for byte as the client sent it; empty for a tombstone.
     package let value: [UInt8]
-    /// The conditional writes from which the value of the item was computed; nil if a plain write stored it.
-    package let lineage: Lineage?
     /// A tombstone has an expiry only if it is that of an item which has expired.
     package let expiry: Expiry
-    package let intent: Intent?
+    private let attachments: Attachments
+
+    /// Each write copies its item many times. Without attachments, no copy counts a reference for them.
+    private enum Attachments: Equatable {
+        case plain
+        case conditional(Lineage)
+        indirect case unfinished(Lineage?, Intent?, Outbox?)
+    }
 
     package init(
         version: Version, isTombstone: Bool, value: [UInt8], lineage: Lineage? = nil, expiry: Expiry = .never,
-        intent: Intent? = nil
+        intent: Intent? = nil, outbox: Outbox? = nil
     ) {
-        self.intent = intent
         self.expiry = expiry
         self.version = version
         self.isTombstone = isTombstone
         self.value = value
-        self.lineage = lineage
+        switch (lineage, intent, outbox) {
+        case (nil, nil, nil): attachments = .plain
+        case (let lineage?, nil, nil): attachments = .conditional(lineage)
+        default: attachments = .unfinished(lineage, intent, outbox)
+        }
     }
+
+    /// The conditional writes from which the value of the item was computed; nil if a plain write stored it.
+    package var lineage: Lineage? {
+        switch attachments {
+        case .plain: nil
+        case .conditional(let lineage): lineage
+        case .unfinished(let lineage, _, _): lineage
+        }
+    }
+
+    package var intent: Intent? { if case .unfinished(_, let intent, _) = attachments { intent } else { nil } }
+    package var outbox: Outbox? { if case .unfinished(_, _, let outbox) = attachments { outbox } else { nil } }
+
+    /// Whether the row has an intent or an outbox.
+    package var isUnfinished: Bool { if case .unfinished = attachments { true } else { false } }
 
     /// The XXH3 hash of the value, which detects different values under one version.
     package var checksum: UInt64 { xxh3(value) }
@@ -286,6 +309,9 @@ package protocol ReplicaStore: AnyObject {
     /// key at `place`. The promise ends when version `fence` or a higher one is written. Fails with `.fenced` if
     /// `fence` is not above the key's stored version, or is itself among the versions that this replica refuses.
     func submit(fence: Version, at place: RowPlace, completion: @escaping (WriteResult) -> Void)
+
+    /// The rows whose changes wait for a stream, as of the last commit.
+    var outboxes: OutboxList { get }
 
     // Transactions and snapshots.
 

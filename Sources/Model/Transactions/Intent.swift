@@ -48,10 +48,12 @@ extension OperationIdentity {
 
 extension StoredItem {
     /// Whether the row holds nothing that a purge could lose.
-    package var isGone: Bool { isTombstone && intent == nil }
+    package var isGone: Bool { isTombstone && !isUnfinished }
 
-    /// The size of the value, and of the one that a transaction intends.
-    package var payloadBytes: Int { value.count + (intent?.valueBytes ?? 0) }
+    /// The size of the value, of the one that a transaction intends, and of the outbox.
+    package var payloadBytes: Int {
+        isUnfinished ? value.count + (intent?.valueBytes ?? 0) + (outbox?.bytes ?? 0) : value.count
+    }
 
     /// The row as it was before the transaction, for readers that do not wait.
     package var withoutIntent: StoredItem {
@@ -64,16 +66,19 @@ extension StoredItem {
         let keepsExpiry = base?.isTombstone == false && !PlantedFault.copyDropsExpiry.isPlanted
         self.init(
             version: version, isTombstone: base?.isTombstone ?? true, value: base?.value ?? [], lineage: lineage,
-            expiry: keepsExpiry ? base?.expiry ?? .never : .never, intent: intent)
+            expiry: keepsExpiry ? base?.expiry ?? .never : .never, intent: intent,
+            outbox: PlantedFault.copyDropsOutbox.isPlanted ? nil : base?.outbox)
     }
 
     /// Returns the row that `effect` leaves in place of `base`.
     package init(applying effect: Intent.Effect, to base: StoredItem?, as version: Version, _ lineage: Lineage?) {
         switch effect {
         case .keep: self.init(rewriting: base, as: version, lineage, intent: nil)
-        case .delete: self.init(version: version, isTombstone: true, value: [], lineage: lineage)
+        case .delete: self.init(version: version, isTombstone: true, value: [], lineage: lineage, outbox: base?.outbox)
         case .put(let value, let expiry):
-            self.init(version: version, isTombstone: false, value: value, lineage: lineage, expiry: expiry)
+            self.init(
+                version: version, isTombstone: false, value: value, lineage: lineage, expiry: expiry,
+                outbox: base?.outbox)
         }
     }
 

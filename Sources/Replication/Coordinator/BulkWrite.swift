@@ -311,7 +311,8 @@ extension Coordinator {
             let complete = { (index: Int, answer: WriteAnswer) in
                 if answer.isContended { separately([index]) } else { completion(index, answer) }
             }
-            guard consistency == .eventual, services.roster.clockProblem == nil, context.ownReplicaVotes(in: replicas)
+            guard consistency == .eventual, services.roster.clockProblem == nil, context.ownReplicaVotes(in: replicas),
+                services.tables.streams(of: table.id) == nil
             else {
                 separately(group[...])
                 continue

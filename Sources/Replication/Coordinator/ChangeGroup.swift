@@ -108,8 +108,13 @@ class ChangeGroup {
                 return prepareFirst(for: item) { self.decideLeading(on: item, then: proceed) }
             }
             let decision = answer == nil ? change.decide(on: item) : .nothing
-            if decision != .nothing { return storeReceipts(of: item) { proceed((change, decision)) } }
-            change.finish(answer ?? .unchanged(item))
+            if decision == .nothing {
+                change.finish(answer ?? .unchanged(item))
+            } else if change.mustAwaitOutbox(of: item) {
+                change.fail(.streamBehind)
+            } else {
+                return storeReceipts(of: item) { proceed((change, decision)) }
+            }
         }
     }
 

@@ -22,7 +22,7 @@ final class FenceRound {
     }
 
     private let replicas: ReplicaSet
-    /// The table with a newer default TTL, if a replica has answered with one.
+    /// The table with a newer default TTL or stream, if a replica has answered with one.
     private(set) var newerTable: TableState?
     private let context: OperationContext
     private let request: FenceRequest

@@ -62,9 +62,9 @@ extension FencedWrite {
         case .absent: break
         case .needsDisk, .failed: if first.goal.change.start != .fence { return look() }
         }
-        guard first.isReady(for: own), first.earlierRequest(in: own) == nil, receipts.due(in: own).isEmpty else {
-            return look()
-        }
+        guard first.isReady(for: own), first.earlierRequest(in: own) == nil, receipts.due(in: own).isEmpty,
+            !first.mustAwaitOutbox(of: own), !first.mustReadFirst
+        else { return look() }
         switch first.goal.change.decision(on: own) {
         case .put(let value): valueBytes = value.count
         case .delete, .rewrite: break
@@ -126,8 +126,12 @@ extension FencedWrite {
         // take effect later. This is a repair, and admission control applies only to client writes.
         guard !settles else { return sendFence(knowing: item) }
         var bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + valueBytes
-        // The steps of a transaction write again what the row holds.
-        if changes.first?.goal.change.role != .write { bytes += item?.payloadBytes ?? 0 }
+        // The steps of a transaction write again what the row holds, and a stream keeps both values.
+        if changes.first?.goal.change.role != .write {
+            bytes += item?.payloadBytes ?? 0
+        } else if replicas.table.options.streams?.enabled != nil {
+            bytes += valueBytes + (item?.payloadBytes ?? 0)
+        }
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
         self.room = room
         room.request(for: context.trace.ticket) { [self] isGranted in

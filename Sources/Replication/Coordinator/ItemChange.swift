@@ -6,11 +6,11 @@ package struct ItemChange {
         case delete
         /// The item stays as it is, because a condition of the request is false or there is nothing to change.
         case nothing
-        /// Only the intent of the row changes. `decide` never returns this.
+        /// Only the intent or the outbox of the row changes. `decide` never returns this.
         case rewrite
     }
 
-    /// The use of the decision. The steps of a transaction never wait for an intent, and their answer `unchanged`
+    /// The use of the decision. Other roles than `write` never wait for an intent, and their answer `unchanged`
     /// has the whole row, also if that is a tombstone.
     package enum Role: Equatable {
         case write
@@ -18,6 +18,16 @@ package struct ItemChange {
         case prepare(Intent.Owner, locks: Bool)
         /// The intent of this attempt is applied or removed. `decide` is not called.
         case resolve(id: Version, commits: Bool)
+        /// The entries with these versions leave the outbox. `decide` is not called.
+        case dequeue(Set<Version>)
+
+        /// Whether it waits while a stream is behind. The others finish work that was admitted already.
+        var beginsChange: Bool {
+            switch self {
+            case .write, .prepare: true
+            case .resolve, .dequeue: false
+            }
+        }
     }
 
     /// The first round of the write. Without the read it takes one round trip less, but costs two synced writes even if
@@ -31,6 +41,8 @@ package struct ItemChange {
 
     package var role: Role = .write
     package var start: Start = .read
+    /// Whether a stream reports a delete as the work of the TTL attribute.
+    package var isExpiry: Bool = false
 
     /// Decides what a read-modify-write request writes, if anything, given the current item (nil if the key has none).
     /// It is called on the event loop, and called again if a concurrent write changes the item first.
@@ -67,6 +79,8 @@ package struct ItemChange {
             guard let intent = row?.intent else { return .nothing }
             // [Otherwise: a slow node resolves the intent of a later transaction.]
             return intent.id == id || PlantedFault.anyIntentResolved.isPlanted ? .rewrite : .nothing
+        case .dequeue(let moved):
+            return row?.outbox?.entries.contains { moved.contains($0.version) } == true ? .rewrite : .nothing
         }
     }
 
@@ -83,14 +97,25 @@ package struct ItemChange {
             guard let expiry = time.expiry(after: lifetime, in: table, replacing: base) else { return nil }
             effect = .put(value, expiry)
         }
+        // The change and its entry are one write. [Otherwise: a crash between two writes loses the record.]
+        func recorded(_ row: StoredItem) -> StoredItem {
+            guard let stream = table.options.streams?.enabled else { return row }
+            return row.recording(changeFrom: base, in: stream, isExpiry: isExpiry)
+        }
         switch role {
-        case .write: return StoredItem(applying: effect, to: base, as: version, lineage(identity))
+        case .write: return recorded(StoredItem(applying: effect, to: base, as: version, lineage(identity)))
         case .prepare(let owner, _):
             return StoredItem(rewriting: base, as: version, lineage(.rewrite), intent: Intent(effect, of: owner))
         case .resolve(let id, let commits):
             if commits, let intent = base?.intent { effect = intent.effect }
             let identity = effect == .keep ? .rewrite : OperationIdentity(ofTransaction: id)
-            return StoredItem(applying: effect, to: base, as: version, lineage(identity))
+            let row = StoredItem(applying: effect, to: base, as: version, lineage(identity))
+            return PlantedFault.transactionUnrecorded.isPlanted ? row : recorded(row)
+        case .dequeue(let moved):
+            // [Without the filter: an entry that is newer than the batch is lost.]
+            let rest = base?.outbox?.entries.filter { !moved.contains($0.version) } ?? []
+            let row = StoredItem(rewriting: base, as: version, lineage(.rewrite), intent: base?.intent)
+            return row.with(PlantedFault.wholeOutboxRemoved.isPlanted ? nil : Outbox(rest))
         }
     }
 }

@@ -14,8 +14,13 @@ final class KeyQueue {
         let place = change.replicas.place
         let others = waiting[place]?.count
         if others != nil { change.beginKeyWait() }
-        guard others ?? 0 < CoordinatorLimits.changesWaitingPerKey else { return false }
-        waiting[place, default: []].append(change)
+        if case .dequeue = change.goal.change.role {
+            // [Otherwise: the writers of a busy item shut out the mover for which they wait.]
+            waiting[place, default: []].prepend(change)
+        } else {
+            guard others ?? 0 < CoordinatorLimits.changesWaitingPerKey else { return false }
+            waiting[place, default: []].append(change)
+        }
         if others == nil { leave(place) }
         return true
     }

@@ -17,6 +17,7 @@ package final class OperationServices {
     package let tables: DurableCatalog
     let maximumTableNames: Int
     package let replicaTimeoutMilliseconds: UInt64
+    package let settings: MemberSettings
     let readRepair: ReadRepair
     package let arrears: Arrears
     package let fenceSupport: FenceSupport
@@ -59,6 +60,7 @@ package final class OperationServices {
         arrears = dependencies.arrears
         clock = dependencies.clock
         time = dependencies.time
+        settings = dependencies.settings
         store = dependencies.store
         tables = dependencies.tables
         maximumTableNames = dependencies.settings.catalogLimits.names

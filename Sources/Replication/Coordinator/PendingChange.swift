@@ -70,7 +70,10 @@ final class PendingChange: Operation {
     /// Whether other writes of the key have made this one begin anew so shortly before its deadline that they, and not
     /// slow replicas, are to blame if it does not finish.
     var isDisplacedLate: Bool = false
-    private var awaitsIntent: Bool = false
+    /// While the change waits outside the queue of its item: the reason with which it fails at its deadline.
+    private var obstacle: Unavailable.Reason?
+    /// Whether the change has met a full outbox. [With its fence first, each further try displaces the mover.]
+    private(set) var mustReadFirst: Bool = false
     private let earlier: EarlierRequest
     private var completion: ((Coordinator.ChangeAnswer) -> Void)?
 
@@ -96,6 +99,7 @@ final class PendingChange: Operation {
     func start() {
         if goal.kind == .settle { return FencedWrite(self).begin() }
         if isLocal, context.services.store.isOverloaded { return fail(.overloaded) }
+        if isShardBehind { return fail(.streamBehind) }
         if !context.services.keyQueue.enter(self) { fail(.contended) }
     }
 
@@ -126,14 +130,14 @@ final class PendingChange: Operation {
     }
 
     func membersChanged() {
-        if awaitsIntent, context.roster.record.memberIndexes.count > 1 { isLocal = false }
+        if obstacle != nil, context.roster.record.memberIndexes.count > 1 { isLocal = false }
         if isLocal { return fail(.tooFewReplicas(last: "the members of the cluster have just changed")) }
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         if group?.changes.first === self { group?.membersChanged() }
     }
 
     func expire(afterMilliseconds timeout: UInt64) {
-        fail(isDisplacedLate || awaitsIntent ? .contended : .timedOut(afterMilliseconds: timeout))
+        report(failure(obstacle ?? (isDisplacedLate ? .contended : .timedOut(afterMilliseconds: timeout))))
     }
 
     /// Gives up without an answer.
@@ -144,6 +148,7 @@ final class PendingChange: Operation {
 
     /// The answer `unchanged` has the whole row, which W replicas hold.
     func finish(_ answer: Coordinator.ChangeAnswer) {
+        if case .unavailable(let failure) = answer, failure.reason == .streamBehind { return waitForStream() }
         guard case .unchanged(let row?) = answer, goal.kind != .settle, goal.change.role == .write else {
             return report(answer)
         }
@@ -154,13 +159,47 @@ final class PendingChange: Operation {
     private func wait(for intent: Intent) {
         guard !isFinished else { return }
         sent = []
-        awaitsIntent = true
+        obstacle = .contended
         leaveGroup()
-        context.wait(for: intent, on: replicas) { [self] failure in
-            guard !isFinished, !context.scheduler.expire(self, ifPast: limits.deadline) else { return }
-            awaitsIntent = false
-            if let failure { fail(failure) } else { start() }
+        context.wait(for: intent, on: replicas, completion: resume)
+    }
+
+    /// A short wait slows clients down to the pace of the mover, which is cheaper for them than throttling.
+    private func waitForStream() {
+        guard !isFinished else { return }
+        sent = []
+        let scheduler = context.scheduler
+        if scheduler.isPast(limits.deadline.subtractingToZero(scheduler.timeoutMilliseconds / 2)) {
+            return report(failure(.streamBehind))
         }
+        obstacle = .streamBehind
+        if group != nil { mustReadFirst = true }
+        leaveGroup()
+        let mark = context.notebook.begin(.phase(.stream), in: context.trace.ticket, since: arrivalNanoseconds)
+        scheduler.resume(afterMilliseconds: StreamLimits.retryMilliseconds) { [self] in
+            context.notebook.end(mark)
+            resume(after: nil)
+        }
+    }
+
+    private func resume(after failure: Unavailable.Reason?) {
+        guard !isFinished, !context.scheduler.expire(self, ifPast: limits.deadline) else { return }
+        obstacle = nil
+        if let failure { fail(failure) } else { start() }
+    }
+
+    /// A plain write that was sent already must go on, to learn whether it has taken effect. A replica that misses
+    /// writes also misses the removal of entries, so its count tells nothing.
+    private var isShardBehind: Bool {
+        let services = context.services
+        return services.tables.streams(of: replicas.tableID)?.enabled != nil && goal.change.role.beginsChange
+            && services.store.outboxes.count(in: Shard(of: replicas.place)) >= StreamLimits.outboxesPerShard
+            && sent.isEmpty && !services.arrears.isOwnBehind
+    }
+
+    /// This bounds the size of a row, also after its stream has ended.
+    func mustAwaitOutbox(of row: StoredItem?) -> Bool {
+        row?.outbox?.isFull == true && goal.change.role.beginsChange && !PlantedFault.outboxUnbounded.isPlanted
     }
 
     private func report(_ answer: Coordinator.ChangeAnswer) {
@@ -168,6 +207,8 @@ final class PendingChange: Operation {
         if goal.kind == .change, rounds > 0 { context.observer.noted(.fencing(.ended(rounds: rounds))) }
         if isLocal, case .unavailable = answer { context.observer.noted(.quorumFailed(.strong, isWrite: true)) }
         leaveGroup()
+        // The scheduler keeps a finished operation until the earlier ones have ended.
+        if case .written = answer { sent = [] }
         completion(answer)
     }
 

@@ -44,10 +44,11 @@ struct SharedWrite {
             if PlantedFault.refusalBeforeWrite.isPlanted, item != nil { change.finish(.unchanged(present)) }
             return .unchanged(present)
         }
+        if change.mustAwaitOutbox(of: present) { return change.failure(.streamBehind) }
         let result = change.goal.change.result(of: decision, as: version, on: present, in: table, group.receipts, time)
         guard let result else { return change.failure(.uncertainTime) }
         (item, version) = (result, version.nextShared)
-        computedBytes += result.payloadBytes
+        computedBytes += result.payloadBytes - (present?.outbox?.bytes ?? 0)
         return .written(result, replaced: present?.live)
     }
 

@@ -119,8 +119,8 @@ final class TableOperation: Operation {
     private var quorum: CatalogQuorum {
         switch kind {
         case .create, .read: .majority
-        // Each strong write must meet a replica that has the new default TTL.
-        case .configure: options.contains(where: \.isTTL) ? .deletion : .majority
+        // Each strong write must meet a replica that has the new default TTL or stream.
+        case .configure: options.contains { $0.isTTL || $0.concernsStream } ? .deletion : .majority
         case .delete, .confirm: .deletion
         }
     }

@@ -32,8 +32,9 @@ final class VersionRound {
     /// The timestamp that a new write's version must exceed. Each replica rejects writes up to a cutoff time, so that
     /// it can safely purge older tombstones. This is the highest cutoff among the replicas that answered.
     private(set) var floor = HybridTimestamp(rawValue: 0)
+    private(set) var hasFoundOutbox: Bool = false
     private let replicas: ReplicaSet
-    /// The table with a newer default TTL, if a replica has answered with one.
+    /// The table with a newer default TTL or stream, if a replica has answered with one.
     private(set) var newerTable: TableState?
     private let context: OperationContext
     private(set) var quorum: Quorum
@@ -131,6 +132,7 @@ final class VersionRound {
         if isConflict ?? false {
             context.observer.noted(.versionConflict(table: replicas.table.name.description))
         }
+        if version?.hasOutbox == true { hasFoundOutbox = true }
         held.append((context.holder(member), version))
     }
 
@@ -218,6 +220,6 @@ extension HeldVersion {
     package init(_ item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
-            checksum: item.checksum, expiry: item.expiry, hasIntent: item.intent != nil)
+            checksum: item.checksum, expiry: item.expiry, hasIntent: item.intent != nil, hasOutbox: item.outbox != nil)
     }
 }

@@ -82,6 +82,12 @@ final class WriteOperation: Operation {
     /// Begins the write, now that admission control has let it pass. Nothing of the write was sent before.
     /// Passes `replicas` on, because each read of the property makes a copy.
     private func begin() {
+        let tables = context.services.tables
+        if !tables.streaming.isEmpty, let streams = tables.streams(of: replicas.tableID) {
+            // The own replica is asked, too, because it may hold an outbox of a stream that has ended.
+            let isRecorded = streams.enabled != nil && !PlantedFault.plainWriteUnrecorded.isPlanted
+            return isRecorded ? record() : ask(context.strongReaders(of: replicas), for: .fence)
+        }
         switch consistency {
         case .strong: startStrong(replicas)
         case .eventual: startEventual(replicas)
@@ -194,6 +200,8 @@ extension WriteOperation {
         case .tableDeleted: return answer(.noTable)
         case .answered: break
         }
+        if versions.newerTable?.options.streams != nil { return record() }
+        if versions.hasFoundOutbox, !PlantedFault.putErasesOutbox.isPlanted { return record() }
         if case .delete = kind, let newest = versions.newest, newest.hasIntent,
             !PlantedFault.deleteIgnoresIntent.isPlanted
         {
@@ -271,12 +279,26 @@ extension WriteOperation {
     /// it a definite order relative to concurrent conditional writes of the key. `isSent` is true if an earlier attempt
     /// already sent `item` to replicas, so that attempt may still take effect.
     private func fence(_ item: StoredItem, isSent: Bool, above floor: Version) {
-        state = .fencing
         context.observer.noted(.fencing(.plainWrite))
+        carryOut(.init(plain: item), sent: isSent ? item : nil, above: floor)
+    }
+
+    /// Goes on as a conditional write. [Otherwise: the write has no old image for its stream, and erases the outbox.]
+    private func record() {
+        let identity = OperationIdentity(hash: context.services.stamper.stamp(above: nil).writeID, fingerprint: 0)
+        var change = ItemChange(identity: identity, lifetime: lifetime) { [kind] item in
+            if case .put(let value) = kind { .put(value) } else if item == nil { .nothing } else { .delete }
+        }
+        change.start = if case .put = kind { .fence } else { .guess }
+        kind = .put([])
+        carryOut(.init(change), sent: nil, above: .zero)
+    }
+
+    private func carryOut(_ goal: PendingChange.Goal, sent: StoredItem?, above floor: Version) {
+        state = .fencing
         room.take()?.leaveAll()
         let write = PendingChange(
-            .init(plain: item), replicas, context, sent: isSent ? item : nil,
-            within: .init(floor: floor, deadline: deadline)
+            goal, replicas, context, sent: sent, within: .init(floor: floor, deadline: deadline)
         ) { [self] outcome in
             guard state == .fencing else { return }
             switch outcome {
@@ -285,7 +307,9 @@ extension WriteOperation {
             case .unavailable(let unavailable):
                 context.observer.noted(.quorumFailed(consistency, isWrite: true))
                 answer(.unavailable(unavailable))
-            case .unchanged, .repeated, .otherRequest, .unsupported:
+            case .unchanged: answer(.noItem)
+            case .repeated(let version, _): answer(.done(version))
+            case .otherRequest, .unsupported:
                 preconditionFailure("a plain write was answered like a conditional one")
             }
         }

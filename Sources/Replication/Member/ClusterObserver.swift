@@ -100,6 +100,7 @@ package enum ClusterEvent: Equatable, Sendable {
     case hedged
     case fencing(FenceEvent)
     case transaction(TransactionEvent)
+    case streamMoved(StreamMove)
     case optionsChanged(TableState)
     /// Reports that this replica has replaced so many items that were due by tombstones.
     case expired(items: Int)

@@ -12,6 +12,8 @@ package enum RequestPhase: String, CaseIterable, Sendable {
     case key
     /// A transaction holds the item.
     case transaction
+    /// Too many earlier changes wait for the stream of the table.
+    case stream
     /// A call waits to be sent to a member.
     case sendQueue = "send_queue"
     /// The part of a round trip that the replica does not account for.

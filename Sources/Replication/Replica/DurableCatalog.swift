@@ -13,6 +13,8 @@ package final class DurableCatalog {
     private(set) var hasDefaultTTLs: Bool
     /// The tables that have a TTL attribute.
     package private(set) var expiringByAttribute: Set<TableName>
+    /// The tables that have a stream, or have had one.
+    package private(set) var streaming: Set<TableName>
     private var isForgetting = false
     private var lastLive: TableID?
     /// The store's uptime (the total time it has been open, across restarts) when this process started. The clock that
@@ -30,6 +32,7 @@ package final class DurableCatalog {
         changes = catalog.allStates.map(\.name)
         hasDefaultTTLs = catalog.liveTables.contains { $0.options.ttlVersion > .zero }
         expiringByAttribute = Set(catalog.liveTables.filter { $0.options.expiryIndex != nil }.map(\.name))
+        streaming = Set(catalog.liveTables.filter { $0.options.streams != nil }.map(\.name))
         self.store = store
         votes = CreationVotes(store: store)
         self.observer = observer
@@ -77,10 +80,17 @@ package final class DurableCatalog {
         let merged = state.merged(with: before)
         expiringByAttribute.remove(state.name)
         if merged.options.expiryIndex != nil { expiringByAttribute.insert(state.name) }
+        streaming.remove(state.name)
+        if merged.options.streams != nil { streaming.insert(state.name) }
         guard !merged.isDeleted, before?.id == merged.id, before?.options != merged.options else {
             return observer.tableChanged(merged)
         }
         observer.noted(.optionsChanged(merged))
+    }
+
+    /// The streams of a table as this node knows them now. A long request may have an older state of the table.
+    package func streams(of table: TableID) -> TableStreams? {
+        streaming.isEmpty ? nil : catalog.live(table)?.options.streams
     }
 
     /// Whether this generation of the table exists. Repeated questions about one table need no lookup.

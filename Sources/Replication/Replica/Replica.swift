@@ -109,12 +109,16 @@ package final class Replica {
     }
 
     /// [Otherwise: the default TTL is removed while a node is away. It returns and gives the old one to a strong write,
-    /// whose item is then deleted.]
+    /// whose item is then deleted.] In the same way, each write learns of a stream that was enabled before it.
     private func newerDefaults(than table: TableState) -> PeerAnswer? {
-        guard catalog.hasDefaultTTLs, let own = catalog.catalog.live(table.id),
-            own.options.ttlVersion > table.options.ttlVersion, !PlantedFault.outdatedDefaultUsed.isPlanted
-        else { return nil }
-        return .table(own)
+        guard catalog.hasDefaultTTLs || !catalog.streaming.isEmpty, let own = catalog.catalog.live(table.id) else {
+            return nil
+        }
+        if own.options.streamsVersion > table.options.streamsVersion, !PlantedFault.streamNotLearned.isPlanted {
+            return .table(own)
+        }
+        let hasNewerTTL = own.options.ttlVersion > table.options.ttlVersion
+        return hasNewerTTL && !PlantedFault.outdatedDefaultUsed.isPlanted ? .table(own) : nil
     }
 
     package func mark(of key: ItemKey) -> PurgeMark {
@@ -256,6 +260,9 @@ package final class Replica {
         case .deleted: return completion(.tableDeleted)
         case .unknown where request.index == nil: return completion(.page(Page(entries: [], next: nil)))
         case .unknown, .live: break
+        }
+        if let shard = Shard(listedBy: request) {
+            return completion(.page(store.outboxes.page(of: shard, limit: request.limit)))
         }
         if let index = request.index { return positions(in: index, request, completion: completion) }
         store.page(request) { result in

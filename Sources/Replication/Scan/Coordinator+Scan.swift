@@ -70,6 +70,22 @@ extension Coordinator {
         }
     }
 
+    /// Returns how many bytes a table has in the partition of each key; at once if this node holds these partitions.
+    package func partitionBytes(
+        of keys: [ItemKey], in table: TableState, trace: RequestTrace,
+        completion: @escaping (Result<[UInt64], Obstacle>) -> Void
+    ) {
+        let sets = keys.map { replicas(of: $0, in: table) }
+        func finish(_ sums: [[PartitionSums]]) {
+            completion(.success(sets.map { set in sums.reduce(0) { max($0, $1[set.partition].bytes) } }))
+        }
+        if sets.allSatisfy(context(trace).ownReplicaVotes) { return finish([services.store.sums(table.id)]) }
+        sum(table, trace: trace) { answer in
+            guard case .sums(let sums, let uncovered) = answer else { return completion(.failure(.noTable)) }
+            if let uncovered { completion(.failure(Obstacle(uncovered))) } else { finish(sums.compactMap(\.self)) }
+        }
+    }
+
     private func sum(
         _ table: TableState, trace: RequestTrace, completion: @escaping (SumsOperation.Answer) -> Void
     ) {

@@ -21,6 +21,8 @@ package protocol ClusterTracer: AnyObject {
     func copied(_ session: CopySession)
     /// Records that this replica has replaced items that were due.
     func swept(_ table: TableName, items: Int, startNanoseconds: UInt64)
+    /// Records that this node has moved changes to the log of a shard, or has failed to.
+    func moved(_ move: StreamMove)
     /// Records that this replica has finished the backfill of an index.
     func built(index: String, of table: TableName, startNanoseconds: UInt64)
 }
@@ -30,6 +32,7 @@ extension ClusterTracer {
     package func decided(_ decision: RecordDecision) {}
     package func copied(_ session: CopySession) {}
     package func swept(_ table: TableName, items: Int, startNanoseconds: UInt64) {}
+    package func moved(_ move: StreamMove) {}
     package func built(index: String, of table: TableName, startNanoseconds: UInt64) {}
 }
 

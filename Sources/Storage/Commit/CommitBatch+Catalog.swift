@@ -27,6 +27,8 @@ extension CommitBatch {
             for place in state.intents.keys where place.table == dropped {
                 listIntent(of: nil, at: place, state, in: database)
             }
+            // Rows with outboxes may arrive before the option of their stream.
+            if known?.options.keySchema != nil { unlistOutboxes(of: dropped, in: database) }
             for place in known?.indexPlaces ?? [] { staged.setBackfill(Backfill(isComplete: true), of: place) }
         }
         staged.setTable(table, dropping: dropped)

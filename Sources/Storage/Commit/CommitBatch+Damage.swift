@@ -42,6 +42,8 @@ extension CommitBatch {
         if header != nil { _ = ceilings.raise(to: itemKey, of: place.table, in: database) }
         let row = restoration.item.map { ($0, EntryHeader(of: $0)) }
         setRow(to: row, at: address, leaf, hash: hash, replacing: nil, state, in: database)
+        // The damaged row may have had an outbox.
+        listOutbox(of: restoration.item, at: place, in: database)
         log(header.map { .key(place.key, $0.version) }, of: place.table, state, in: database)
         if fence != nil, !isBelowFence { removeFence(at: place, in: database) }
         staged.restore(header, sums: sums, of: leaf)

@@ -5,7 +5,7 @@ internal import Model
 extension CommitBatch {
     /// Returns a refusal if the store could not get the format that a row needs.
     mutating func raiseFormat(of database: Database, for item: StoredItem, in table: TableID) -> WriteResult? {
-        guard item.intent != nil || table == recordTable, !hasIntentFormat else {
+        guard item.isUnfinished || table == recordTable, !hasIntentFormat else {
             return item.needsTableOptionsLevel ? raiseFormat(of: database) : nil
         }
         do throws(RocksFailure) { try database.raiseFormatForIntents() } catch {

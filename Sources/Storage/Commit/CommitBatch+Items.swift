@@ -54,6 +54,9 @@ extension CommitBatch {
             if hasIntentFormat || !state.intents.isEmpty {
                 listIntent(of: row?.item, at: RowPlace(table: address.table, key: address.key), state, in: database)
             }
+            if row?.header.hasOutbox == true || held?.hasOutbox == true {
+                listOutbox(of: row?.item, at: RowPlace(table: address.table, key: address.key), in: database)
+            }
             moveExpiry(from: held, to: row?.header, of: address, in: database)
             if let indexes = state.indexes[address.table] {
                 movePositions(in: indexes, from: held, to: row?.item.value ?? [], of: address, in: database)

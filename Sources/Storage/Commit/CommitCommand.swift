@@ -86,7 +86,7 @@ extension CommitCommand.Exclusive {
             }
         case .clusterRow(_, let bytes): bytes.count + StorageLimits.operationOverheadBytes
         case .restoration(let restoration):
-            restoration.place.key.bytes.count + (restoration.item?.value.count ?? 0)
+            restoration.place.key.bytes.count + (restoration.item?.payloadBytes ?? 0)
                 + StorageLimits.operationOverheadBytes
         case .forget(let deletions):
             deletions.reduce(StorageLimits.operationOverheadBytes) { sum, table in
@@ -103,6 +103,8 @@ extension CommitCommand.Exclusive {
         // The removal of an index frees space, and so does a shorter log of changes.
         case .table(let state) where state.options.all.contains { $0.value == nil }: 1
         case .table(let state) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1
+        // A delete frees no space while a stream keeps its item.
+        case .table(let state) where state.options.streams.map({ $0.enabled == nil }) == true: 1
         case .table(.transactions): 1
         case .table(let state): state.isDeleted ? 0 : CommitCommand.allQuarters
         case .backfill: CommitCommand.allQuarters

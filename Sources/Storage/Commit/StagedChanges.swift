@@ -136,6 +136,8 @@ extension StagedChanges {
 
     mutating func setIntent(_ id: Version, at place: RowPlace) { meta.intents[place] = id }
 
+    mutating func changeOutboxes(_ change: MetaSnapshot.OutboxChange) { meta.outboxChanges.append(change) }
+
     mutating func setClusterRow(_ row: ClusterRow, _ bytes: [UInt8]) { meta.cluster[row] = bytes }
 
     mutating func setBackfill(_ backfill: Backfill, of place: IndexPlace) { meta.backfills[place] = backfill }

@@ -10,6 +10,7 @@ struct EntryHeader: Equatable {
     /// earlier versions.
     let isConditional: Bool
     let hasIntent: Bool
+    let hasOutbox: Bool
     /// The XXH3 hash of the item's value. For a tombstone, it is the hash of an empty value.
     let checksum: UInt64
     let valueBytes: Int
@@ -17,8 +18,9 @@ struct EntryHeader: Equatable {
 
     init(
         version: Version, isTombstone: Bool, isConditional: Bool = false, checksum: UInt64, valueBytes: Int,
-        expiry: Expiry = .never, hasIntent: Bool = false
+        expiry: Expiry = .never, hasIntent: Bool = false, hasOutbox: Bool = false
     ) {
+        self.hasOutbox = hasOutbox
         self.hasIntent = hasIntent
         self.expiry = expiry
         self.version = version
@@ -32,7 +34,7 @@ struct EntryHeader: Equatable {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
             checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry,
-            hasIntent: item.intent != nil)
+            hasIntent: item.intent != nil, hasOutbox: item.outbox != nil)
     }
 
     func replaces(_ held: EntryHeader) -> Bool { heldVersion.replaces(held.heldVersion) }
@@ -44,7 +46,7 @@ struct EntryHeader: Equatable {
     var heldVersion: HeldVersion {
         HeldVersion(
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
-            expiry: expiry, hasIntent: hasIntent)
+            expiry: expiry, hasIntent: hasIntent, hasOutbox: hasOutbox)
     }
 
     /// Returns what this item or tombstone adds to the counts and the digest of its Merkle tree leaf. Its digest is the

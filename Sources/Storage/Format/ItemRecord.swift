@@ -6,7 +6,8 @@ internal import Model
 // disk damage. Only a conditional write has a lineage: the versions from which it was computed. The checksum is XXH3 of
 // the item's value. It saves hashing the value again when replicas are compared, and it detects damage that RocksDB's
 // own block checksums missed. If flag bit 2 is set, the expiry (8) comes before the lineage. If bit 4 is set, the
-// lineage is followed by the length of an intent (4), its XXH3 hash (8) and the intent.
+// lineage is followed by the length of an intent (4), its XXH3 hash (8) and the intent. If bit 5 is set, an outbox
+// follows in the same way.
 
 enum ItemRecord {
     static let headerBytes = Version.byteCount + 1 + 8
@@ -15,7 +16,8 @@ enum ItemRecord {
     private static let expiryFlag: UInt8 = 4
     private static let conditionalFlag: UInt8 = 8
     private static let intentFlag: UInt8 = 16
-    private static let intentHeaderBytes: Int = 12
+    private static let outboxFlag: UInt8 = 32
+    private static let sectionHeaderBytes: Int = 12
     private static let lostFlag: UInt8 = 0x80
 
     /// The marker stored in place of an unreadable item when a damaged RocksDB file is replaced. Decoding the marker
@@ -30,6 +32,7 @@ enum ItemRecord {
         case invalidLineage
         case invalidExpiry
         case invalidIntent
+        case invalidOutbox
         case tombstoneWithValue(bytes: Int)
         case checksum(stored: UInt64, computed: UInt64)
     }
@@ -38,18 +41,22 @@ enum ItemRecord {
         bytes.reserveCapacity(bytes.count + headerBytes + item.value.count)
         header.version.append(to: &bytes)
         let kind = (header.isTombstone ? tombstoneFlag : 0) | (header.isConditional ? conditionalFlag : 0)
-        bytes.append(kind | (header.expiry == .never ? 0 : expiryFlag) | (header.hasIntent ? intentFlag : 0))
+        let sections = (header.hasIntent ? intentFlag : 0) | (header.hasOutbox ? outboxFlag : 0)
+        bytes.append(kind | (header.expiry == .never ? 0 : expiryFlag) | sections)
         header.expiry.append(to: &bytes)
         item.lineage?.append(to: &bytes)
-        if let intent = item.intent {
-            var encoded: [UInt8] = []
-            intent.append(to: &encoded)
-            bytes.appendBigEndian(UInt32(encoded.count))
-            bytes.appendBigEndian(xxh3(encoded))
-            bytes += encoded
-        }
+        if header.hasIntent, let intent = item.intent { appendSection(intent.append, to: &bytes) }
+        if header.hasOutbox, let outbox = item.outbox { appendSection(outbox.append, to: &bytes) }
         bytes.appendBigEndian(header.checksum)
         bytes.append(contentsOf: item.value)
+    }
+
+    private static func appendSection(_ write: (inout [UInt8]) -> Void, to bytes: inout [UInt8]) {
+        var encoded: [UInt8] = []
+        write(&encoded)
+        bytes.appendBigEndian(UInt32(encoded.count))
+        bytes.appendBigEndian(xxh3(encoded))
+        bytes += encoded
     }
 
     /// Encodes the fields of an item that enter its anti-entropy digest: version, tombstone flag and checksum. The list
@@ -69,7 +76,7 @@ enum ItemRecord {
             throw .tooShort(bytes: record.count)
         }
         let flags = record[Version.byteCount]
-        guard flags & ~(tombstoneFlag | expiryFlag | conditionalFlag | intentFlag) == 0 else {
+        guard flags & ~(tombstoneFlag | expiryFlag | conditionalFlag | intentFlag | outboxFlag) == 0 else {
             throw flags == lostFlag ? .lost : .unknownFlags(flags)
         }
         let isConditional = flags & conditionalFlag != 0
@@ -79,7 +86,9 @@ enum ItemRecord {
         guard let lineageBytes else { throw .tooShort(bytes: record.count) }
         var checksumStart = lineageStart + lineageBytes
         let hasIntent = flags & intentFlag != 0
-        if hasIntent { checksumStart += intentHeaderBytes + Int(record.bigEndian(at: checksumStart) ?? UInt32.max) }
+        let hasOutbox = flags & outboxFlag != 0
+        if hasIntent { checksumStart = endOfSection(at: checksumStart, in: record) }
+        if hasOutbox { checksumStart = endOfSection(at: checksumStart, in: record) }
         guard let checksum = record.bigEndian(at: checksumStart, as: UInt64.self) else {
             throw .tooShort(bytes: record.count)
         }
@@ -88,7 +97,7 @@ enum ItemRecord {
         guard !isTombstone || valueBytes == 0 else { throw .tombstoneWithValue(bytes: valueBytes) }
         return EntryHeader(
             version: version, isTombstone: isTombstone, isConditional: isConditional, checksum: checksum,
-            valueBytes: valueBytes, expiry: expiry, hasIntent: hasIntent)
+            valueBytes: valueBytes, expiry: expiry, hasIntent: hasIntent, hasOutbox: hasOutbox)
     }
 
     private static func expiry(_ record: Span<UInt8>, _ version: Version, _ flags: UInt8) throws(Damage) -> Expiry {
@@ -107,14 +116,21 @@ enum ItemRecord {
         return lineage
     }
 
-    private static func intent(_ record: Span<UInt8>, of header: EntryHeader, after lineage: Lineage?) throws(Damage)
-        -> Intent
-    {
-        let start = expiryStart + header.expiry.encodedBytes + (lineage?.encodedBytes ?? 0) + intentHeaderBytes
-        let encoded = record.extracting(start..<(record.count - header.valueBytes - 8))
-        guard record.bigEndian(at: start - 8) == xxh3(encoded), let intent = Intent.decoding(Array(copying: encoded))
-        else { throw .invalidIntent }
-        return intent
+    private static func endOfSection(at start: Int, in record: Span<UInt8>) -> Int {
+        start + sectionHeaderBytes + Int(record.bigEndian(at: start) ?? UInt32.max)
+    }
+
+    /// Decodes the intent or the outbox at `offset`, and moves that behind it. Requires: `header` accepts the record.
+    private static func section<Part>(
+        at offset: inout Int, in record: Span<UInt8>, _ decode: ([UInt8]) -> Part?, orElse damage: Damage
+    ) throws(Damage) -> Part {
+        let start = offset + sectionHeaderBytes
+        offset = endOfSection(at: offset, in: record)
+        let encoded = record.extracting(start..<offset)
+        guard record.bigEndian(at: start - 8) == xxh3(encoded), let part = decode(Array(copying: encoded)) else {
+            throw damage
+        }
+        return part
     }
 
     static func item(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
@@ -123,9 +139,14 @@ enum ItemRecord {
         let computed = xxh3(value)
         guard computed == header.checksum else { throw .checksum(stored: header.checksum, computed: computed) }
         let lineage = try lineage(record, of: header)
+        var next = expiryStart + header.expiry.encodedBytes + (lineage?.encodedBytes ?? 0)
+        var intent: Intent?
+        var outbox: Outbox?
+        if header.hasIntent { intent = try section(at: &next, in: record, Intent.decoding, orElse: .invalidIntent) }
+        if header.hasOutbox { outbox = try section(at: &next, in: record, Outbox.decoding, orElse: .invalidOutbox) }
         return StoredItem(
             version: header.version, isTombstone: header.isTombstone, value: Array(copying: value), lineage: lineage,
-            expiry: header.expiry, intent: header.hasIntent ? try intent(record, of: header, after: lineage) : nil)
+            expiry: header.expiry, intent: intent, outbox: outbox)
     }
 }
 
@@ -136,6 +157,7 @@ extension ItemRecord.Damage: CustomStringConvertible {
         case .tooShort(let bytes): "it has \(bytes) bytes, fewer than its header"
         case .unknownFlags(let flags): "its flags are \(flags), which has unknown bits"
         case .invalidIntent: "the intent of its transaction cannot be decoded"
+        case .invalidOutbox: "the changes that wait for its stream cannot be decoded"
         case .invalidExpiry: "its expiry is not possible"
         case .invalidLineage: "its list of conditional writes cannot be decoded"
         case .tombstoneWithValue(let bytes): "it is a tombstone with a value of \(bytes) bytes"

@@ -86,6 +86,14 @@ extension MetaRow {
         intentPrefix + number(place.table.rawValue) + [slash] + place.key.bytes
     }
 
+    /// The list of outboxes has keys of the same form, and an `OutboxMark` as each value.
+    private static let outboxPrefix: [UInt8] = Array("queue/".utf8)
+    static let outboxes: (lower: [UInt8], upper: [UInt8]) = (outboxPrefix, outboxPrefix + repeatElement(0xFF, count: 9))
+
+    static func outboxPrefix(of table: TableID) -> [UInt8] { outboxPrefix + number(table.rawValue) }
+
+    static func outboxKey(_ place: RowPlace) -> [UInt8] { outboxPrefix(of: place.table) + [slash] + place.key.bytes }
+
     static func fenceValue(_ version: Version) -> [UInt8] {
         var bytes: [UInt8] = []
         version.append(to: &bytes)
@@ -93,13 +101,18 @@ extension MetaRow {
     }
 
     static func fence(key: Span<UInt8>, value: Span<UInt8>) -> (place: RowPlace, version: Version)? {
+        guard value.count == Version.byteCount, let version = Version(bytes: value), version > .zero else { return nil }
+        return place(in: key).map { ($0, version) }
+    }
+
+    /// Returns the item that the key of a fence, an intent or an outbox names.
+    static func place(in key: Span<UInt8>) -> RowPlace? {
         let keyStart = fencePrefix.count + 9
-        guard value.count == Version.byteCount, let version = Version(bytes: value), version > .zero,
-            key.count > keyStart, key.count - keyStart <= ItemKey.maximumStoredBytes, key[keyStart - 1] == slash,
+        guard key.count > keyStart, key.count - keyStart <= ItemKey.maximumStoredBytes, key[keyStart - 1] == slash,
             let table = key.bigEndian(at: fencePrefix.count, as: UInt64.self)
         else { return nil }
         let item = ItemKey(stored: Array(copying: key.extracting(keyStart..<key.count)))
-        return (RowPlace(table: TableID(rawValue: table), key: item), version)
+        return RowPlace(table: TableID(rawValue: table), key: item)
     }
 }
 

@@ -13,6 +13,7 @@ extension MetaReader {
         rows.hintTotals = try hintTotals()
         rows.fences = try versions(in: MetaRow.fences, "the fence of a conditional write")
         rows.intents = try versions(in: MetaRow.intents, "the list of unfinished transactions")
+        rows.outboxes = try outboxes()
         return rows
     }
 
@@ -60,6 +61,17 @@ extension MetaReader {
             found[place] = version
         }
         return found
+    }
+
+    private func outboxes() throws(StoreOpenError) -> OutboxList {
+        var list = OutboxList()
+        try forEachRow(.meta, MetaRow.outboxes.lower, MetaRow.outboxes.upper) { key, value throws(StoreOpenError) in
+            guard let place = MetaRow.place(in: key), let mark = OutboxMark(decoding: value) else {
+                throw .damaged(directory: directory, why: "the list of changes for streams cannot be decoded")
+            }
+            list.set(mark, at: place)
+        }
+        return list
     }
 
     private func hintTotals() throws(StoreOpenError) -> [MemberIndex: HintTotals] {

@@ -70,7 +70,7 @@ final class ItemCache {
 
     private func keep(_ item: StoredItem, at place: RowPlace, wasRead: Bool) {
         let hash = Self.hash(place)
-        guard item.intent == nil, item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
+        guard !item.isUnfinished, item.value.count < budgetBytes / StorageLimits.largeItemsPerCache,
             max(lastChanges[group(of: hash)], lastChangeOfAll) <= answeredCount, slot(of: place, hash: hash) == nil
         else { return }
         if slots.isEmpty { allocate() }

@@ -34,6 +34,7 @@ package final class CoordinatorMetrics {
 
     package let fences: FenceMetrics
     let transactions: TransactionMetrics
+    package let streams: StreamMetrics
     private let registry: MetricRegistry
     private let edits: LabelTable<EditKind, LabelTable<EditOutcome, Counter>>
     private let requests: LabelTable<ReceivedOperation.Kind, LabelTable<Consistency, LabelTable<Outcome, Counter>>>
@@ -48,6 +49,7 @@ package final class CoordinatorMetrics {
         self.registry = registry
         fences = FenceMetrics(registry: registry)
         transactions = TransactionMetrics(registry: registry)
+        streams = StreamMetrics(registry: registry)
         edits = LabelTable { kind in
             LabelTable { registry.counter(.conditionalWrites, kind.rawValue, $0.rawValue) }
         }

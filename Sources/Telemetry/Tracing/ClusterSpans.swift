@@ -249,6 +249,17 @@ extension ClusterSpans {
         tracer.end(span)
     }
 
+    package func moved(_ move: StreamMove) {
+        let start = move.startNanoseconds
+        guard !isDisabled, let span = tracer.enter(tracer.makeTrace(), "stream.move", .internal, startNanoseconds: start)
+        else { return }
+        span.set("db.collection.name", .text(move.table.description))
+        span.set("hedgehog.shard", .integer(move.shard))
+        span.set("hedgehog.items", .integer(move.records))
+        if case .failed(.unavailable(let failure))? = move.setback { span.fail(failure.reason.word) }
+        tracer.end(span)
+    }
+
     package func built(index: String, of table: TableName, startNanoseconds: UInt64) {
         guard !isDisabled, let span = tracer.beginUncapped("index.backfill", startNanoseconds: startNanoseconds)
         else { return }

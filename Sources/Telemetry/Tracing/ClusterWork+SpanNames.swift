@@ -132,6 +132,7 @@ extension Unavailable.Reason {
         case .clock: "clock"
         case .notReady: "not_ready"
         case .indexBuilding: "index_building"
+        case .streamBehind: "stream_behind"
         }
     }
 }

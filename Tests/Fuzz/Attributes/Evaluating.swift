@@ -9,6 +9,7 @@ func checkExpression(_ bytes: Span<UInt8>) {
     let objects = (lines.dropFirst() + [[], []]).prefix(2).map { (try? JSONObject.check(Array($0)))?[...] }
     let item = objects[1].flatMap { try? AttributeMap(item: $0) } ?? AttributeMap()
     requireStorable(item)
+    checkStatement(lines[0], on: item)
     guard let placeholders = try? Placeholders(names: ArraySlice(##"{"#n":"a"}"##.utf8), values: objects[0]),
         let parser = try? ExpressionParser(lines[0], of: "Expression", placeholders)
     else { return }
@@ -28,7 +29,7 @@ func checkExpression(_ bytes: Span<UInt8>) {
     }
 }
 
-private func requireStorable(_ item: AttributeMap) {
+func requireStorable(_ item: AttributeMap) {
     require(
         (try? AttributeMap(item: JSONObject.check(item.json)[...])) == item, "an item is not read as it was written")
 }

@@ -12,10 +12,22 @@ func checkRecords(_ bytes: Span<UInt8>) {
     checkRowKeys(bytes)
     checkMeta(bytes)
     checkHint(bytes)
+    checkStream(Array(copying: bytes))
+}
+
+private func checkStream(_ bytes: [UInt8]) {
+    if let outbox = Outbox.decoding(bytes) {
+        var again: [UInt8] = []
+        outbox.append(to: &again)
+        require(again == bytes && outbox.bytes == bytes.count, "an outbox has two encodings")
+    }
+    if let head = try? ShardHead(decoding: bytes) {
+        require((try? ShardHead(decoding: head.encoded)) == head, "the head of a shard is not read as it was written")
+    }
 }
 
 private func checkItem(_ record: Span<UInt8>) {
-    if let header = try? ItemRecord.header(record), !header.isConditional, !header.hasIntent {
+    if let header = try? ItemRecord.header(record), !header.isConditional, !header.hasIntent, !header.hasOutbox {
         var again: [UInt8] = []
         if header.expiry == .never {
             again.append(addingCapacity: ItemRecord.headerBytes) { ItemRecord.appendHeader(header, to: &$0) }

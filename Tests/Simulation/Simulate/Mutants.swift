@@ -127,6 +127,13 @@ struct Mutants {
         .intentExpires: .transactionOutlivesRows, .intentPurged: .transactionOutlivesRows,
         .deletionNotConfirmed: .transactionInDeletedTable, .cutWithoutHold: .snapshotBesideWrites,
         .endedHoldCounts: .snapshotBesideWrites, .cutOfTooFew: .snapshotBesideWrites,
+        .plainWriteUnrecorded: .streamOfEachWrite, .restoreUnrecorded: .streamOfEachWrite,
+        .transactionUnrecorded: .streamOfEachWrite, .emptyBatchPaged: .streamOfEachWrite,
+        .streamNotLearned: .streamEnabledWhileAway, .trimmedRecordsSkipped: .streamExpires,
+        .failedPageIgnored: .streamStepsFail, .failedRemovalIgnored: .streamStepsFail,
+        .wholeOutboxRemoved: .streamStepsFail, .headReplacedBlindly: .streamMoversCompete,
+        .onlyLeaderMoves: .streamMoversCompete, .putErasesOutbox: .streamHeldUp, .copyDropsOutbox: .streamHeldUp,
+        .outboxPurged: .streamHeldUp, .outboxUnbounded: .streamHeldUp, .closedWithEntries: .streamHeldUp,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]
@@ -137,7 +144,7 @@ struct Mutants {
         (.quorumOfOldMembers, .writeAtLeavingReplica), (.learnerCounted, .writeAtFutureReplica),
         (.changeEndsEarly, .keptReplicaMissedWrite), (.scanTrustsNewest, .queryOfMovedItem),
         (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
-        (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions),
+        (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions), (.wholeOutboxRemoved, .streams),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

@@ -60,6 +60,7 @@ struct IndexScript {
         case .feedOfUnreadItem: feedOfUnreadItem
         case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
+        case _ where StreamScript.steps(of: situation) != nil: { script in { StreamScript(script).play(situation) } }
         default: TransactionScript.steps(of: situation).map { steps in { script in { script.transact(steps) } } }
         }
     }

@@ -53,6 +53,7 @@ package final class Run {
     private let indexClient: IndexClient?
     private let feedClient: FeedClient?
     private let transactionClient: TransactionClient?
+    private let streamClient: StreamClient?
     private let memberOperator: MemberOperator
     private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
@@ -91,6 +92,7 @@ package final class Run {
         indexClient = scenario.indexesItems ? IndexClient(world, nodes, scenario, checker) : nil
         feedClient = scenario.indexesItems ? FeedClient(world, nodes, scenario, checker) : nil
         transactionClient = scenario.hasTransactions ? TransactionClient(world, nodes, scenario, checker) : nil
+        streamClient = scenario.hasStream ? StreamClient(world, nodes, scenario, checker) : nil
         memberOperator = MemberOperator(world, nodes, scenario)
         replicationOperator = ReplicationOperator(world, nodes, scenario)
         self.world = world
@@ -173,6 +175,7 @@ extension Run {
         indexClient?.start()
         feedClient?.start()
         transactionClient?.start()
+        streamClient?.start()
         memberOperator.start()
         replicationOperator.start()
         run(microseconds: UInt64(scenario.workMilliseconds) * 1000)
@@ -183,6 +186,7 @@ extension Run {
         indexClient?.stop()
         transactionClient?.stop()
         feedClient?.stopWriting()
+        streamClient?.stopWriting()
     }
 
     /// Undoes all injected faults and waits until the cluster has converged: all members are alive and know the same
@@ -225,9 +229,20 @@ extension Run {
         waitUntil("a node keeps rows of partitions that it no longer holds") { self.holdsOnlyOwnPartitions($0) }
         waitUntil("a reader's copy differs from its table") { _ in feedClient?.isUpToDate(with: members) ?? true }
         feedClient?.finish()
+        if let streamClient { finish(streamClient) }
         // The operation that has settled the last fence may still be waiting for an answer.
         waitUntil("operations are left over") { $0.member?.operationsRunning == 0 }
         for node in members where checker.failure == nil { checkBounds(of: node) }
+    }
+
+    /// The table is deleted in the end, because its movers would never leave a node without operations.
+    private func finish(_ client: StreamClient) {
+        waitUntil("outboxes remain after all faults ended") { $0.disk.outboxes.shards.isEmpty }
+        waitUntil("the records of a stream do not lead to its items") { _ in client.isUpToDate(with: members) }
+        client.finish()
+        waitUntil("a table with a stream is not deleted", client.deleteTable)
+        waitUntil("fences remain after the movers have ended") { self.hasNoFences($0) }
+        waitUntil("replicas do not converge after the movers have ended") { self.agreesWithReplicas($0) }
     }
 
     private func waitForTransactions() {

@@ -31,6 +31,13 @@ extension Scenario {
         return scenario
     }
 
+    static func streams(seed: UInt64) -> Scenario {
+        var scenario = transactions(seed: seed)
+        scenario.hasTransactions = false
+        scenario.hasStream = true
+        return scenario
+    }
+
     /// Nothing repairs a replica, and no member is suspected, while such a script runs.
     mutating func configureIndexScript(_ situation: Situation) {
         (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)
@@ -44,10 +51,11 @@ extension Scenario {
         case .refusalInLostWrite, .attemptBehindGroups: timing.replicaMilliseconds = 4_500
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4
-        case .transactionCommitsLate, .transactionOutlivesRows: gcGraceMilliseconds = 2_000
+        case .transactionCommitsLate, .transactionOutlivesRows, .streamHeldUp: gcGraceMilliseconds = 2_000
+        case .streamExpires: streamRetentionMilliseconds = 4_000
         default: break
         }
-        if TransactionScript.steps(of: situation) != nil {
+        if TransactionScript.steps(of: situation) != nil || StreamScript.steps(of: situation) != nil {
             antiEntropyIntervalMilliseconds = 1_000
             timing.replicaMilliseconds = 2_000
         }

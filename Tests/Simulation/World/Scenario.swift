@@ -63,6 +63,8 @@ package struct Scenario: Sendable {
     /// Whether a client uses a table with indexes and items that expire.
     var indexesItems = false
     var hasTransactions = false
+    var hasStream = false
+    var streamRetentionMilliseconds = StreamLimits.retentionMilliseconds
     var catalogLimits = CatalogLimits()
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.
     package internal(set) var script: Situation?
@@ -154,6 +156,7 @@ package struct Scenario: Sendable {
         chooseReplicationChanges(seed)
         indexesItems = seed % 5 == 4 && !isOverload
         hasTransactions = seed % 10 == 3 && !isOverload
+        hasStream = seed % 20 == 6 && !isOverload
         if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
     }
 

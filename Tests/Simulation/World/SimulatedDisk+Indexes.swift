@@ -33,6 +33,16 @@ extension SimulatedDisk {
         return found
     }
 
+    var outboxes: OutboxList {
+        if let listedOutboxes { return listedOutboxes }
+        var list = OutboxList()
+        for (address, item) in items where item.outbox != nil {
+            list.set(OutboxMark(of: item), at: RowPlace(table: address.table, key: address.key))
+        }
+        listedOutboxes = list
+        return list
+    }
+
     var expiries: [TableID: Expiry] {
         let expiring = items.lazy.filter {
             !$0.value.isTombstone && $0.value.expiry != .never && $0.value.intent == nil

@@ -20,14 +20,16 @@ final class SimulatedDisk {
     var health = Health.good
     /// Fault: the disk is full whenever a creation or deletion of the table with this name is written.
     var refusesTable: TableName?
-    /// Whether backfills and the sweep of expired items make no progress.
+    /// Whether backfills, the movers of streams and the sweep of expired items make no progress.
     var delaysBackgroundWork = false
     private(set) var backfills: [IndexPlace: Backfill] = [:]
     private(set) var logs: [TableID: SimulatedLog] = [:]
     /// The range from which the duration of a sync is drawn on a healthy disk.
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds
-    private(set) var items: [Address: StoredItem] = [:]
+    private(set) var items: [Address: StoredItem] = [:] { didSet { listedOutboxes = nil } }
+    /// Computed from the items when it is asked for.
+    var listedOutboxes: OutboxList?
     /// The items for which the disk returns wrong bytes, each with the time at which the background check of the disk
     /// finds it. Merkle trees are still computed from the right values in `items`, because a real store keeps its
     /// hashes apart from the items, so that damage to an item does not change them.

@@ -219,6 +219,7 @@ extension Scenario {
         settings.antiEntropyIntervalMilliseconds = antiEntropyIntervalMilliseconds
         settings.recentWriteSlots = 1 << 10
         settings.allowedLevel = index == nodeBeforeUpgrade ? .first : allowedLevel
+        settings.streamRetentionMilliseconds = streamRetentionMilliseconds
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         return settings

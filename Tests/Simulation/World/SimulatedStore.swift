@@ -119,7 +119,11 @@ extension SimulatedStore {
 
     func page(_ request: PageRequest, completion: @escaping (Result<Page, StoreError>) -> Void) {
         read(request.table.id, completion: completion) { disk throws(StoreError) in
-            if disk.damaged.keys.contains(where: { $0.table == request.table.id }) { throw .damaged(Self.damage) }
+            // Each shard of a stream reads only its own few rows of the table that all share.
+            let range = request.table.id == TableState.streams.id ? KeyRange(of: request) : nil
+            if disk.damaged.keys.contains(where: { $0.table == request.table.id && range?.contains($0.key) != false }) {
+                throw .damaged(Self.damage)
+            }
             guard let index = request.index else { return Page(of: disk.rows(of: request.table.id), request) }
             return Page(of: try disk.positions(in: index, of: request.table), request)
         }
@@ -544,6 +548,7 @@ extension SimulatedStore {
 // Transactions and snapshots.
 extension SimulatedStore {
     var intents: [RowPlace: Version] { disk.intents }
+    var outboxes: OutboxList { disk.delaysBackgroundWork ? OutboxList() : disk.outboxes }
 
     func hold(forSnapshot token: UInt64, completion: @escaping (WriteResult) -> Void) {
         submit(Command(change: .hold(token: token), completion: completion))

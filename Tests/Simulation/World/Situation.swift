@@ -336,6 +336,22 @@ package enum Situation: String, CaseIterable, Sendable {
     case attributeDisabledWhileAway = "attribute-disabled-while-away"
     /// The same, because its disk cannot store the change.
     case attributeDisabledOnFullDisk = "attribute-disabled-on-full-disk"
+    /// All kinds of writes and a consumer of their stream run under random faults.
+    case streams = "streams"
+    /// Each kind of write changes an item, and the table is then deleted.
+    case streamOfEachWrite = "stream-of-each-write"
+    /// A node that has missed the enabling of a stream coordinates a put.
+    case streamEnabledWhileAway = "stream-enabled-while-away"
+    /// The mover dies after each of its messages in turn.
+    case streamMoverDies = "stream-mover-dies"
+    /// First the pages cannot be stored, and then the entries cannot be removed.
+    case streamStepsFail = "stream-steps-fail"
+    /// The leader replaces the head only after a helper has.
+    case streamMoversCompete = "stream-movers-compete"
+    /// Nothing is moved while a purge passes a delete, an outbox fills, and the stream is disabled.
+    case streamHeldUp = "stream-held-up"
+    /// Records expire before a consumer has read them.
+    case streamExpires = "stream-expires"
     /// Transactions, single strong operations and snapshots run under random faults.
     case transactions = "transactions"
     /// The coordinator of a transaction dies after each of its messages in turn.
@@ -401,6 +417,7 @@ extension Scenario {
             changeReplication(&random)
         case .indexedItems?: self = .indexedItems(seed: seed)
         case .transactions?: self = .transactions(seed: seed)
+        case .streams?: self = .streams(seed: seed)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()

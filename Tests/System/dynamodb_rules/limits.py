@@ -7,8 +7,7 @@ from harness.dynamo import CONTENT_TYPE, definition, encoded, result_of
 from harness.dynamo_cluster import INVALID, deletes, index, item, puts, same_items, values, where
 
 ITEM_BYTES = 400 << 10
-UNSERVED = """ExecuteStatement BatchExecuteStatement ExecuteTransaction CreateBackup
-    CreateGlobalTable RestoreTableFromBackup ExportTableToPointInTime ImportTable UpdateContinuousBackups
+UNSERVED = """CreateBackup CreateGlobalTable RestoreTableFromBackup ExportTableToPointInTime ImportTable
     EnableKinesisStreamingDestination PutResourcePolicy getitem""".split()
 KEY = item(p="a", r=b"a")
 
@@ -92,10 +91,10 @@ def past_limits(db):
 def unserved(db):
     for operation in UNSERVED:
         db.answers("UnknownOperationException", operation, {}, "which is not served")
-    answer = db.caller().attempt("", {}, {"x-amz-target": "DynamoDBStreams_20120810.ListStreams"})
-    db.equal(result_of(answer), "UnknownOperationException", "the API of streams is not served")
+    answer = db.caller().attempt("", {}, {"x-amz-target": "DynamoDBStreams_20120810.ListTables"})
+    db.equal(result_of(answer), "UnknownOperationException", "the API of streams has only its own operations")
     db.create("plain", p="S")
-    for parameter in [{"StreamSpecification": {"StreamEnabled": True, "StreamViewType": "NEW_IMAGE"}},
+    for parameter in [{"StreamSpecification": {"StreamEnabled": True, "StreamViewType": "INVENTED"}},
                       {"SSESpecification": {"Enabled": True}}, {"ResourcePolicy": "{}"}, {"Invented": 1},
                       {"ReplicaUpdates": [{"Create": {"RegionName": "eu-west-1"}}]}]:
         db.answers(INVALID, "CreateTable", definition("refused", p="S") | parameter, parameter)

@@ -18,6 +18,7 @@ Credentials = namedtuple("Credentials", "key_id secret")
 DUMMY = Credentials("example", "only-an-example")
 REGION = "us-east-1"
 TARGET_PREFIX = "DynamoDB_20120810."
+STREAM_OPERATIONS = "ListStreams", "DescribeStream", "GetShardIterator", "GetRecords"
 CONTENT_TYPE = "application/x-amz-json-1.0"
 
 
@@ -46,14 +47,14 @@ def environment(node, credentials=None):
             "AWS_SECRET_ACCESS_KEY": secret}
 
 
-def client(node, credentials=None, attempts=1, authority=None, kind="client", **config):
+def client(node, credentials=None, attempts=1, authority=None, kind="client", service="dynamodb", **config):
     """Returns a boto3 client, or with `kind` a "resource". `authority` is the path of a CA certificate, and `config`
     has options of botocore's Config. Only one thread at a time may call this."""
     import boto3
     from botocore.config import Config
     key_id, secret = credentials or DUMMY
     return getattr(boto3, kind)(
-        "dynamodb", endpoint_url=endpoint(node), aws_access_key_id=key_id, aws_secret_access_key=secret,
+        service, endpoint_url=endpoint(node), aws_access_key_id=key_id, aws_secret_access_key=secret,
         verify=authority, config=Config(**{"retries": {"total_max_attempts": attempts}, **config}))
 
 
@@ -96,7 +97,8 @@ class Caller:
         self.node, self.credentials, self.timeout_seconds = node, credentials, timeout_seconds
 
     def headers(self, operation):
-        return {"host": self.node.host_port, "content-type": CONTENT_TYPE, "x-amz-target": TARGET_PREFIX + operation}
+        prefix = "DynamoDBStreams_20120810." if operation in STREAM_OPERATIONS else TARGET_PREFIX
+        return {"host": self.node.host_port, "content-type": CONTENT_TYPE, "x-amz-target": prefix + operation}
 
     def request(self, operation, body, headers=None):
         """`body` is bytes or a JSON value."""

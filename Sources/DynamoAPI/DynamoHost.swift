@@ -1,0 +1,19 @@
+/// The settings and the state of a node on which the DynamoDB API depends.
+package struct DynamoHost {
+    let storesUnsupportedOptions: Bool
+    let streamMetrics: StreamMetrics
+    /// Returns why the node is no member of a cluster.
+    let obstacle: () -> Failure?
+    /// Returns how long a write can last that has begun before a change of its table's options.
+    let optionDelayMilliseconds: () -> UInt64
+
+    package init(
+        storesUnsupportedOptions: Bool, streamMetrics: StreamMetrics, obstacle: @escaping () -> Failure?,
+        optionDelayMilliseconds: @escaping () -> UInt64
+    ) {
+        self.storesUnsupportedOptions = storesUnsupportedOptions
+        self.streamMetrics = streamMetrics
+        self.obstacle = obstacle
+        self.optionDelayMilliseconds = optionDelayMilliseconds
+    }
+}

@@ -1,0 +1,91 @@
+/// Runs one statement as the GetItem, Query, Scan or write that it stands for.
+struct ExecuteStatement: DynamoRequest {
+    private enum Plan {
+        case get(GetItem)
+        case write(WriteItem, ItemKey)
+        case read([PageRequest], RangeOptions, isScan: Bool)
+    }
+
+    private let given: GivenStatement
+    private let limit: Int
+    private let paging: StatementPaging
+
+    init(_ parameters: Parameters) throws(DynamoError) {
+        given = try GivenStatement(parameters, try ConsumedCapacity.Detail(parameters))
+        limit = try RangeOptions.limit(parameters)
+        paging = try StatementPaging(parameters)
+    }
+
+    var tables: [TableName] { [given.table] }
+    var writesByStatement: Bool { given.statement.writes }
+
+    func run(_ call: DynamoCall) throws(DynamoError) {
+        try call.table(given.table, index: given.index) { table, index in
+            call.compute(bytes: call.exchange.body.count) {
+                Result { () throws(DynamoError) in try plan(in: table, index) }
+            } then: {
+                do throws(DynamoError) { try follow(try $0.get(), table, index, call) } catch { call.fail(error) }
+            }
+        }
+    }
+
+    private func plan(in table: DynamoTable, _ index: IndexDefinition?) throws(DynamoError) -> Plan {
+        guard case .select(let columns) = given.statement.action else {
+            guard case .write(let write) = try given.requireAction(in: table) else {
+                preconditionFailure("a statement that writes was translated into a read")
+            }
+            return .write(write, try write.key(in: table))
+        }
+        if case .get(let get)? = given.action(in: table) { return .get(get) }
+        let options = RangeOptions(
+            limit: limit, filter: given.statement.condition, selection: Selection(columns, isOfIndex: index != nil),
+            isConsistent: given.isConsistent, detail: given.detail)
+        try options.check(index?.attributes, of: table)
+        let whole = options.whole(table, index)
+        let ranges = try given.statement.ranges(of: whole, table: table.schema, index: index?.attributes)
+        return .read(ranges ?? [whole], options, isScan: ranges == nil)
+    }
+
+    private func follow(_ plan: Plan, _ table: DynamoTable, _ index: IndexDefinition?, _ call: DynamoCall)
+        throws(DynamoError)
+    {
+        switch plan {
+        case .get(let get):
+            call.exchange.context.operation = .getItem
+            try get.run(in: table, call, show: Self.show)
+        case .write(let write, let key): start(write, key, in: table, call)
+        case .read(let ranges, let options, let isScan):
+            call.exchange.context.operation = isScan ? .scanItems : .queryIndex
+            call.details.key = isScan ? nil : given.statement.partitionText(in: index?.attributes?.key ?? table.schema)
+            RangeRun(try paging.rest(of: ranges), options, table, index, call) { result, stop in
+                call.answer {
+                    result.write(to: &$0, cursor: stop?.cursor)
+                    if let stop { $0.member("NextToken") { $0.plain { $0.appendBase64(paging.token(at: stop)[...]) } } }
+                }
+            }.start()
+        }
+    }
+
+    private func start(_ write: WriteItem, _ key: ItemKey, in table: DynamoTable, _ call: DynamoCall) {
+        call.exchange.context.operation =
+            switch write.change {
+            case .put: .putItem
+            case .update, .check: .patchItem
+            case .delete: .deleteItem
+            }
+        call.details.key = table.schema.text(ofKeyIn: write.attributes)
+        call.details.item = (table.state, key)
+        let send = call.then { (verdict: WriteRun.Verdict) throws(DynamoError) in
+            let answer = try verdict.get()
+            call.answer {
+                Self.show(&$0, answer.values)
+                $0.capacity(answer.capacity)
+            }
+        }
+        WriteRun(write, key, table, call, completion: send).start(identity: call.identity)
+    }
+
+    @Sendable private static func show(_ json: inout JSONWriter, _ item: [UInt8]?) {
+        json.member("Items") { $0.array { if let item { $0.raw { $0 += item } } } }
+    }
+}

@@ -1,0 +1,70 @@
+/// Returns the next records of a shard.
+struct GetRecords: DynamoRequest {
+    private let iterator: ShardIterator
+    private let limit: Int
+
+    init(_ given: Parameters) throws(DynamoError) {
+        iterator = try ShardIterator(given)
+        limit = try given.number("Limit", in: 1...StreamLimits.batchRecords) ?? StreamLimits.batchRecords
+    }
+
+    var tables: [TableName] { [iterator.stream.table] }
+
+    func run(_ call: DynamoCall) throws(DynamoError) {
+        let age = call.items.clusterMilliseconds.subtractingToZero(iterator.issuedAtMilliseconds)
+        guard age <= DynamoLimits.iteratorMilliseconds else {
+            throw DynamoError(.expiredIterator, "The iterator is older than 15 minutes; resume by a sequence number")
+        }
+        try call.stream(iterator.stream) { table, stream in
+            let shard = Shard(iterator.shard, of: table.state.id)
+            let form = RecordForm(shard: shard, schema: table.schema, view: stream.view, region: call.region)
+            let position = StreamPosition(stream: stream.id, shard: shard, next: iterator.next)
+            call.records(from: position, in: table, limit: limit) { answer($0, form, call) }
+        }
+    }
+
+    private func answer(_ page: StreamPage, _ form: RecordForm, _ call: DynamoCall) {
+        let behind = page.hasMore ? page.records.last?.record.entry.version.clock.milliseconds : nil
+        let lag = behind.map(call.items.clusterMilliseconds.subtractingToZero) ?? 0
+        call.routes.host.streamMetrics.countRead(records: page.records.count, lagMilliseconds: lag)
+        let next = page.next.map { ShardIterator.text(iterator.stream, form.shard, next: $0, for: call) }
+        call.answer(parsing: page.bytes) { json in
+            json.array("Records", page.records) { json, numbered in
+                json.object { form.write(numbered.record, number: numbered.number, to: &$0) }
+            }
+            if let next { json.member("NextShardIterator", next) }
+        }
+    }
+}
+
+/// Writes the records of one shard as DynamoDB does.
+private struct RecordForm: Sendable {
+    let shard: Shard
+    let schema: KeySchema
+    let view: TableStream.View
+    let region: String
+
+    func write(_ record: StreamRecord, number: UInt64, to json: inout JSONWriter) {
+        let entry = record.entry
+        json.member("eventID") { $0.plain { entry.version.appendHex(to: &$0) } }
+        json.member("eventName", entry.event == .insert ? "INSERT" : entry.event == .modify ? "MODIFY" : "REMOVE")
+        json.member("eventVersion", "1.1")
+        json.member("eventSource", "aws:dynamodb")
+        json.member("awsRegion", region)
+        json.object("dynamodb") {
+            let keys = schema.attributes(at: record.key.bytes, in: nil).json
+            $0.member("ApproximateCreationDateTime", entry.version.clock.milliseconds / 1_000)
+            $0.member("Keys", json: keys)
+            if !entry.new.isEmpty { $0.member("NewImage", json: entry.new) }
+            if !entry.old.isEmpty { $0.member("OldImage", json: entry.old) }
+            $0.member("SequenceNumber", shard.sequenceNumber(of: number))
+            $0.member("SizeBytes", keys.count + entry.new.count + entry.old.count)
+            $0.member("StreamViewType", view.name)
+        }
+        guard entry.event == .expire else { return }
+        json.object("userIdentity") {
+            $0.member("PrincipalId", "dynamodb.amazonaws.com")
+            $0.member("Type", "Service")
+        }
+    }
+}

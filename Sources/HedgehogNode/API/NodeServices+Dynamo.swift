@@ -1,0 +1,10 @@
+internal import DynamoAPI
+
+extension NodeServices {
+    var dynamoHost: DynamoHost {
+        DynamoHost(
+            storesUnsupportedOptions: configuration.compatibility.storesUnsupportedOptions,
+            streamMetrics: recorder.coordinator.streams, obstacle: { self.memberFailure },
+            optionDelayMilliseconds: { self.member.optionDelayMilliseconds })
+    }
+}

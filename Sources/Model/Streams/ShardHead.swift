@@ -1,0 +1,128 @@
+package struct StreamRecord: Equatable, Sendable {
+    package let key: ItemKey
+    package let entry: StreamEntry
+
+    package init(_ entry: StreamEntry, of key: ItemKey) {
+        self.key = key
+        self.entry = entry
+    }
+
+    package var bytes: Int { 2 + key.bytes.count + entry.bytes }
+}
+
+/// Records with consecutive numbers. A batch lies first in the head of its shard, and then in a page.
+package struct RecordBatch: Equatable, Sendable {
+    package fileprivate(set) var first: UInt64 = 1
+    package fileprivate(set) var expiry: Expiry = Expiry(milliseconds: 0)
+    package fileprivate(set) var records: [StreamRecord] = []
+
+    /// The number after that of the last record.
+    package var end: UInt64 { first + UInt64(records.count) }
+}
+
+/// The row that ends the log of a shard. Only a conditional write replaces it, and that numbers the next records.
+package struct ShardHead: Equatable, Sendable {
+    private static let keptExtents: Int = 2 * StreamLimits.endedStreams
+
+    /// Rises with each replacement.
+    package private(set) var turn: UInt64 = 0
+    /// The streams with a lower id get no more records.
+    package private(set) var closedBelow: Version = .zero
+    /// For each stream with records, the numbers from its first to its last. Records of others may lie between.
+    package private(set) var extents: [Version: Range<UInt64>] = [:]
+    package private(set) var batch: RecordBatch = RecordBatch()
+
+    package init() {}
+
+    /// No batch expires before its predecessor, so the records that remain have no gap.
+    package func following(with records: [StreamRecord], until expiry: Expiry, closingBelow: Version) -> ShardHead {
+        var next = self
+        next.turn += 1
+        next.closedBelow = max(closedBelow, closingBelow)
+        next.batch = RecordBatch(first: batch.end, expiry: max(batch.expiry, expiry), records: records)
+        for (number, record) in zip(batch.end..., records) where record.entry.stream >= closedBelow {
+            let stream = record.entry.stream
+            next.extents[stream] = (next.extents[stream]?.lowerBound ?? number)..<(number + 1)
+        }
+        for stream in next.extents.keys.sorted().dropLast(Self.keptExtents) { next.extents[stream] = nil }
+        return next
+    }
+}
+
+// The encoding of a batch, field sizes in bytes: first number (8), expiry (8), and up to the end for each record the
+// length of its key (2), the key, and the entry as in an outbox.
+extension RecordBatch {
+    package var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        append(to: &bytes)
+        return bytes
+    }
+
+    fileprivate func append(to bytes: inout [UInt8]) {
+        bytes.reserveCapacity(records.reduce(bytes.count + 16) { $0 + $1.bytes })
+        bytes.appendBigEndian(first)
+        bytes.appendBigEndian(expiry.milliseconds)
+        for record in records {
+            bytes.appendKey(record.key)
+            record.entry.append(to: &bytes)
+        }
+    }
+
+    fileprivate init(reading reader: inout WireReader) throws(WireError) {
+        self.init()
+        first = try reader.recordNumber()
+        expiry = Expiry(milliseconds: try reader.wallMilliseconds())
+        while reader.remaining > 0 {
+            let key = try reader.key()
+            records.append(StreamRecord(try StreamEntry(reading: &reader), of: key))
+        }
+    }
+
+    package init(decoding bytes: [UInt8]) throws(WireError) {
+        var reader = WireReader(bytes, end: bytes.count)
+        try self.init(reading: &reader)
+    }
+}
+
+// The encoding of a head: turn (8), `closedBelow` (16), number of extents (1), for each its stream (16), its first
+// number (8) and its length (8), and then the batch.
+extension ShardHead {
+    package var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.appendBigEndian(turn)
+        closedBelow.append(to: &bytes)
+        bytes.append(UInt8(extents.count))
+        for (stream, numbers) in extents.sorted(by: { $0.key < $1.key }) {
+            stream.append(to: &bytes)
+            bytes.appendBigEndian(numbers.lowerBound)
+            bytes.appendBigEndian(numbers.upperBound - numbers.lowerBound)
+        }
+        batch.append(to: &bytes)
+        return bytes
+    }
+
+    package init(decoding bytes: [UInt8]) throws(WireError) {
+        var reader = WireReader(bytes, end: bytes.count)
+        turn = try reader.recordNumber()
+        closedBelow = Version(clock: try reader.mark(), writeID: try reader.integer(UInt64.self, .version))
+        for _ in 0..<(try reader.integer(UInt8.self, .entries)) {
+            let stream = try reader.version()
+            let first = try reader.recordNumber()
+            extents[stream] = first..<(first + (try reader.recordNumber()))
+        }
+        batch = try RecordBatch(reading: &reader)
+    }
+
+    package static func turn(of row: StoredItem?) -> UInt64 {
+        let value = row?.value ?? []
+        return value.span.bigEndian(at: 0) ?? 0
+    }
+}
+
+extension WireReader {
+    fileprivate mutating func recordNumber() throws(WireError) -> UInt64 {
+        let number = try integer(UInt64.self, .number)
+        guard number <= Shard.highestRecord else { throw .invalid(.number, offset: offset - 8) }
+        return number
+    }
+}

@@ -1,0 +1,27 @@
+internal import Attributes
+
+/// The attributes that a table of the DynamoDB API defines, from its description in the native API.
+struct DynamoDefinition {
+    let schema: KeySchema
+    /// `S`, `N` or `B` for each attribute of the key and of the indexes, and for the TTL attribute.
+    private(set) var types: [String: String] = [:]
+
+    /// Returns nil for a native table.
+    init?(_ description: [UInt8]) {
+        let table = JSONMembers(description[...])
+        let key = Self.attributes(of: table)
+        guard !key.isEmpty else { return nil }
+        schema = KeySchema(key)
+        if let name = table["ttl_attribute"].flatMap(jsonString) { types[name] = KeyAttribute.Kind.number.rawValue }
+        for attribute in table.objects("indexes").flatMap(Self.attributes) + key {
+            types[attribute.name.shown] = attribute.kind.rawValue
+        }
+    }
+
+    private static func attributes(of definition: JSONMembers) -> [KeyAttribute] {
+        definition.objects("key_schema").compactMap { members in
+            guard let kind = members["type"].flatMap(jsonString).flatMap(KeyAttribute.Kind.init) else { return nil }
+            return members["name"].flatMap(jsonStringContent).map { KeyAttribute($0, kind) }
+        }
+    }
+}

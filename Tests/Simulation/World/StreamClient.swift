@@ -1,0 +1,160 @@
+internal import Cluster
+internal import Transactions
+
+/// Changes the items of a table with a stream in all ways, each time to a new number, and reads the stream at random
+/// nodes. It must have each acknowledged change once and no refused one, and lead to the final items.
+final class StreamClient {
+    private typealias Use = (Coordinator, TableState, TransactionQueue) -> Void
+
+    static let tableName = ["ts"].compactMap { try? TableName(validating: Array($0.utf8)) }[0]
+    private static let keys = 0..<8
+    private static let concurrentRequests = 5
+
+    private let world: World
+    private let nodes: [SimulatedNode]
+    private let checker: InvariantChecker
+    private let consumer: StreamConsumer
+    /// Records expire by cluster time, which some scenarios make jump.
+    private let keepsTime: Bool
+    private var random: SeededRandom
+    private var isWriting = true
+    private var isReading = true
+    private var lastNumber = 0
+    /// The times of the requests that wait for their answers.
+    private var waiting: [UInt64] = []
+    private var acknowledged: [Version] = []
+    /// For the writes whose outcome is known, whether they have taken effect.
+    private var outcomes: [(key: ItemKey, number: Int, isApplied: Bool)] = []
+
+    init(_ world: World, _ nodes: [SimulatedNode], _ scenario: Scenario, _ checker: InvariantChecker) {
+        self.world = world
+        self.nodes = nodes
+        self.checker = checker
+        consumer = StreamConsumer(checker)
+        keepsTime = scenario.keepsTime
+        random = world.random.split()
+    }
+
+    func start() {
+        write(pausing: random.pick([500...20_000, 1_000...60_000, 1_000...400_000]))
+        read()
+    }
+
+    func stopWriting() { isWriting = false }
+
+    /// Pages are rightly refused where nobody can tell whether they have expired.
+    private var isExcused: Bool {
+        !keepsTime && (consumer.isTrimmed || nodes.contains { $0.member?.clusterTime.isAgreed == false })
+    }
+
+    func isUpToDate(with members: [SimulatedNode]) -> Bool {
+        guard let table = members.first?.member?.catalog.live(Self.tableName), !isExcused else { return true }
+        return consumer.versions.isSuperset(of: acknowledged)
+            && outcomes.allSatisfy { count(of: $0.number, in: $0.key) == ($0.isApplied ? 1 : 0) }
+            && Self.keys.map(IndexedTable.key).allSatisfy { key in
+                let newest = members.compactMap { $0.disk.item(table.id, key) }.max { $0.version < $1.version }
+                return newest?.value ?? [] == consumer.images[key]?.last ?? []
+            }
+    }
+
+    private func count(of number: Int, in key: ItemKey) -> Int {
+        consumer.images[key]?.count { [value = Array("\(number)".utf8)] in $0 == value } ?? 0
+    }
+
+    func finish() {
+        isReading = false
+        world.note("the stream has \(consumer.versions.count) records\(isExcused ? ", and time is uncertain" : "")")
+        if consumer.isTrimmed, keepsTime { checker.fail("records of a stream are gone before their time") }
+    }
+
+    /// Returns whether the node has no such table.
+    func deleteTable(at node: SimulatedNode) -> Bool {
+        connect(to: node) { coordinator, table, _ in coordinator.deleteTable(table.name, trace: .none) { _ in } }
+        return node.member?.catalog.live(Self.tableName) == nil
+    }
+
+    private func connect(to node: SimulatedNode, _ use: @escaping Use) {
+        guard let process = node.process, let member = node.member, process.state == .running else { return }
+        process.enqueue { [self] in
+            guard member.isBootstrapped, let level = member.record?.level, level >= .streams else { return }
+            if let table = member.catalog.live(Self.tableName) {
+                return use(member.coordinator, table, process.transactions)
+            }
+            guard isWriting else { return }
+            member.coordinator.createTable(Self.tableName, options: [.stream(.both)], trace: .none) { _ in }
+        }
+    }
+
+    private func read() {
+        guard isReading else { return }
+        connect(to: random.pick(nodes)) { [self] coordinator, table, _ in
+            consumer.limit = random.pick([1, 5, 1_000, 1_000])
+            consumer.poll(random.below(StreamLimits.shards), of: table, coordinator, overlap: random.pick([0, 0, 3]))
+        }
+        world.after(random.within(5_000...200_000), read)
+    }
+
+    private func write(pausing pauses: ClosedRange<Int>) {
+        guard isWriting else { return }
+        waiting.removeAll { $0 + 1_500_000 < world.now }
+        if waiting.count < Self.concurrentRequests { connect(to: random.pick(nodes), send) }
+        world.after(random.within(pauses)) { self.write(pausing: pauses) }
+    }
+
+    private func send(_ coordinator: Coordinator, _ table: TableState, _ queue: TransactionQueue) {
+        lastNumber += 1
+        waiting.append(world.now)
+        let number = lastNumber
+        let kind = random.below(10)
+        let keys = Self.keys.shuffled(using: &random).prefix(kind < 2 ? 2 : 1).map(IndexedTable.key)
+        let end = { [self, called = world.now] (isApplied: Bool?) in
+            waiting.removeAll { $0 == called }
+            if let isApplied { outcomes += keys.map { ($0, number, isApplied) } }
+        }
+        let rule = NumberRule { _ in number }
+        if random.chance(20) { rule.holds = { $0 % 2 == 0 } }
+        switch kind {
+        case ..<2:
+            let actions = keys.map { rule.action(on: .init($0, in: table)) }
+            queue.run(actions, token: nil, coordinator.context(.none)) { end($0.isApplied) }
+        case ..<4:
+            coordinator.delete(keys[0], in: table, .strong, trace: .none) { [self] in
+                if case .done(let version) = $0 { acknowledged.append(version) }
+                end(nil)
+            }
+        case ..<7:
+            coordinator.put(Array("\(number)".utf8), keys[0], in: table, .strong, trace: .none) {
+                if case .unavailable(let failure) = $0 { end(failure.isApplied) } else { end($0.isDone) }
+            }
+        default:
+            var change = ItemChange(identity: .init(hash: random.next(), fingerprint: 0), decide: rule.decision)
+            change.start = random.pick(ItemChange.Start.allCases)
+            coordinator.change(keys[0], in: table, change, trace: .none) { end($0.isApplied) }
+        }
+    }
+}
+
+// Each of these is nil if the outcome is unknown.
+extension Unavailable {
+    fileprivate var isApplied: Bool? { outcome == .unknown ? nil : false }
+}
+
+extension TransactionAnswer {
+    fileprivate var isApplied: Bool? {
+        switch self {
+        case .succeeded: true
+        case .unavailable(let failure): failure.isApplied
+        default: false
+        }
+    }
+}
+
+extension Coordinator.ChangeAnswer {
+    var isApplied: Bool? {
+        switch self {
+        case .written, .repeated: true
+        case .unavailable(let failure): failure.isApplied
+        default: false
+        }
+    }
+}

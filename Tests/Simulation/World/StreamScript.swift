@@ -1,0 +1,201 @@
+internal import Cluster
+internal import Items
+
+/// The scripts for streams, which `Situation` describes. The cluster has one partition, so one node leads all shards.
+struct StreamScript {
+    private let base: IndexScript
+    private let writes: TransactionScript
+    private let consumer: StreamConsumer
+    private let leader: SimulatedNode
+    private let other: SimulatedNode
+
+    private var run: ScriptedRun { base.run }
+
+    init(_ base: IndexScript) {
+        self.base = base
+        writes = TransactionScript(base: base)
+        consumer = StreamConsumer(base.run.checker)
+        leader = base.run.replicas[0]
+        other = base.run.replicas[1]
+    }
+
+    static func steps(of situation: Situation) -> ((StreamScript) -> () -> Void)? {
+        switch situation {
+        case .streamOfEachWrite: writeInEachWay
+        case .streamEnabledWhileAway: enableWhileAway
+        case .streamMoverDies: killMover
+        case .streamStepsFail: failSteps
+        case .streamMoversCompete: compete
+        case .streamHeldUp: holdUp
+        case .streamExpires: expire
+        default: nil
+        }
+    }
+
+    func play(_ situation: Situation) {
+        situation == .streamEnabledWhileAway ? base.create() : base.create(.stream(.both))
+        Self.steps(of: situation)?(self)()
+    }
+
+    private func put(_ number: Int, _ key: Int = 0, at node: SimulatedNode? = nil) {
+        let answer = base.wait(for: writes.put(number, key, .strong, at: node ?? other))
+        base.expect(answer?.isDone == true, otherwise: "a put failed")
+    }
+
+    private func waitUntilMoved() {
+        run.wait(until: "all entries are moved") { run.nodes.allSatisfy(\.disk.outboxes.shards.isEmpty) }
+        run.run(milliseconds: 400)
+    }
+
+    /// Reads the stream to its end, and compares the new images of an item; 0 stands for a delete.
+    private func expect(_ numbers: [Int], of key: Int = 0, by reader: StreamConsumer? = nil) {
+        let reader = reader ?? consumer
+        for shard in 0..<StreamLimits.shards {
+            while base.ask(other, { reader.poll(shard, of: $1, $0, completion: $2) }) == true {}
+        }
+        let found = reader.images[IndexedTable.key(key)]?.map { Int(String(decoding: $0, as: UTF8.self)) ?? 0 } ?? []
+        base.expect(found == numbers, otherwise: "the stream has \(found.suffix(20)) for \(numbers.suffix(20))")
+    }
+
+    /// Holds the messages that have a call of some kind.
+    private func hold(from node: SimulatedNode? = nil, _ isMeant: @escaping (PeerCall.Operation) -> Bool) {
+        run.network.holds = { $0.from == node?.index ?? $0.from && $0.calls.contains(where: isMeant) }
+    }
+
+    private func writeInEachWay() {
+        put(1)
+        put(1)
+        _ = base.wait(for: writes.increment(0))
+        writes.wait(for: writes.begin([writes.adding(1), writes.adding(1)]))
+        let refusal = NumberRule()
+        refusal.holds = { _ in false }
+        writes.wait(for: writes.begin([writes.adding(50), refusal]))
+        base.expect(base.delete(0)?.isDone == true && base.delete(0) == .noItem, otherwise: "a delete failed")
+        waitUntilMoved()
+        let row = StoredItem(version: base.nextVersion(0), isTombstone: false, value: Array("9".utf8))
+        let entry = Page.Entry(key: IndexedTable.key(0), item: row)
+        _ = base.ask(other) { $0.restore([entry], table: $1, .replace, trace: .none, completion: $2) }
+        waitUntilMoved()
+        expect([1, 2, 3, 0, 9])
+        _ = base.ask(other) { $0.deleteTable($1.name, trace: .none, completion: $2) }
+        run.wait(until: "the logs of a deleted table are gone") {
+            other.disk.rows(of: TableState.streams.id).allSatisfy(\.item.isTombstone)
+        }
+    }
+
+    private func enableWhileAway() {
+        run.network.holds = { $0.involves(base.c) && $0.isHeartbeat }
+        base.withoutC { base.configure(.stream(.both)) }
+        run.run(milliseconds: 1_000)
+        put(1, at: base.c)
+        run.network.holds = nil
+        waitUntilMoved()
+        expect([1])
+    }
+
+    private func killMover() {
+        let steps = 1...16
+        for sent in steps {
+            put(sent)
+            var passed = 0
+            hold(from: leader) { call in
+                if case .page = call { return false }
+                passed += call.table == nil ? 0 : 1
+                return passed >= sent
+            }
+            run.run(milliseconds: 300)
+            leader.kill()
+            run.network.holds = nil
+            leader.start()
+            run.run(milliseconds: 700)
+            waitUntilMoved()
+            expect(Array(1...sent))
+        }
+        expect(Array(steps), by: StreamConsumer(run.checker))
+    }
+
+    private func failSteps() {
+        hold { if case .version(.streams, let key) = $0 { key.isComposite } else { false } }
+        put(1)
+        run.run(milliseconds: 7_000)
+        run.network.holds = nil
+        run.run(milliseconds: 4_000)
+        hold(from: leader) { if case .fence(let table, _, _) = $0 { table != .streams } else { false } }
+        put(2)
+        run.run(milliseconds: 500)
+        put(3)
+        run.network.holds = nil
+        waitUntilMoved()
+        expect([1, 2, 3])
+    }
+
+    private func compete() {
+        run.run(milliseconds: 500)
+        hold(from: leader) { if case .page = $0 { true } else { false } }
+        put(1)
+        waitUntilMoved()
+        expect([1])
+        run.network.holds = nil
+        run.run(milliseconds: 5_000)
+        // The leader knows a head that is outdated once another mover has had a turn.
+        let shard = Shard(of: RowPlace(table: base.table(at: other).id, key: IndexedTable.key(0)))
+        hold(from: leader) { if case .page = $0 { true } else { false } }
+        put(2)
+        _ = base.ask(other) { coordinator, table, done in
+            MoverTurn(shard, of: table, coordinator) { done($1) }.start(after: nil)
+        }
+        put(3)
+        run.network.holds = nil
+        run.network.release { _ in true }
+        waitUntilMoved()
+        expect([1, 2, 3])
+    }
+
+    private func holdUp() {
+        put(1)
+        waitUntilMoved()
+        for node in run.nodes { node.disk.delaysBackgroundWork = true }
+        _ = base.delete(0)
+        let deletion = base.stored(0, on: base.a)?.version ?? .zero
+        put(1, 1)
+        writes.wait(for: writes.begin([writes.adding(1)], from: 1))
+        // These four items share a shard, and have more entries than one batch.
+        for _ in 0..<(StreamLimits.outboxEntries / 32) {
+            for reply in (0..<128).map({ writes.increment(4 + $0 % 4) }) { _ = base.wait(for: reply) }
+        }
+        base.expect(base.wait(for: writes.increment(4))?.isApplied == false, otherwise: "a full outbox grows")
+        run.wait(until: "a purge has passed the delete") { other.disk.mark(of: 0).purged > deletion.clock }
+        run.run(milliseconds: FenceLimits.settleMilliseconds)
+        // No mover may take the empty lists for the end of the stream.
+        hold { if case .page = $0 { true } else { false } }
+        run.run(milliseconds: 3_000)
+        for node in run.nodes { node.disk.delaysBackgroundWork = false }
+        let now = other.member?.clusterMilliseconds ?? 0
+        base.configure(.stream(nil, after: base.table(at: other).options.streams, atMilliseconds: now))
+        put(7, 1)
+        run.network.holds = nil
+        waitUntilMoved()
+        run.run(milliseconds: 3_000)
+        expect([1, 0])
+        expect([1, 2], of: 1)
+        for key in 4..<8 { expect(Array(1...StreamLimits.outboxEntries), of: key) }
+        base.expect(consumer.isClosed, otherwise: "a disabled stream is not closed")
+    }
+
+    private func expire() {
+        for number in 1...3 {
+            put(number, 4)
+            waitUntilMoved()
+        }
+        run.run(milliseconds: 4_000)
+        for number in 1...2 {
+            put(number, 5)
+            waitUntilMoved()
+        }
+        expect([], of: 5)
+        base.expect(consumer.isTrimmed, otherwise: "a consumer is not told that it has missed records")
+        let late = StreamConsumer(run.checker, from: StreamPosition.horizon)
+        expect([1, 2], of: 5, by: late)
+        expect([], of: 4, by: late)
+    }
+}
