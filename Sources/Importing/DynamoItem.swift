@@ -17,7 +17,9 @@ struct DynamoItem {
     /// `batch-write-item`. No item looks like the latter two, because each of its values names a type.
     static func write(in row: ArraySlice<UInt8>) throws(RowRefusal) -> InputRow.Item {
         let members = JSONMembers(row)
-        func inner(_ outer: String, _ name: String) -> ArraySlice<UInt8>? { members[outer].flatMap { JSONMembers($0)[name] } }
+        func inner(_ outer: String, _ name: String) -> ArraySlice<UInt8>? {
+            members[outer].flatMap { JSONMembers($0)[name] }
+        }
         if members.hasOnly(["Item"]) { return InputRow.Item(key: [], value: members["Item"] ?? row) }
         if members.hasOnly(["PutRequest"]), let item = inner("PutRequest", "Item") {
             return InputRow.Item(key: [], value: item)
@@ -34,7 +36,8 @@ struct DynamoItem {
             throw RowRefusal("it has no NewImage, but other members than a delete of an incremental export")
         }
         let microseconds = jsonString(JSONMembers(time)["N"] ?? time).flatMap { UInt64($0) }
-        return InputRow.Item(key: [], value: image ?? key, isDeletion: image == nil, writtenAtMicroseconds: microseconds)
+        return InputRow.Item(
+            key: [], value: image ?? key, isDeletion: image == nil, writtenAtMicroseconds: microseconds)
     }
 
     private mutating func append(typed value: ArraySlice<UInt8>) throws(RowRefusal) {

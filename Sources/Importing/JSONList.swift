@@ -53,7 +53,9 @@ enum JSONList: Equatable {
             name = inner
         }
         var list = scanner
-        guard list.take(.openBracket), ["PutRequest", "DeleteRequest"].contains(list.takeFirstName()) else { return nil }
+        guard list.take(.openBracket), ["PutRequest", "DeleteRequest"].contains(list.takeFirstName()) else {
+            return nil
+        }
         return path + [scanner.takeValue() != nil && scanner.take(.closeBrace) ? name : table.name]
     }
 
@@ -67,7 +69,8 @@ enum JSONList: Equatable {
     /// Returns a clause for the refusal of a row that may be the frame of the rows; empty if it has no list.
     static func advice(for row: ArraySlice<UInt8>) -> String {
         let list = JSONMembers(row).first(ImportLimits.quotedNames).first { hasObjects($0.value) }
-        return list.flatMap { jsonStringContent($0.quotedName) }.map { "; for its list, give --list \(quoted($0))" } ?? ""
+        return list.flatMap { jsonStringContent($0.quotedName) }.map { "; for its list, give --list \(quoted($0))" }
+            ?? ""
     }
 
     static func promisesMore(_ quotedName: ArraySlice<UInt8>, _ value: [UInt8]) -> Bool {

@@ -107,9 +107,9 @@ extension JSONSplitter {
             if byte.isLineEnd, endsLinesWithReturn || nesting.isInString || !input.isAtLoneReturn {
                 skipSpace()
                 if !isWhole, !continues(row, margin: margin, depth: nesting.depth) {
-                    guard input.completes(row, nesting) ?? (options.format != .jsonl) else { return false }
-                    isWhole = true
+                    isWhole = input.completes(row, nesting) ?? (options.format != .jsonl)
                 }
+                guard isWhole || continues(row, margin: margin, depth: nesting.depth) else { return false }
                 // No string has a line end. Closing it here lets the end of the broken row be found.
                 while nesting.isInString { nesting.pass(.quote) }
                 try row.append(.lineFeed)

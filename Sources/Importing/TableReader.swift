@@ -105,7 +105,8 @@ final class TableReader {
                 throw RowRefusal("\(quoted(cell)) in the column \(quoted(column.name)) is not \(column.type.example)")
             }
             guard isTyped else { continue }
-            let typed = column.isBinary ? Array(#"{"B":"#.utf8) + json[start...] + [.closeBrace] : typedJSON(json[start...])
+            let typed =
+                column.isBinary ? Array(#"{"B":"#.utf8) + json[start...] + [.closeBrace] : typedJSON(json[start...])
             json.replaceSubrange(start..., with: typed)
         }
         json.append(.closeBrace)

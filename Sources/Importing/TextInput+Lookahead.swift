@@ -5,7 +5,7 @@ extension TextInput {
     /// the answer. Reads nothing, and looks no further than to the first sign of the opposite, which in a file with a
     /// row on each line comes within two lines.
     func completes(_ row: RowBytes, _ nesting: JSONNesting) -> Bool? {
-        // Of a row that is too long, only the depth is known.
+        // A row that is too long has lost its last bytes, so only its depth is known.
         var shape = JSONShape(row.refusal == nil ? JSONNesting() : nesting)
         guard row.refusal != nil || row.bytes.allSatisfy({ shape.accepts($0) }), shape.accepts(.lineFeed) else {
             return false

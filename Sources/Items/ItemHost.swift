@@ -6,6 +6,8 @@ package protocol ItemHost: AnyObject {
     /// Counts the items of a table without asking a peer; nil unless this node has all partitions.
     var localCount: ((TableID) -> TableSize)? { get }
     var monotonicNanoseconds: UInt64 { get }
+    /// The rate that this node's store can take from imports; nil if it needs no limit.
+    var bulkBytesPerSecond: Int? { get }
 
     /// Returns one sentence for each member that keeps the cluster below the level.
     func obstacles(to level: FeatureLevel) -> [String]

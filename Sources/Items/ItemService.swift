@@ -15,6 +15,8 @@ package final class ItemService {
     let lookups: ScanQueue = ScanQueue(capacity: ScanQueue.waitingLookups)
     /// The size of the largest item that the last batch of each table has read, from which the next one guesses.
     var batchItemBytes: [TableID: Int] = [:]
+    /// The time until which the imports of this node have used up the rate that its store can take.
+    private var bulkNanoseconds: UInt64 = 0
     let logReads: SharedLogReads
     let tableCounter: TableCounter
     let transactions: TransactionQueue = TransactionQueue()
@@ -32,6 +34,15 @@ package final class ItemService {
 
     /// Whether this node has a current replica of every partition.
     package var holdsAllItems: Bool { host.localCount != nil }
+
+    /// Returns for how many milliseconds an import must wait before it writes so many bytes.
+    package func pauseOfImport(bytes: Int) -> UInt64 {
+        guard let rate = host.bulkBytesPerSecond else { return 0 }
+        let now = host.monotonicNanoseconds
+        let start = max(bulkNanoseconds, now)
+        bulkNanoseconds = start + UInt64(bytes * 1_000_000_000 / rate)
+        return (start - now) / 1_000_000
+    }
 
     package func randomNumber() -> UInt64 { host.randomNumber() }
 

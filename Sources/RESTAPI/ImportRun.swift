@@ -152,25 +152,30 @@ final class ImportRun {
                     ?? reader.take(bytes, isLast: isLast)
                 return (reader, rows)
             }) { [self] reader, found in
-                isReading = false
                 self.reader = reader
                 rows = found.good[...]
                 if found.ignoredExpiry { warnings = [Expiry.otherFormWarning] }
                 (hasMoreLines, hasReadEnd) = (found.hasMore, isLast && !found.hasMore)
                 for line in found.bad { fail(line.line, column: line.column, line.failure) }
                 obstacle = obstacle ?? found.failure
-                proceed()
+                let bytes = rows.reduce(0) { $0 + $1.key.bytes.count + $1.value.count }
+                endReading(after: items.pauseOfImport(bytes: bytes))
             }
         } catch {
             arrived = bytes + arrived
-            // If the retry timer is closed, the node is shutting down, so this import request is abandoned. The request
-            // can still be running then, because the event loop closes timers before client connections.
-            guard retry.isOpen else { return }
-            retry.start(afterMilliseconds: Limits.retryMilliseconds) { [self] in
-                isReading = false
-                proceed()
-            }
+            endReading(after: Limits.retryMilliseconds)
         }
+    }
+
+    private func endReading(after milliseconds: UInt64) {
+        guard milliseconds > 0 else {
+            isReading = false
+            return proceed()
+        }
+        // If the retry timer is closed, the node is shutting down, so this import request is abandoned. The request
+        // can still be running then, because the event loop closes timers before client connections.
+        guard retry.isOpen else { return }
+        retry.start(afterMilliseconds: milliseconds) { [self] in endReading(after: 0) }
     }
 
     /// Begins to save the next rows of an import together. Stops before the first row whose key is being saved already.

@@ -14,6 +14,8 @@ package struct StoreGauges: Equatable, Sendable {
     package var tableReaderBytes: UInt64 = 0
     package var tableFileBytes: UInt64 = 0
     package var levelZeroFiles: UInt64 = 0
+    /// The highest such number of one column family that is compacted.
+    package var mostLevelZeroFiles: UInt64 = 0
     package var pendingCompactionBytes: UInt64 = 0
     /// How long compactions have paused to leave time for requests, since the database was opened.
     package var compactionPauseNanoseconds: UInt64 = 0

@@ -3,7 +3,8 @@ internal import Document
 
 // Requests of the DynamoDB API, which takes a bearer token for the operations that these commands use.
 extension Call {
-    static func dynamo(_ operation: String, service: String = "DynamoDB", _ members: (inout JSONWriter) -> Void) -> Call {
+    static func dynamo(_ operation: String, service: String = "DynamoDB", _ members: (inout JSONWriter) -> Void) -> Call
+    {
         var call = Call(.post, [""], body: JSONWriter.line(members))
         call.headerLines = ["X-Amz-Target: \(service)_20120810.\(operation)"]
         return call

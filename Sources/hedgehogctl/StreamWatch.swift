@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import Attributes
 
-/// Follows the stream of a DynamoDB table for `watch`. Its token is the stream's label and the number of the next record
-/// in each shard, joined by commas. Unlike an iterator, it lasts as long as the records.
+/// Follows the stream of a DynamoDB table for `watch`. Its token is the stream's label and the number of the next
+/// record in each shard, joined by commas. Unlike an iterator, it lasts as long as the records.
 final class StreamWatch {
     private struct Cursor {
         let shardID: String

@@ -6,7 +6,9 @@ import Testing
 @Suite struct StatementTests {
     private static let schema = KeySchema(["p", "s"].map { KeyAttribute(ArraySlice($0.utf8), .number) })
 
-    private func parse(_ text: String) throws -> Statement { try Statement.parse(ArraySlice(text.utf8), parameters: []) }
+    private func parse(_ text: String) throws -> Statement {
+        try Statement.parse(ArraySlice(text.utf8), parameters: [])
+    }
 
     private func ranges(_ statement: Statement) throws -> [PageRequest]? {
         try statement.ranges(of: PageRequest(table: .streams), table: Self.schema, index: nil)

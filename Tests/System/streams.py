@@ -20,7 +20,8 @@ def rights(db):
                     ("GetShardIterator", {"StreamArn": consumer.arn, "ShardId": shard, "ShardIteratorType": "LATEST"}),
                     ("GetRecords", {"ShardIterator": iterator})]
         for verb in "SELECT *", "DELETE":
-            pair = [statement(f'{verb} FROM "{name}" WHERE id = ?', key) for name, key in [(table, "a"), ("own-t", "b")]]
+            pair = [statement(f'{verb} FROM "{name}" WHERE id = ?', key) for name,
+                    key in [(table, "a"), ("own-t", "b")]]
             requests += [("ExecuteStatement", pair[0]), ("BatchExecuteStatement", {"Statements": pair}),
                          ("ExecuteTransaction", {"TransactStatements": pair})]
         return [result_of(Caller(db.next_node, credentials).attempt(*request)) for request in requests]

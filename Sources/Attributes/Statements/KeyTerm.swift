@@ -27,7 +27,8 @@ struct KeyTerm {
     var hasEmptyBound: Bool { !isEquality && values.contains { $0.sizeBytes == 0 } }
 
     /// Returns lists of terms. An item for which the condition holds fulfils all terms of one of them.
-    static func alternatives(of condition: AttributeCondition, in schema: KeySchema) throws(DynamoError) -> [[KeyTerm]] {
+    static func alternatives(of condition: AttributeCondition, in schema: KeySchema) throws(DynamoError) -> [[KeyTerm]]
+    {
         var lists: [[KeyTerm]] = []
         switch condition {
         case .test, .not:

@@ -26,7 +26,8 @@ extension Statement {
         else { throw .invalid("The attributes in ORDER BY clause must be part of the primary key, and in its order") }
         guard partitions.count == 1 || rest.isEmpty || rest.count < order.count else {
             throw .invalid(
-                "Must have hash key in ORDER BY clause when more than one hash key condition specified in WHERE clause.")
+                "Must have hash key in ORDER BY clause when more than one hash key condition specified in WHERE clause."
+            )
         }
         return partitions.flatMap { Self.union(of: $0.ranges, isReverse: isReverse) }
     }
@@ -49,7 +50,9 @@ extension Statement {
                 try KeyCondition(.all(query.map(\.condition))).narrow(&part, table: table, index: index)
                 range.intersect(with: part)
             }
-            let values = zip(schema.attributes.prefix(schema.partitionCount), leading).compactMap { $0.scalar($1.values[0]) }
+            let values = zip(schema.attributes.prefix(schema.partitionCount), leading).compactMap {
+                $0.scalar($1.values[0])
+            }
             if let known = partitions.firstIndex(where: { $0.values == values }) {
                 partitions[known].ranges.append(range)
             } else {

@@ -30,7 +30,8 @@ package struct Statement: Sendable {
     package var writes: Bool { if case .select = action { false } else { true } }
 
     /// Each `?` takes the next parameter as a value. Parameters are never read as text of the statement.
-    package static func parse(_ text: ArraySlice<UInt8>, parameters: [AttributeValue]) throws(DynamoError) -> Statement {
+    package static func parse(_ text: ArraySlice<UInt8>, parameters: [AttributeValue]) throws(DynamoError) -> Statement
+    {
         var parser = try StatementParser(text, parameters: parameters)
         return try parser.whole()
     }

@@ -57,7 +57,8 @@ extension StatementParser {
 
     private mutating func delete() throws(DynamoError) -> Statement {
         try expect("FROM")
-        let statement = Statement(action: .delete, table: try name(), condition: try filter(), returning: try returning())
+        let statement = Statement(
+            action: .delete, table: try name(), condition: try filter(), returning: try returning())
         if let returning = statement.returning, !returning.isAll || returning.isNew {
             throw .invalid("Invalid returning clause: Only RETURNING ALL OLD * is allowed in DELETE statements.")
         }

@@ -33,7 +33,8 @@ enum CollectionMetrics: String, CaseIterable {
     private static func text(of key: ItemKey, in schema: KeySchema, bytes: UInt64) -> [UInt8] {
         var json = JSONWriter()
         json.object {
-            $0.member("ItemCollectionKey", json: schema.attributes(at: key.bytes, in: nil).keeping([schema.names[0]]).json)
+            $0.member(
+                "ItemCollectionKey", json: schema.attributes(at: key.bytes, in: nil).keeping([schema.names[0]]).json)
             $0.member("SizeEstimateRangeGB", json: "[0.0,\(bytes >> 30 + 1).0]".utf8)
         }
         return json.bytes

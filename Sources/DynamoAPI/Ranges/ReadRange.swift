@@ -46,7 +46,8 @@ final class ReadRange: DynamoRequest {
     var tables: [TableName] { [name] }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
-        try call.table(name, index: indexName) { [self] table, index throws(DynamoError) in try read(table, index, call) }
+        try call.table(name, index: indexName) { [self] table, index throws(DynamoError) in try read(table, index, call)
+        }
     }
 
     private func read(_ table: DynamoTable, _ definition: IndexDefinition?, _ call: DynamoCall) throws(DynamoError) {

@@ -34,7 +34,8 @@ struct BatchExecuteStatement: DynamoRequest {
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.existingTables(tables[...]) { found in
             call.compute(bytes: call.exchange.body.count) {
-                statements.indices.map { position in Result { () throws(DynamoError) in try step(position, in: found) } }
+                statements.indices.map { position in Result { () throws(DynamoError) in try step(position, in: found) }
+                }
             } then: {
                 do throws(DynamoError) { try start($0, call) } catch { call.fail(error) }
             }
@@ -59,7 +60,9 @@ struct BatchExecuteStatement: DynamoRequest {
     private func write(_ steps: [Step], of plan: Plan, _ call: DynamoCall) {
         call.details.item = steps.randomElement().map { ($0.table.state, $0.key) }
         let gathering = Gathering<WriteRun.Verdict>(count: steps.count) { verdicts in
-            call.answer { Self.write(plan, Verdicts(uniqueKeysWithValues: zip(steps.map(\.position), verdicts)), to: &$0) }
+            call.answer {
+                Self.write(plan, Verdicts(uniqueKeysWithValues: zip(steps.map(\.position), verdicts)), to: &$0)
+            }
         }
         let identity = call.identity
         for (index, step) in steps.enumerated() {
@@ -106,7 +109,9 @@ struct BatchExecuteStatement: DynamoRequest {
             json.object {
                 if case .success(let step) = plan[position] { $0.member("TableName", step.table.name) }
                 if let item = try? verdicts[position]?.get().values { $0.member("Item", json: item) }
-                if let error = plan[position].error ?? verdicts[position]?.error { $0.object("Error", error.writeReason) }
+                if let error = plan[position].error ?? verdicts[position]?.error {
+                    $0.object("Error", error.writeReason)
+                }
             }
         }
         json.capacities(ConsumedCapacity.byTable(plan.indices.map { try? verdicts[$0]?.get().capacity }))

@@ -5,13 +5,15 @@ struct ExecuteTransaction: DynamoRequest {
 
     init(_ given: Parameters) throws(DynamoError) {
         let detail = try ConsumedCapacity.Detail(given)
-        let all = try given.objects("TransactStatements", count: 1...TransactionLimits.items) { one throws(DynamoError) in
+        let all = try given.objects("TransactStatements", count: 1...TransactionLimits.items) {
+            one throws(DynamoError) in
             try GivenStatement(one, detail, isInTransaction: true)
         }
         statements = try given.required("TransactStatements", is: all)
         token = try Transact.token(given, for: "TransactStatements")
         guard Set(statements.map(\.statement.writes)).count == 1 else {
-            throw .invalid("ExecuteTransaction API does not support both read and write operations in the same request.")
+            throw .invalid(
+                "ExecuteTransaction API does not support both read and write operations in the same request.")
         }
     }
 

@@ -35,12 +35,15 @@ struct DescribeStream: DynamoRequest {
         }
     }
 
-    private func status(of stream: TableStream, _ table: DynamoTable, _ heads: [ShardHead], _ call: DynamoCall) -> String {
+    private func status(of stream: TableStream, _ table: DynamoTable, _ heads: [ShardHead], _ call: DynamoCall)
+        -> String
+    {
         if stream.endedAtMilliseconds != nil {
             return heads.allSatisfy { stream.id < $0.closedBelow } ? "DISABLED" : "DISABLING"
         }
         let completeFrom = stream.id.clock.milliseconds + call.routes.host.optionDelayMilliseconds()
-        let isComplete = stream.id == table.state.options.creationVersion || call.items.clusterMilliseconds >= completeFrom
+        let isComplete =
+            stream.id == table.state.options.creationVersion || call.items.clusterMilliseconds >= completeFrom
         return isComplete ? "ENABLED" : "ENABLING"
     }
 

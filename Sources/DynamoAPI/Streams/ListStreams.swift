@@ -15,7 +15,8 @@ struct ListStreams: DynamoRequest {
     func run(_ call: DynamoCall) {
         if let name = tables.first { return call.latestTable(name) { answer([$0], call) } }
         do { try call.routes.tables.requireCatalog() } catch { return call.fail(error) }
-        answer(call.routes.tables.live.all.map(\.state).filter { call.mayUse($0.name) }.compactMap(DynamoTable.init), call)
+        answer(
+            call.routes.tables.live.all.map(\.state).filter { call.mayUse($0.name) }.compactMap(DynamoTable.init), call)
     }
 
     private func answer(_ tables: [DynamoTable], _ call: DynamoCall) {

@@ -22,7 +22,9 @@ struct StreamName: Comparable, Sendable {
         try self.init(arn: try given.required("StreamArn", given.text), "StreamArn", given)
     }
 
-    static func < (left: StreamName, right: StreamName) -> Bool { (left.table, left.label) < (right.table, right.label) }
+    static func < (left: StreamName, right: StreamName) -> Bool {
+        (left.table, left.label) < (right.table, right.label)
+    }
 
     func arn(for call: DynamoCall) -> String { call.arn(of: table) + "/stream/" + label }
 

@@ -43,7 +43,9 @@ struct TableDescription {
         json.object("BillingModeSummary") { $0.member("BillingMode", provisioning.billing.rawValue) }
         provisioning.write(to: &json, provisioning.billing)
         writeStream(to: &json)
-        if let text = UnsupportedOption.encryption.value(in: state.options) { json.member("SSEDescription", json: text) }
+        if let text = UnsupportedOption.encryption.value(in: state.options) {
+            json.member("SSEDescription", json: text)
+        }
         for kind in [AttributeIndex.Kind.global, .local] where table.indexes.contains(where: { $0.kind == kind }) {
             json.array(kind.listName, table.indexes.filter { $0.kind == kind }) { json, index in
                 json.object { write(index, provisioning.billing, to: &$0) }

@@ -27,4 +27,5 @@ struct TableInquiry: DynamoRequest {
                 if let attribute = table.ttlAttribute { $0.member("AttributeName", attribute.shown) }
             }
         }
-    }}
+    }
+}

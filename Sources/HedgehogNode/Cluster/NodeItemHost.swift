@@ -28,6 +28,7 @@ final class NodeItemHost: ItemHost {
         }
     }
     var monotonicNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() }
+    var bulkBytesPerSecond: Int? { store.gauges.bulkBytesPerSecond }
 
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }
     func randomNumber() -> UInt64 { random.next() }

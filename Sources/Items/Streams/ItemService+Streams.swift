@@ -27,7 +27,10 @@ extension ItemService {
             }.start(in: table)
         }
         read { result in
-            guard case .success(.page(let page)) = result, !caller.reserve(page.bytes) else { return completion(result) }
+            guard case .success(.page(let page)) = result, !caller.reserve(page.bytes) else {
+                return completion(result)
+            }
             caller.awaitMemory(page.bytes) { if $0 { read(completion) } else { completion(.failure(.noMemory)) } }
         }
-    }}
+    }
+}

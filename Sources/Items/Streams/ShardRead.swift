@@ -55,7 +55,9 @@ package final class ShardRead {
     package func start(in table: TableState) {
         coordinator.readHead(of: position.shard, in: table, trace: trace) { [self] result in
             do throws(Coordinator.Obstacle) { head = try result.get() } catch { return completion(.failure(error)) }
-            guard position.next == StreamPosition.horizon else { return read(from: max(position.next, extent.lowerBound)) }
+            guard position.next == StreamPosition.horizon else {
+                return read(from: max(position.next, extent.lowerBound))
+            }
             findHorizon(in: extent, trying: extent.lowerBound)
         }
     }

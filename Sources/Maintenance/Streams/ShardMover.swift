@@ -56,10 +56,10 @@ final class ShardMover {
     private func beginTurn(_ table: TableState) {
         isMoving = true
         beganAt = services.clock.monotonicMilliseconds
-        MoverTurn(shard, of: table, coordinator) { self.endTurn($0, $1, of: table) }.start(after: settled)
+        MoverTurn(shard, of: table, coordinator) { self.conclude($0, $1, of: table) }.start(after: settled)
     }
 
-    private func endTurn(_ head: ShardHead?, _ move: StreamMove, of table: TableState) {
+    private func conclude(_ head: ShardHead?, _ move: StreamMove, of table: TableState) {
         isMoving = false
         settled = head
         failure = if case .failed(.unavailable(let reason))? = move.setback { reason } else { nil }

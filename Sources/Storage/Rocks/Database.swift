@@ -240,6 +240,12 @@ final class Database {
         }
     }
 
+    /// The most files that a family has in level 0, among those that are compacted.
+    var mostLevelZeroFiles: UInt64 {
+        let compacted = families.filter { !areCompactionsPaused && !damagedFamilies.contains($0) }
+        return compacted.reduce(0) { max($0, countFiles(of: $1, atLevel: 0)) }
+    }
+
     /// Lets compactions pause for the next second if rows were written since the last call. On a small file system it
     /// does not, because only few files may wait there. Only the thread that writes to the database may call it.
     func paceCompactions(nowNanoseconds: UInt64) {

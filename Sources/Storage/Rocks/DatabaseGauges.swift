@@ -15,6 +15,7 @@ extension Database {
         gauges.tableReaderBytes = sum("rocksdb.estimate-table-readers-mem")
         gauges.tableFileBytes = sum("rocksdb.total-sst-files-size")
         gauges.levelZeroFiles = families.reduce(0) { $0 + countFiles(of: $1, atLevel: 0) }
+        gauges.mostLevelZeroFiles = mostLevelZeroFiles
         gauges.pendingCompactionBytes = sum("rocksdb.estimate-pending-compaction-bytes")
         gauges.compactionPauseNanoseconds = pacer.pausedNanoseconds
         gauges.passedDeletions = passedDeletions.total

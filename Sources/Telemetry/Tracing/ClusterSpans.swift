@@ -251,7 +251,8 @@ extension ClusterSpans {
 
     package func moved(_ move: StreamMove) {
         let start = move.startNanoseconds
-        guard !isDisabled, let span = tracer.enter(tracer.makeTrace(), "stream.move", .internal, startNanoseconds: start)
+        guard !isDisabled,
+            let span = tracer.enter(tracer.makeTrace(), "stream.move", .internal, startNanoseconds: start)
         else { return }
         span.set("db.collection.name", .text(move.table.description))
         span.set("hedgehog.shard", .integer(move.shard))

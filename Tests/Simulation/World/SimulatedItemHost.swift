@@ -15,6 +15,7 @@ final class SimulatedItemHost: ItemHost {
     var members: [MemberStatus] { member.members }
     var tables: [TableState] { member.catalog.liveTables }
     var localCount: ((TableID) -> TableSize)? { nil }
+    var bulkBytesPerSecond: Int? { nil }
     var monotonicNanoseconds: UInt64 { world.now * 1_000 }
 
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }

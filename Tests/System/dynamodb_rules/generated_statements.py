@@ -35,7 +35,8 @@ class Case:
     def test(self, name):
         pair, sign = sorted([self.any(name), self.any(name)]), self.chance.choice("= = <> < <= > >=".split())
         forms = [(f"{name} {sign} {{}}", None, pair[0]), (f"{{}} {sign} {name}", None, pair[1]),
-                 (f"{name} BETWEEN {{}} AND {{}}", None, *pair), (f"{name} in [{{}}, {{}}]", name + " IN ({}, {})", *pair),
+                 (f"{name} BETWEEN {{}} AND {{}}", None, *pair), (f"{name} in [{{}}, {{}}]", name + " IN ({}, {})",
+                                                                  *pair),
                  (f'"{name}" IS MISSING', f"attribute_not_exists({name})"), ("begins_with(r, {})", None, self.any("r")),
                  ("contains(tags, {})", None, "x"), ("SIZE(l) > {}", "size(l) > {}", 1),
                  ("m.k[0] IS NOT NULL", "m.k[0] <> :null")]
@@ -80,7 +81,8 @@ def select(db, case):
     text = f"SELECT {columns or '*'} FROM stated{'.' + name if name else ''} WHERE {ours}"
     found = execute(db, text, *case.parameters, Limit=case.chance.choice([1, 4, None]),
                     ConsistentRead=name != "global" and case.chance.random() < 0.5)
-    wanted = db.caller().call("Scan", **case.plain(IndexName=name, FilterExpression=theirs, ProjectionExpression=columns))
+    wanted = db.caller().call("Scan",
+                              **case.plain(IndexName=name, FilterExpression=theirs, ProjectionExpression=columns))
     return text, same_items(found, wanted["Items"])
 
 
@@ -117,7 +119,8 @@ def statements_equal_plain_requests(db):
         text, is_equal = case.chance.choice([select, write])(db, case)
         if not is_equal:
             raise CheckFailed(f"seed {seed}: {text} with {case.parameters} equals its plain request")
-    db.expect(same_items(db.items("Scan", "stated"), db.items("Scan", "twin")), f"{CASES} statements leave equal tables")
+    db.expect(same_items(db.items("Scan", "stated"), db.items("Scan", "twin")),
+              f"{CASES} statements leave equal tables")
 
 
 PARTS = (statements_equal_plain_requests,)

@@ -32,7 +32,7 @@ def record_sources(db):
     db.command("import", "sources", path, "--types", "n=number")
     records = consumer.read(9)
     db.equal([each["eventName"] + each["dynamodb"].get("NewImage", item(n={"N": ""}))["n"]["N"] for each in records],
-             "INSERT1 MODIFY2 MODIFY3 MODIFY4 MODIFY5 REMOVE INSERT5 MODIFY6 REMOVE".split(), "each change has a record")
+             "INSERT1 MODIFY2 MODIFY3 MODIFY4 MODIFY5 REMOVE INSERT5 MODIFY6 REMOVE".split(), "a record for each")
     db.equal(replay(records), ([], []), "each old image is the previous new image")
     db.equal([each.get("userIdentity", {}).get("Type") for each in records], [None] * 8 + ["Service"],
              "only the delete of TTL is marked as such")
@@ -104,13 +104,15 @@ def records_of_two_streams(db):
     second = Consumer(db.caller, switch("OLD_IMAGE")["LatestStreamArn"])
     db.write("switched", puts([item(id="a", n=3)]))
     first.read_until(lambda: not any(first.iterators.values()), "the shards of the first stream end")
-    db.equal([[each["dynamodb"].get(name) for name in ("OldImage", "NewImage")] for each in first.records + second.read(1)],
+    db.equal([[each["dynamodb"].get(name) for name in ("OldImage", "NewImage")]
+              for each in first.records + second.read(1)],
              [[None, item(id="a", n=1)], [item(id="a", n=2), None]], "each stream has the changes of its time")
     wait_until(lambda: first.describe()["StreamStatus"] == "DISABLED", "the first stream is disabled")
     db.equal(json.dumps(first.describe()).count("EndingSequenceNumber"), 4, "its shards are closed")
     page = db.call("ListStreams", "switched", Limit=1)
     rest = db.call("ListStreams", "switched", ExclusiveStartStreamArn=page["LastEvaluatedStreamArn"])
-    db.equal([each["StreamArn"] for each in page["Streams"] + rest["Streams"]], [first.arn, second.arn], "both are listed")
+    db.equal([each["StreamArn"] for each in page["Streams"] + rest["Streams"]], [first.arn, second.arn],
+             "both are listed")
 
 
 PARTS = record_sources, record_views, record_iterators, records_of_large_items, records_of_two_streams

@@ -59,7 +59,8 @@ def statements_read_only_their_keys(db):
         db.expect("LastEvaluatedKey" not in page, f"{text} examines only its {len(keys)} items")
         db.equal([each["p"]["S"] + each["r"]["N"] for each in execute(db, text, Limit=1)], keys, "also in pages of one")
     token = db.caller().call("ExecuteStatement", Statement="SELECT * FROM groves", Limit=1)["NextToken"]
-    db.answers(INVALID, "ExecuteStatement", {"Statement": "SELECT p FROM groves", "NextToken": token}, "a foreign token")
+    db.answers(INVALID, "ExecuteStatement", {"Statement": "SELECT p FROM groves", "NextToken": token},
+               "a foreign token")
     db.answers(INVALID, "ExecuteStatement", statement("SELECT more FROM groves.kinds"), "beyond the projection")
 
 
@@ -93,7 +94,8 @@ def statements_in_transactions(db):
     answer = db.caller().attempt("ExecuteTransaction", body(add, check % 1)).json()
     db.expect(CANCELLED in answer["__type"] and "[None, ConditionalCheckFailed]" in json.dumps(answer), f"{answer}")
     for _ in range(2):
-        db.equal(db.caller().call("ExecuteTransaction", **body(get % 1, get % 3, ClientRequestToken="read"))["Responses"],
+        db.equal(db.caller().call("ExecuteTransaction",
+                                  **body(get % 1, get % 3, ClientRequestToken="read"))["Responses"],
                  [{"Item": item(n=1)}, {}], "it has taken effect once")
     for texts in [add, get % 2], [add, add], [add + " RETURNING ALL NEW *"], ["SELECT * FROM hedges"]:
         db.answers(INVALID, "ExecuteTransaction", body(*texts), texts)

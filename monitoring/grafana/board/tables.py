@@ -288,6 +288,12 @@ def streams(board: Board) -> None:
             "s",
             per_node("hedgehog_stream_reader_lag_seconds{@}"),
         ),
+        series(
+            "Stream records on disk",
+            "The size of the records that each node keeps for 24 hours. It does not count in the size of any table.",
+            "bytes",
+            per_node("hedgehog_stream_log_bytes{@}"),
+        ),
     )
 
 
