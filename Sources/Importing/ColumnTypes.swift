@@ -35,7 +35,7 @@ enum CellType: String, CaseIterable, Sendable {
     var example: String {
         switch self {
         case .string, .auto: "text"
-        case .number: "a number such as 1234.5; for 1234,5 give the type decimal-comma"
+        case .number: "a number such as 1234.5, without thousands separators; for 1234,5 give the type decimal-comma"
         case .decimalComma: "a number such as 1234,5"
         case .boolean: "true, false, yes, no, 1 or 0"
         case .json: "valid JSON"

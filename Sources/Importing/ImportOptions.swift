@@ -35,10 +35,12 @@ package struct ImportOptions: Sendable {
 /// A table of the DynamoDB API, as far as the reading of a file depends on it.
 package struct TypedTable: Sendable {
     let name: String
+    let keys: [String]
     /// `S`, `N` or `B` for each attribute of its keys and indexes, and for its TTL attribute.
     let types: [String: String]
 
-    package init(name: String, types: [String: String]) {
+    package init(name: String, keys: [String], types: [String: String]) {
+        self.keys = keys
         self.name = name
         self.types = types
     }

@@ -39,21 +39,35 @@ final class TableReader {
         guard record?.cells == header.record.cells else { throw InputError("line \(line): the header is too long") }
         try name(header.record.cells, line: line, types: options.types ?? ColumnTypes())
         keyIndex = header.keyIndex
-        if let table = options.typedTable { adopt(table, key: keyColumn) }
+        if let table = options.typedTable { adopt(table) }
     }
 
-    /// The attributes that the table defines get its types, unless `--types` names others. The key's column was found
-    /// in any case of its letters, and gets the table's spelling.
-    private func adopt(_ table: TypedTable, key: String) {
-        columns[keyIndex].opening = []
-        columns[keyIndex].opening.appendJSONString(key)
-        columns[keyIndex].opening.append(.colon)
-        for (index, column) in columns.enumerated() where !column.hasGivenType {
-            let name = index == keyIndex ? key : String(decoding: column.name, as: UTF8.self)
-            guard let type = table.types[name] else { continue }
+    /// The attributes that the table defines get its types, unless `--types` names others. The columns of its key are
+    /// found in any case of their letters, and get the table's spelling.
+    private func adopt(_ table: TypedTable) {
+        var names = columns.map { String(decoding: $0.name, as: UTF8.self) }
+        for key in table.keys {
+            guard let index = TableHeader.index(of: key, in: columns.map(\.name)) else { continue }
+            names[index] = key
+            columns[index].opening = []
+            columns[index].opening.appendJSONString(key)
+            columns[index].opening.append(.colon)
+        }
+        for index in columns.indices where !columns[index].hasGivenType {
+            guard let type = table.types[names[index]] else { continue }
             columns[index].isBinary = type == "B"
             columns[index].type = type == "N" ? .number : .string
         }
+    }
+
+    /// Spreadsheets use semicolons where the comma is the decimal sign, and `12.005` then means 12005.
+    private func requirePlainNumber(_ cell: ArraySlice<UInt8>, in column: Column) throws(RowRefusal) {
+        guard column.type == .number, !column.hasGivenType, splitter.delimiter == UInt8(ascii: ";"),
+            cell.trimmed.dropLast(3).last == UInt8(ascii: ".")
+        else { return }
+        throw RowRefusal(
+            "\(quoted(cell)) in the column \(quoted(column.name)) may have a thousands separator; remove that, or give "
+                + "the column the type number with --types")
     }
 
     private func name(_ cells: [ArraySlice<UInt8>], line: Int, types: ColumnTypes) throws(InputError) {
@@ -105,6 +119,7 @@ final class TableReader {
                 throw RowRefusal("\(quoted(cell)) in the column \(quoted(column.name)) is not \(column.type.example)")
             }
             guard isTyped else { continue }
+            try requirePlainNumber(cell, in: column)
             let typed =
                 column.isBinary ? Array(#"{"B":"#.utf8) + json[start...] + [.closeBrace] : typedJSON(json[start...])
             json.replaceSubrange(start..., with: typed)

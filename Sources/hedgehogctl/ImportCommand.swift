@@ -59,7 +59,7 @@ struct ImportCommand: ParsableCommand {
         }
         var options = options
         options.keyField = key
-        options.typedTable = TypedTable(name: place.table, types: table.types)
+        options.typedTable = TypedTable(name: place.table, keys: table.schema.names.map(\.shown), types: table.types)
         return options
     }
 

@@ -112,9 +112,10 @@ def compare_with_yardsticks(test, names):
               *targets.other_targets(comparison, costs, sync_milliseconds, values.idle, idle_kibibytes)]
     warnings = comparison.warnings(BARE)
     publish(test, [introduction(test, describe_machine(test.folder, sync_milliseconds), VERSIONS, PARAMETERS),
-                   *warnings, cases_table(comparison), costs_table(costs),
+                   cases_table(comparison), costs_table(costs),
                    f"Each of {values.idle:,} idle connections takes {idle_kibibytes:.2f} KiB."],
-            table(targets.HEADINGS, [target.row for target in judged]), draw(comparison, warnings),
+            "\n\n".join([table(targets.HEADINGS, [target.row for target in judged]), *warnings]),
+            draw(comparison, warnings),
             "Rates and latencies beside the yardsticks")
 
 

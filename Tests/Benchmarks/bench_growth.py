@@ -175,5 +175,6 @@ def run(test):
     growth.measure()
     warnings = growth.comparison.warnings(BARE)
     stalls = targets.stall_target(growth.comparison, growth.beside_writers, growth.open_bare)
-    publish(test, [introduction(test, machine, {"wrk": ("wrk", "-v")}), *warnings, *growth.tables()],
-            table(targets.HEADINGS, [stalls.row]), growth.draw(warnings), "Costs by the number of items")
+    publish(test, [introduction(test, machine, {"wrk": ("wrk", "-v")}), *growth.tables()],
+            "\n\n".join([table(targets.HEADINGS, [stalls.row]), *warnings]), growth.draw(warnings),
+            "Costs by the number of items")

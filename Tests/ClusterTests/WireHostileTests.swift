@@ -312,7 +312,7 @@ private let none = Pieces()
         }
         #expect(answers(list.u16(2).row(0, of: 5, "b").row(0, of: 6, "a")) == nil)
         #expect(answers(list.u16(1).row(0, "a").u64(0)) == .invalid(.rows, offset: start + 8))
-        #expect(answers(list.u16(1).row(32, of: 1, "a")) == .invalid(.flags, offset: start + 8))
+        #expect(answers(list.u16(1).row(64, of: 1, "a")) == .invalid(.flags, offset: start + 8))
         #expect(answers(none.answer(15).u8(2).u16(0)) == .invalid(.flags, offset: start + 5))
     }
 

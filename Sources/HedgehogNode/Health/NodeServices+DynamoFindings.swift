@@ -45,7 +45,7 @@ extension NodeServices {
         UnsupportedOption.allCases.compactMap { option in
             names(ofTablesWhere: { option.value(in: $0) != nil }).map {
                 Finding(
-                    .notice, "option_without_effect", at: nil,
+                    .notice, "\(option)_without_effect", at: nil,
                     "\(option.feature) is shown as enabled, but has no effect, for these tables: \($0)",
                     impact: "Their owners may rely on a protection that they do not have.", advice: option.remedy)
             }

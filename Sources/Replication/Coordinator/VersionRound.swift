@@ -32,6 +32,7 @@ final class VersionRound {
     /// The timestamp that a new write's version must exceed. Each replica rejects writes up to a cutoff time, so that
     /// it can safely purge older tombstones. This is the highest cutoff among the replicas that answered.
     private(set) var floor = HybridTimestamp(rawValue: 0)
+    private(set) var hasFoundStream: Bool = false
     private(set) var hasFoundOutbox: Bool = false
     private let replicas: ReplicaSet
     /// The table with a newer default TTL or stream, if a replica has answered with one.
@@ -176,6 +177,7 @@ final class VersionRound {
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
         if case .success(.table(let newer?)) = answer, !isFinished {
             newerTable = newer.merged(with: newerTable)
+            hasFoundStream = newerTable?.options.streams != nil
             context.services.tables.adopt(newer) { _ in }
             return ask(member)
         }

@@ -82,12 +82,7 @@ final class WriteOperation: Operation {
     /// Begins the write, now that admission control has let it pass. Nothing of the write was sent before.
     /// Passes `replicas` on, because each read of the property makes a copy.
     private func begin() {
-        let tables = context.services.tables
-        if !tables.streaming.isEmpty, let streams = tables.streams(of: replicas.tableID) {
-            // The own replica is asked, too, because it may hold an outbox of a stream that has ended.
-            let isRecorded = streams.enabled != nil && !PlantedFault.plainWriteUnrecorded.isPlanted
-            return isRecorded ? record() : ask(context.strongReaders(of: replicas), for: .fence)
-        }
+        if context.services.tables.hasStreams, beginInTableWithStream() { return }
         switch consistency {
         case .strong: startStrong(replicas)
         case .eventual: startEventual(replicas)
@@ -200,7 +195,7 @@ extension WriteOperation {
         case .tableDeleted: return answer(.noTable)
         case .answered: break
         }
-        if versions.newerTable?.options.streams != nil { return record() }
+        if versions.hasFoundStream { return record() }
         if versions.hasFoundOutbox, !PlantedFault.putErasesOutbox.isPlanted { return record() }
         if case .delete = kind, let newest = versions.newest, newest.hasIntent,
             !PlantedFault.deleteIgnoresIntent.isPlanted
@@ -281,6 +276,19 @@ extension WriteOperation {
     private func fence(_ item: StoredItem, isSent: Bool, above floor: Version) {
         context.observer.noted(.fencing(.plainWrite))
         carryOut(.init(plain: item), sent: isSent ? item : nil, above: floor)
+    }
+
+    /// Returns false if the table has never had a stream.
+    @inline(never)
+    private func beginInTableWithStream() -> Bool {
+        guard let streams = context.services.tables.streams(of: replicas.tableID) else { return false }
+        if streams.enabled != nil, !PlantedFault.plainWriteUnrecorded.isPlanted {
+            record()
+        } else {
+            // The own replica is asked, too, because it may hold an outbox of a stream that has ended.
+            ask(context.strongReaders(of: replicas), for: .fence)
+        }
+        return true
     }
 
     /// Goes on as a conditional write. [Otherwise: the write has no old image for its stream, and erases the outbox.]

@@ -88,6 +88,8 @@ package final class DurableCatalog {
         observer.noted(.optionsChanged(merged))
     }
 
+    var hasStreams: Bool { !streaming.isEmpty }
+
     /// The streams of a table as this node knows them now. A long request may have an older state of the table.
     package func streams(of table: TableID) -> TableStreams? {
         streaming.isEmpty ? nil : catalog.live(table)?.options.streams

@@ -111,7 +111,7 @@ package final class Replica {
     /// [Otherwise: the default TTL is removed while a node is away. It returns and gives the old one to a strong write,
     /// whose item is then deleted.] In the same way, each write learns of a stream that was enabled before it.
     private func newerDefaults(than table: TableState) -> PeerAnswer? {
-        guard catalog.hasDefaultTTLs || !catalog.streaming.isEmpty, let own = catalog.catalog.live(table.id) else {
+        guard catalog.hasDefaultTTLs || catalog.hasStreams, let own = catalog.catalog.live(table.id) else {
             return nil
         }
         if own.options.streamsVersion > table.options.streamsVersion, !PlantedFault.streamNotLearned.isPlanted {

@@ -7,7 +7,10 @@ internal import Model
 extension CommitBatch {
     mutating func judge(_ write: ReplicaWrite, against state: CommitState, in database: Database) -> WriteResult {
         if let refusal = refusal(of: write.place, against: state) { return refusal }
-        if let refusal = raiseFormat(of: database, for: write.item, in: write.table) { return refusal }
+        let header = EntryHeader(of: write.item)
+        if !header.isPlain || write.table == recordTable,
+            let refusal = raiseFormat(of: database, for: write.item, in: write.table)
+        { return refusal }
         let address = ItemAddress(table: write.table, key: write.key)
         let hash = encodeItemKey(of: address)
         let held: EntryHeader?
@@ -17,7 +20,6 @@ extension CommitBatch {
             if error.isDamage { damage.note(row: write.place) }
             return refusal(after: error)
         }
-        let header = EntryHeader(of: write.item)
         if let held, header.conflicts(with: held) { report.conflicts += 1 }
         if let replaced = write.replaces, replaced != held?.version ?? .zero {
             return .superseded(by: held?.version ?? .zero)

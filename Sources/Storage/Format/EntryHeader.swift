@@ -30,12 +30,16 @@ struct EntryHeader: Equatable {
         self.valueBytes = valueBytes
     }
 
+    @inline(__always)
     init(of item: StoredItem) {
         self.init(
             version: item.version, isTombstone: item.isTombstone, isConditional: item.lineage != nil,
             checksum: xxh3(item.value), valueBytes: item.value.count, expiry: item.expiry,
             hasIntent: item.intent != nil, hasOutbox: item.outbox != nil)
     }
+
+    /// Whether every storage format can hold the row.
+    var isPlain: Bool { !isConditional && !hasIntent && !hasOutbox && expiry == .never }
 
     func replaces(_ held: EntryHeader) -> Bool { heldVersion.replaces(held.heldVersion) }
 

@@ -12,7 +12,7 @@ func checkImport(_ bytes: Span<UInt8>) {
     if choice & 2 != 0 { options.types = try? ColumnTypes(parsing: "auto,a=number,b=json,c=decimal-comma") }
     if choice & 4 != 0 { options.maximumRowBytes = 64 }
     if choice & 8 != 0 { options.encoding = .windows1252 }
-    if choice & 16 != 0 { options.typedTable = TypedTable(name: "T", types: ["id": "S", "a": "N", "b": "B"]) }
+    if choice & 16 != 0 { options.typedTable = TypedTable(name: "T", keys: ["id"], types: ["a": "N", "b": "B"]) }
     if choice & 96 == 96 { options.listPath = ["docs"] }
     let whole = read(input.dropFirst(), options, pieceBytes: input.count)
     let split = read(input.dropFirst(), options, pieceBytes: 1 + Int(choice >> 4))

@@ -14,9 +14,9 @@ def load(db, table, name, content, *more):
 
 def moving_spreadsheets(db):
     db.create("sheets", {"GlobalSecondaryIndexes": [index("heights", "height")]}, id="S", tag="B", height="N")
-    text = '\ufeffID;tag;height;kind;age\r\n7;AP8=;12;"elm; old";80\r\n8;AA==;;;\r\n9;AA==;tall;ash;1\r\n'
+    text = '\ufeffID;Tag;height;kind;age\r\n7;AP8=;12;"elm; old";80\r\n8;AA==;;;\r\n9;AA==;tall;ash;1\r\n9;AA==;1.200;;'
     done = load(db, "sheets", "sheet.csv", text, "--types", "auto")
-    db.expect("imported 2 items, refused 1" in done.out and 'line 4: "tall"' in done.err, f"a sheet is read: {done}")
+    db.expect("imported 2 items, refused 2" in done.out and 'line 4: "tall"' in done.err, f"a sheet is read: {done}")
     db.expect(same_items(db.items("Scan", "sheets"),
                          [item(id="7", tag=b"\0\xff", height=12, kind="elm; old", age=80), item(id="8", tag=b"\0")]),
               "keys have the types of the schema, and empty cells give no attributes")
