@@ -9,6 +9,8 @@ package enum StreamLimits {
     package static let outboxBytes: Int = 1 << 20
     /// Changes wait while their coordinator holds so many outboxes of their shard.
     package static let outboxesPerShard: Int = 4_096
+    /// The writes of batches and imports pause already at this fraction, which keeps the delay of the stream short.
+    package static let bulkDivisor: Int = 16
     /// The interval in which a change that waits tries again.
     package static let retryMilliseconds: UInt64 = 20
 

@@ -43,6 +43,8 @@ package struct ItemChange {
     package var start: Start = .read
     /// Whether a stream reports a delete as the work of the TTL attribute.
     package var isExpiry: Bool = false
+    /// Whether it stands for a plain write, of which one request can have thousands.
+    var isBulk: Bool = false
 
     /// Decides what a read-modify-write request writes, if anything, given the current item (nil if the key has none).
     /// It is called on the event loop, and called again if a concurrent write changes the item first.

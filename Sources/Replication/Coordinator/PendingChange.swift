@@ -168,15 +168,12 @@ final class PendingChange: Operation {
     private func waitForStream() {
         guard !isFinished else { return }
         sent = []
-        let scheduler = context.scheduler
-        if scheduler.isPast(limits.deadline.subtractingToZero(scheduler.timeoutMilliseconds / 2)) {
-            return report(failure(.streamBehind))
-        }
+        if hasUsedTime(percent: 50) { return report(failure(.streamBehind)) }
         obstacle = .streamBehind
         if group != nil { mustReadFirst = true }
         leaveGroup()
         let mark = context.notebook.begin(.phase(.stream), in: context.trace.ticket, since: arrivalNanoseconds)
-        scheduler.resume(afterMilliseconds: StreamLimits.retryMilliseconds) { [self] in
+        context.scheduler.resume(afterMilliseconds: StreamLimits.retryMilliseconds) { [self] in
             context.notebook.end(mark)
             resume(after: nil)
         }
@@ -189,12 +186,22 @@ final class PendingChange: Operation {
     }
 
     /// A plain write that was sent already must go on, to learn whether it has taken effect. A replica that misses
-    /// writes also misses the removal of entries, so its count tells nothing.
+    /// writes also misses the removal of entries: each hint for it may be one, and in doubt its count tells nothing.
     private var isShardBehind: Bool {
         let services = context.services
-        return services.tables.streams(of: replicas.tableID)?.enabled != nil && goal.change.role.beginsChange
-            && services.store.outboxes.count(in: Shard(of: replicas.place)) >= StreamLimits.outboxesPerShard
-            && sent.isEmpty && !services.arrears.isOwnBehind
+        guard services.tables.streams(of: replicas.tableID)?.enabled != nil, goal.change.role.beginsChange,
+            sent.isEmpty, !PlantedFault.outboxUnbounded.isPlanted
+        else { return false }
+        let missed = context.roster.selfIndex.flatMap { services.arrears.standings[$0]?.rows } ?? 0
+        if missed == 0, services.arrears.isOwnBehind { return false }
+        let count = services.store.outboxes.count(in: Shard(of: replicas.place))
+        let weight = goal.change.isBulk && !hasUsedTime(percent: 25) ? StreamLimits.bulkDivisor : 1
+        return max(0, count - Int(clamping: missed)) * weight >= services.settings.outboxesPerShard
+    }
+
+    private func hasUsedTime(percent: UInt64) -> Bool {
+        let rest = context.scheduler.timeoutMilliseconds * (100 - percent) / 100
+        return context.scheduler.isPast(limits.deadline.subtractingToZero(rest))
     }
 
     /// This bounds the size of a row, also after its stream has ended.

@@ -298,6 +298,7 @@ extension WriteOperation {
             if case .put(let value) = kind { .put(value) } else if item == nil { .nothing } else { .delete }
         }
         change.start = if case .put = kind { .fence } else { .guess }
+        change.isBulk = true
         kind = .put([])
         carryOut(.init(change), sent: nil, above: .zero)
     }

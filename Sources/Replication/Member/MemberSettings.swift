@@ -40,7 +40,8 @@ package struct MemberSettings: Sendable {
     /// writes, because they may still be on their way to other replicas. The number must be a power of two, and should
     /// be about the number of writes in two seconds.
     package var recentWriteSlots = 1 << 17
-    /// How long the records of streams can be read. Only tests change it.
+    /// Only tests change these limits of streams.
+    package var outboxesPerShard: Int = StreamLimits.outboxesPerShard
     package var streamRetentionMilliseconds: UInt64 = StreamLimits.retentionMilliseconds
     package var catalogLimits = CatalogLimits()
     package var writeLimits = WriteLimits()

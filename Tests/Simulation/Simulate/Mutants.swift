@@ -145,6 +145,7 @@ struct Mutants {
         (.changeEndsEarly, .keptReplicaMissedWrite), (.scanTrustsNewest, .queryOfMovedItem),
         (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
         (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions), (.wholeOutboxRemoved, .streams),
+        (.outboxUnbounded, .streamBacklog),
     ]
     /// For some deliberately planted bugs, the seed at which the random simulation runs start instead of 1, because the
     /// bug is then detected sooner. This only saves time: the limit on the number of seeds stays the same.

@@ -35,6 +35,7 @@ extension Scenario {
         var scenario = transactions(seed: seed)
         scenario.hasTransactions = false
         scenario.hasStream = true
+        if seed % 5 == 0 { scenario.outboxesPerShard = 3 }
         return scenario
     }
 
@@ -52,6 +53,7 @@ extension Scenario {
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4
         case .transactionCommitsLate, .transactionOutlivesRows, .streamHeldUp: gcGraceMilliseconds = 2_000
+        case .streamBacklog: outboxesPerShard = 3
         case .streamExpires: streamRetentionMilliseconds = 4_000
         default: break
         }

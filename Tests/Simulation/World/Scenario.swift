@@ -64,6 +64,7 @@ package struct Scenario: Sendable {
     var indexesItems = false
     var hasTransactions = false
     var hasStream = false
+    var outboxesPerShard = StreamLimits.outboxesPerShard
     var streamRetentionMilliseconds = StreamLimits.retentionMilliseconds
     var catalogLimits = CatalogLimits()
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.

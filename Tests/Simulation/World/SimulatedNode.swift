@@ -220,6 +220,7 @@ extension Scenario {
         settings.recentWriteSlots = 1 << 10
         settings.allowedLevel = index == nodeBeforeUpgrade ? .first : allowedLevel
         settings.streamRetentionMilliseconds = streamRetentionMilliseconds
+        settings.outboxesPerShard = outboxesPerShard
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         return settings

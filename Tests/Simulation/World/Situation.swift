@@ -350,6 +350,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case streamMoversCompete = "stream-movers-compete"
     /// Nothing is moved while a purge passes a delete, an outbox fills, and the stream is disabled.
     case streamHeldUp = "stream-held-up"
+    /// The outboxes of a shard reach their limit.
+    case streamBacklog = "stream-backlog"
     /// Records expire before a consumer has read them.
     case streamExpires = "stream-expires"
     /// Transactions, single strong operations and snapshots run under random faults.

@@ -27,6 +27,7 @@ struct StreamScript {
         case .streamStepsFail: failSteps
         case .streamMoversCompete: compete
         case .streamHeldUp: holdUp
+        case .streamBacklog: fillShard
         case .streamExpires: expire
         default: nil
         }
@@ -180,6 +181,21 @@ struct StreamScript {
         expect([1, 2], of: 1)
         for key in 4..<8 { expect(Array(1...StreamLimits.outboxEntries), of: key) }
         base.expect(consumer.isClosed, otherwise: "a disabled stream is not closed")
+    }
+
+    private func fillShard() {
+        hold { if case .page = $0 { true } else { false } }
+        for key in 4..<7 { _ = base.wait(for: writes.increment(key)) }
+        run.run(milliseconds: 30)
+        var reason: Unavailable.Reason?
+        if case .unavailable(let failure)? = base.wait(for: writes.increment(7)) { reason = failure.reason }
+        base.expect(reason == .streamBehind, otherwise: "the backlog of a shard has no limit")
+        let waiting = writes.put(5, 7, .strong, at: other)
+        run.network.holds = nil
+        run.network.release()
+        base.expect(base.wait(for: waiting)?.isDone == true, otherwise: "a write does not wait for the mover")
+        waitUntilMoved()
+        expect([5], of: 7)
     }
 
     private func expire() {
