@@ -96,13 +96,19 @@ class Drills:
                     "the metrics have the phase")
 
     def frozen_replica(self):
-        requests = [named("frozen", "GET", body=None), named("scan", "GET", f"{ITEMS}?consistency=strong", None),
-                    named("query", "POST", "/api/v1/tables/shop/indexes/by-n/query"),
-                    self.dynamo("by-year", "Query", IndexName="by-year", ExpressionAttributeNames={"#y": "year"},
-                                **where("#y = :y", y=1843))]
-        for text, name in zip(requests, ("frozen", "scan", "query", "by-year"), strict=True):
+        def requests(prefix):
+            return [named(f"{prefix}frozen", "GET", body=None),
+                    named(f"{prefix}scan", "GET", f"{ITEMS}?consistency=strong", None),
+                    named(f"{prefix}query", "POST", "/api/v1/tables/shop/indexes/by-n/query"),
+                    self.dynamo(f"{prefix}by-year", "Query", IndexName="by-year",
+                                ExpressionAttributeNames={"#y": "year"}, **where("#y = :y", y=1843))]
+
+        names = "frozen", "scan", "query", "by-year"
+        for name, warming, text in zip(names, requests("warm-"), requests(""), strict=True):
             # Over a new connection, the time of the frozen node would pass in the handshake of TLS.
-            self.send_during(contextlib.nullcontext(), [text.replace(b"ID: ", b"ID: warm-")], lambda: None)
+            answer, = self.send_during(contextlib.nullcontext(), [warming], lambda: None)
+            # On a busy machine that request is listed as slow, too.
+            self.expect(answer.header("X-Request-ID") != name, "the request before it has another id")
             with frozen(self.third):
                 self.send_during(frozen(self.second), [text])
             entry = self.expect_cause(name, "event_loop", self.second, "works" if name == "by-year" else "shop")
