@@ -203,6 +203,8 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case copyDropsOutbox = "copy-drops-outbox"
     case outboxPurged = "outbox-purged"
     case outboxUnbounded = "outbox-unbounded"
+    case bulkNeverPauses = "bulk-never-pauses"
+    case missedRemovalsCounted = "missed-removals-counted"
     case emptyBatchPaged = "empty-batch-paged"
     case failedPageIgnored = "failed-page-ignored"
     case wholeOutboxRemoved = "whole-outbox-removed"

@@ -71,6 +71,7 @@ class ChangeGroup {
     final func finish(_ write: SharedWrite) {
         if write.answers.count > 1 { context.observer.noted(.fencing(.shared(changes: write.answers.count))) }
         for (change, answer) in write.answers where change.group === self { change.finish(answer) }
+        for change in changes { change.noteWriteOfOthers() }
         if !changes.isEmpty { begin() }
     }
 

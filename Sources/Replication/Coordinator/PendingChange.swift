@@ -124,6 +124,13 @@ final class PendingChange: Operation {
         keyWait = context.notebook.begin(.phase(.key), in: context.trace.ticket, since: arrivalNanoseconds)
     }
 
+    /// Notes that this change did not fit into the write that its group has just finished. [Otherwise: the round trips
+    /// of all earlier writes count as its own, and a busy key looks like a slow network.]
+    func noteWriteOfOthers() {
+        let notebook = context.notebook
+        notebook.add(.key, Period(from: joinedAtNanoseconds, to: notebook.now), to: context.trace.ticket)
+    }
+
     func endKeyWait() {
         context.notebook.end(keyWait)
         keyWait = .none
@@ -192,11 +199,13 @@ final class PendingChange: Operation {
         guard services.tables.streams(of: replicas.tableID)?.enabled != nil, goal.change.role.beginsChange,
             sent.isEmpty, !PlantedFault.outboxUnbounded.isPlanted
         else { return false }
-        let missed = context.roster.selfIndex.flatMap { services.arrears.standings[$0]?.rows } ?? 0
-        if missed == 0, services.arrears.isOwnBehind { return false }
+        let hints = context.roster.selfIndex.flatMap { services.arrears.standings[$0]?.rows } ?? 0
+        if hints == 0, services.arrears.isOwnBehind { return false }
+        let missed = PlantedFault.missedRemovalsCounted.isPlanted ? 0 : Int(clamping: hints)
         let count = services.store.outboxes.count(in: Shard(of: replicas.place))
-        let weight = goal.change.isBulk && !hasUsedTime(percent: 25) ? StreamLimits.bulkDivisor : 1
-        return max(0, count - Int(clamping: missed)) * weight >= services.settings.outboxesPerShard
+        let pausesEarly = goal.change.isBulk && !hasUsedTime(percent: 25) && !PlantedFault.bulkNeverPauses.isPlanted
+        let weight = pausesEarly ? StreamLimits.bulkDivisor : 1
+        return max(0, count - missed) * weight >= services.settings.outboxesPerShard
     }
 
     private func hasUsedTime(percent: UInt64) -> Bool {

@@ -134,6 +134,7 @@ struct Mutants {
         .wholeOutboxRemoved: .streamStepsFail, .headReplacedBlindly: .streamMoversCompete,
         .onlyLeaderMoves: .streamMoversCompete, .putErasesOutbox: .streamHeldUp, .copyDropsOutbox: .streamHeldUp,
         .outboxPurged: .streamHeldUp, .outboxUnbounded: .streamHeldUp, .closedWithEntries: .streamHeldUp,
+        .bulkNeverPauses: .streamBacklog, .missedRemovalsCounted: .streamRemovalsMissed,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
     ]

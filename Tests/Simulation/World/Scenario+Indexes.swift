@@ -53,7 +53,7 @@ extension Scenario {
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4
         case .transactionCommitsLate, .transactionOutlivesRows, .streamHeldUp: gcGraceMilliseconds = 2_000
-        case .streamBacklog: outboxesPerShard = 3
+        case .streamBacklog, .streamRemovalsMissed: outboxesPerShard = 3
         case .streamExpires: streamRetentionMilliseconds = 4_000
         default: break
         }

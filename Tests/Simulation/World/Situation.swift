@@ -352,6 +352,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case streamHeldUp = "stream-held-up"
     /// The outboxes of a shard reach their limit.
     case streamBacklog = "stream-backlog"
+    /// A replica misses the removal of a full shard's outboxes, and then coordinates a change.
+    case streamRemovalsMissed = "stream-removals-missed"
     /// Records expire before a consumer has read them.
     case streamExpires = "stream-expires"
     /// Transactions, single strong operations and snapshots run under random faults.

@@ -28,6 +28,7 @@ struct StreamScript {
         case .streamMoversCompete: compete
         case .streamHeldUp: holdUp
         case .streamBacklog: fillShard
+        case .streamRemovalsMissed: missRemovals
         case .streamExpires: expire
         default: nil
         }
@@ -185,7 +186,13 @@ struct StreamScript {
 
     private func fillShard() {
         hold { if case .page = $0 { true } else { false } }
-        for key in 4..<7 { _ = base.wait(for: writes.increment(key)) }
+        for key in 4..<6 { _ = base.wait(for: writes.increment(key)) }
+        run.run(milliseconds: 30)
+        // Batches and imports consist of such plain writes.
+        let bulk = writes.put(1, 6, .strong, at: other)
+        run.run(milliseconds: 100)
+        base.expect(bulk.answer == nil, otherwise: "a bulk write does not pause for a growing backlog")
+        base.expect(base.wait(for: bulk)?.isDone == true, otherwise: "a bulk write fails below the limit")
         run.run(milliseconds: 30)
         var reason: Unavailable.Reason?
         if case .unavailable(let failure)? = base.wait(for: writes.increment(7)) { reason = failure.reason }
@@ -196,6 +203,28 @@ struct StreamScript {
         base.expect(base.wait(for: waiting)?.isDone == true, otherwise: "a write does not wait for the mover")
         waitUntilMoved()
         expect([5], of: 7)
+    }
+
+    private func missRemovals() {
+        let late = base.b
+        hold { if case .page = $0 { true } else { false } }
+        for key in 4..<7 { _ = base.wait(for: writes.increment(key)) }
+        run.run(milliseconds: 30)
+        run.network.holds = { $0.involves(late) && !$0.isHeartbeat }
+        run.wait(until: "the others have moved the entries") {
+            run.nodes.allSatisfy { $0 === late || $0.disk.outboxes.shards.isEmpty }
+        }
+        run.run(milliseconds: 2_000)
+        base.expect(late.disk.outboxes.shards.values.first?.count == 3, otherwise: "no removal was missed")
+        // Only the calls of the change pass, so neither hints nor repairs remove the outboxes.
+        run.network.holds = { !$0.isHeartbeat && ($0.to == late.index || $0.isComparison) }
+        late.disk.delaysBackgroundWork = true
+        let answer = base.wait(for: writes.increment(7))
+        base.expect(answer?.isApplied == true, otherwise: "a change waits for entries that were moved already")
+        late.disk.delaysBackgroundWork = false
+        run.network.holds = nil
+        waitUntilMoved()
+        for key in 4..<8 { expect([1], of: key) }
     }
 
     private func expire() {
