@@ -35,7 +35,10 @@ struct DynamoItem {
         guard image != nil || members.hasOnly(["Metadata", "Keys", "OldImage"]) else {
             throw RowRefusal("it has no NewImage, but other members than a delete of an incremental export")
         }
-        let microseconds = jsonString(JSONMembers(time)["N"] ?? time).flatMap { UInt64($0) }
+        let number = JSONMembers(time)["N"] ?? time
+        guard let microseconds = UInt64(String(decoding: jsonStringContent(number) ?? number, as: UTF8.self)) else {
+            throw RowRefusal("its WriteTimestampMicros is no whole number")
+        }
         return InputRow.Item(
             key: [], value: image ?? key, isDeletion: image == nil, writtenAtMicroseconds: microseconds)
     }

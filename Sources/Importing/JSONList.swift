@@ -43,7 +43,8 @@ enum JSONList: Equatable {
     }
 
     /// Returns the path of the requests for a table if `text` begins a file for `batch-write-item`, such as
-    /// `{"T":[{"PutRequest":…}]}`. The only list of a file counts whatever its name is.
+    /// `{"T":[{"PutRequest":…}]}`. The list of another table counts only if it is the whole input and deletes nothing.
+    /// [Otherwise: a mistaken file deletes the items that have the same keys.]
     static func writeRequests(_ text: ArraySlice<UInt8>, for table: TypedTable) -> [String]? {
         var scanner = JSONScanner(text)
         guard var name = scanner.takeFirstName() else { return nil }
@@ -56,10 +57,12 @@ enum JSONList: Equatable {
         guard list.take(.openBracket), ["PutRequest", "DeleteRequest"].contains(list.takeFirstName()) else {
             return nil
         }
-        return path + [scanner.takeValue() != nil && scanner.take(.closeBrace) ? name : table.name]
+        guard text.count < ImportLimits.sampleBytes, JSONObject.isValue(text) else { return path + [table.name] }
+        let lists = JSONMembers(path.first.flatMap { JSONMembers(text)[$0] } ?? text)
+        let requests = scanner.takeValue().flatMap { jsonElements(of: $0) } ?? []
+        let deletes = requests.contains { JSONMembers($0)["DeleteRequest"] != nil }
+        return path + [lists.hasOnly([name]) && !deletes ? name : table.name]
     }
-
-    func isAt(_ path: [String]) -> Bool { path.count == 1 && Self.names[path[0]] == self }
 
     static func hasObjects(_ value: ArraySlice<UInt8>) -> Bool {
         var scanner = JSONScanner(value)
@@ -83,9 +86,15 @@ enum JSONList: Equatable {
 }
 
 extension JSONScanner {
-    /// Reads the beginning of an object up to its first value.
+    /// Reads an object up to its first value that can hold requests. Strings are options, as `ReturnConsumedCapacity`.
     fileprivate mutating func takeFirstName() -> String? {
-        guard take(.openBrace), let name = takeValue().flatMap(jsonString), take(.colon) else { return nil }
-        return name
+        guard take(.openBrace) else { return nil }
+        repeat {
+            guard let name = takeValue().flatMap(jsonString), take(.colon) else { return nil }
+            var list = self
+            let isEmptyList = list.take(.openBracket) && list.take(.closeBracket)
+            if !isEmptyList, peek() != .quote { return name }
+        } while takeValue() != nil && take(.comma)
+        return nil
     }
 }

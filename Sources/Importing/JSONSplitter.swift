@@ -19,6 +19,8 @@ final class JSONSplitter {
         case betweenRows
     }
 
+    private static let pageNote: String = "this is only one page of a scan; the table has more items"
+
     private let input: TextInput
     private let options: ImportOptions
     private var state: State = .beforeList
@@ -156,9 +158,8 @@ extension JSONSplitter {
                 input.notes.append("the requests of the file are those for the table \(quoted(name.utf8))")
             }
         }
-        let known = JSONList.opening(input.sample(), keyField: options.keyField)
-        if let listPath, known?.list.isAt(listPath) != true { return try openList(at: listPath) }
-        guard let (list, bytes) = known else { return }
+        if let listPath { return try openList(at: listPath) }
+        guard let (list, bytes) = JSONList.opening(input.sample(), keyField: options.keyField) else { return }
         for _ in 0..<bytes {
             if input.peek() == .lineFeed || input.isAtLoneReturn { input.takeLineEnd() } else { input.advance() }
         }
@@ -169,6 +170,7 @@ extension JSONSplitter {
         input.advance()
         state = .beforeList
         if case .named(let depth) = list {
+            input.notes.removeAll { $0.hasSuffix(Self.pageNote) }
             for _ in 0..<depth { try skipMembers(upTo: nil) }
             return
         }
@@ -183,35 +185,40 @@ extension JSONSplitter {
             skipSpace()
             let value = try readValue(endedBy: [.comma, .closeBrace])
             if JSONList.promisesMore(name.bytes[...], value.bytes) {
-                input.notes = ["line \(name.line): this is only one page of a scan; the table has more items"]
+                input.notes = ["line \(name.line): \(Self.pageNote)"]
             }
             skipSpace(andCommas: true)
         }
     }
 
     private func openList(at path: [String]) throws(InputError) {
-        for name in path {
+        for (depth, name) in path.enumerated() {
             guard input.take(.openBrace) else {
                 throw InputError("line \(input.line): there is no object that could have the list \(quoted(name.utf8))")
             }
-            try skipMembers(upTo: name)
+            try skipMembers(upTo: name, inside: path[..<depth])
         }
         guard input.take(.openBracket) else { throw InputError("line \(input.line): the value for --list is no list") }
         state = .inList(.named(depth: path.count), elements: 0)
     }
 
     /// Reads up to the value of the member `wanted`, or with nil to the end of the object.
-    private func skipMembers(upTo wanted: String?) throws(InputError) {
+    private func skipMembers(upTo wanted: String?, inside path: ArraySlice<String> = []) throws(InputError) {
+        let pointer = path.isEmpty ? [] : Array("/\(path.joined(separator: "/"))/".utf8)
         var names: [ArraySlice<UInt8>] = []
         skipSpace(andCommas: true)
         while !input.take(.closeBrace) {
-            let name = jsonStringContent(try readValue(endedBy: [.colon]).bytes[...]) ?? []
+            let quotedName = try readValue(endedBy: [.colon]).bytes[...]
+            let name = jsonStringContent(quotedName) ?? []
             _ = input.take(.colon)
             skipSpace()
             if wanted?.utf8.elementsEqual(name) == true { return }
-            if names.count <= ImportLimits.quotedNames { names.append(name) }
+            if names.count <= ImportLimits.quotedNames { names.append(pointer[...] + name) }
             let value = try readValue(endedBy: [.comma, .closeBrace])
-            if JSONList.hasObjects(value.bytes[...]), input.notes.count < ImportLimits.quotedNames {
+            let mayNote = input.notes.count < ImportLimits.quotedNames
+            if mayNote, JSONList.promisesMore(quotedName, value.bytes) {
+                input.notes.append("line \(value.line): \(Self.pageNote)")
+            } else if mayNote, JSONList.hasObjects(value.bytes[...]) {
                 input.notes.append("line \(value.line): the list \(quoted(name)) is not imported")
             }
             skipSpace(andCommas: true)

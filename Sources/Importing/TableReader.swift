@@ -58,6 +58,13 @@ final class TableReader {
             columns[index].isBinary = type == "B"
             columns[index].type = type == "N" ? .number : .string
         }
+        // Other columns keep their spelling: taking one for the TTL attribute could delete items.
+        for attribute in table.types.keys.sorted() where !names.contains(attribute) {
+            guard let index = TableHeader.index(of: attribute, in: columns.map(\.name)) else { continue }
+            splitter.input.notes.append(
+                "the column \(quoted(columns[index].name)) is not the attribute \(quoted(attribute.utf8)) of an index "
+                    + "or the TTL; if it should be, spell it so and import again")
+        }
     }
 
     /// Spreadsheets use semicolons where the comma is the decimal sign, and `12.005` then means 12005.
@@ -112,6 +119,7 @@ final class TableReader {
         var json: [UInt8] = [.openBrace]
         json.reserveCapacity(zip(columns, cells).reduce(2) { $0 + $1.0.opening.count + 2 * $1.1.count + 4 })
         for (column, cell) in zip(columns, cells) where column.isNamed && !isTyped || !cell.isEmpty {
+            if isTyped, column.type != .string, column.type != .auto, cell.trimmed.isEmpty { continue }
             if json.count > 1 { json.append(.comma) }
             json += column.opening
             let start = json.count

@@ -56,7 +56,10 @@ final class ImportInput {
     func next() -> Row? {
         defer { reportLeadingRefusals() }
         while failure == nil, let row = read() {
-            guard row.place.lines.lowerBound >= firstLine else { continue }
+            guard row.place.lines.lowerBound >= firstLine else {
+                noteTime(ofSkipped: row)
+                continue
+            }
             line = row.place.lines.lowerBound
             switch row.content {
             case .failure(let refusal): refuse(row.place, refusal.description)
@@ -127,12 +130,20 @@ final class ImportInput {
 
     /// [Otherwise: exports that were joined in the wrong order let an old delete remove a newer item.]
     private func checkOrder(of item: InputRow.Item) -> String? {
-        guard let time = item.writtenAtMicroseconds else { return nil }
+        if item.writtenAtMicroseconds == nil, changeTimes.isEmpty { return nil }
+        // The rows of a full export have no time, and belong before all changes.
+        let time = item.writtenAtMicroseconds ?? 0
         let hash = xxh3(item.key)
         let latest = changeTimes[hash]
         if time < latest ?? 0 { return "an earlier row has a later change of its item; import the oldest export first" }
-        if latest != nil || changeTimes.count < Limits.watchedKeys { changeTimes[hash] = time }
+        if time > 0, latest != nil || changeTimes.count < Limits.watchedKeys { changeTimes[hash] = time }
         return nil
+    }
+
+    /// Lets an import that resumes refuse the same rows as one from the beginning.
+    private func noteTime(ofSkipped row: InputRow) {
+        guard case .success(var item) = row.content, item.writtenAtMicroseconds != nil else { return }
+        if takeTypedKey(of: &item) == nil { _ = checkOrder(of: item) }
     }
 
     /// Treats `expires_at` as a node does in the lines of an import.

@@ -20,6 +20,10 @@ def moving_spreadsheets(db):
     db.expect(same_items(db.items("Scan", "sheets"),
                          [item(id="7", tag=b"\0\xff", height=12, kind="elm; old", age=80), item(id="8", tag=b"\0")]),
               "keys have the types of the schema, and empty cells give no attributes")
+    done = load(db, "sheets", "blank.csv", "id,tag,height\nb,AA==, \n")
+    db.equal(db.get("sheets", id="b", tag=b"\0"), item(id="b", tag=b"\0"), f"nor does a blank number {done.err}")
+    done = load(db, "sheets", "case.csv", "id,tag,Height\nc,AA==,5\n")
+    db.expect('"Height" is not the attribute "height"' in done.err, f"a column that misses an index is named: {done}")
 
 
 def moving_batch_files(db):
@@ -31,7 +35,29 @@ def moving_batch_files(db):
     db.expect("deleted 1" in done.out and '"Forum" is not imported' in done.err, f"the table's own list: {done}")
     done = load(db, "sampled", "others.json", json.dumps({"Forum": third, "Reply": first}))
     db.expect(done.code == 1 and "--list" in done.err, f"none of two other lists is guessed: {done}")
+    foreign = {"Forum": third + deletes([item(id=2)])}
+    for case, files, advice in (("deletes", [foreign], '"Forum"'),
+                                ("wrapped deletes", [{"RequestItems": foreign}], '"/RequestItems/Forum"'),
+                                ("joined files", [{"Forum": third}, {"sampled": first}], '"Forum"')):
+        done = load(db, "sampled", "foreign.json", "\n".join(map(json.dumps, files)))
+        db.expect(done.code == 1 and f"--list with one of {advice}" in done.err, f"{case} of another table: {done}")
     db.equal(db.items("Scan", "sampled"), [item(id=2)], "only the chosen requests were made")
+    load(db, "sampled", "named.json", json.dumps({"RequestItems": foreign}), "--list", "/RequestItems/Forum")
+    db.equal(db.items("Scan", "sampled"), [item(id=3)], "--list takes the deletes of another table")
+
+
+def moving_odd_lists(db):
+    db.create("Items", id="N")
+    own = {"Items": puts([item(id=1)])}
+    for file in own, {"Forum": [], **own}, {"ReturnConsumedCapacity": "TOTAL", "RequestItems": own}:
+        done = load(db, "Items", "odd.json", json.dumps(file))
+        db.equal(done.out, "imported 1 items, refused 0 lines\n", f"a file with {list(file)} {done.err}")
+    page = json.dumps({"Items": [item(id=2)], "LastEvaluatedKey": item(id=2)})
+    done = load(db, "Items", "page.json", page, "--list", "Items")
+    db.expect("imported 1" in done.out and "only one page" in done.err, f"a named page of a scan: {done}")
+    db.cluster.make_table("listed")
+    done = load(db, "listed", "plain.json", '{"Items":[{"id":"a"}]}', "--key", "id", "--list", "Items")
+    db.equal(done.code, 0, f"a named list has plain rows, whatever its name is {done.err}")
 
 
 def moving_increments(db):
@@ -46,6 +72,13 @@ def moving_increments(db):
     done = load(db, "caught-up", "increment.json.gz", gzip.compress("".join(lines).encode()))
     db.equal(done.out, "imported 3 items, deleted 4, refused 2 lines\n", "an incremental export is counted")
     db.expect(same_items(db.items("Scan", "caught-up"), [item(id=3, n=1), item(id=5), item(id=6)]), "and applied")
+    newer = line(6, time=20, NewImage=item(id=6))
+    for case, older, more in (("a full export", json.dumps({"Item": item(id=6, n=0)}), []),
+                              ("a time without quotes", line(6, time=10), []),
+                              ("a time that is no number", line(6, time="soon"), []),
+                              ("a resumed import", line(6), ["--from-line", "2"])):
+        done = load(db, "caught-up", "order.json", newer + older, *more)
+        db.equal((done.code, db.get("caught-up", id=6)), (1, item(id=6)), f"{case} undoes no later change")
     done = load(db, "caught-up", "full.ion.gz", gzip.compress(b"$ion_1_0 {Item:{id:1.}}\n"))
     db.expect(done.code == 1 and "Amazon Ion" in done.err, f"Ion is named: {done}")
 
@@ -65,4 +98,4 @@ def moving_requests(db):
             "PointInTimeRecoveryEnabled": is_enabled}}, f"with {is_enabled}")
 
 
-PARTS = moving_spreadsheets, moving_batch_files, moving_increments, moving_requests
+PARTS = moving_spreadsheets, moving_batch_files, moving_odd_lists, moving_increments, moving_requests
