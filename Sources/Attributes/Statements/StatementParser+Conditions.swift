@@ -54,7 +54,7 @@ extension StatementParser {
     }
 
     private mutating func absence(of left: Operand) throws(DynamoError) -> AttributeCondition {
-        if take("MISSING") { return .test(.isMissing, [left]) }
+        if take("MISSING") { return try checked(.isMissing, [left]) }
         guard take("NULL") else { throw expected("MISSING or NULL") }
         return .test(.equal, [left, .value(.null)])
     }
@@ -88,6 +88,10 @@ extension StatementParser {
         guard test.arity.contains(operands.count) else {
             let rule = test == .among ? "1 to \(AttributeLimits.choices) values" : "\(test.arity.lowerBound) operands"
             throw .malformed("\(test.rawValue) takes \(rule)")
+        }
+        // [Otherwise: a name in single quotes is a string, which always exists, so the condition guards nothing.]
+        if test == .exists || test == .isMissing, operands[0].constant != nil {
+            throw .malformed("only an attribute can exist or be missing; its name takes double quotes or none")
         }
         for case .value(let value) in operands where !test.takes(value) {
             throw .invalid(

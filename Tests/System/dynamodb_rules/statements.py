@@ -35,6 +35,8 @@ def statements_on_items(db):
         (INVALID, "UPDATE trees SET n = 1 WHERE id = 'a' OR n = 2"), (INVALID, "INSERT INTO trees VALUE {'id': 1}"),
         (INVALID, "UPDATE trees SET id = 'b' WHERE id = 'o''k'"), (NOT_FOUND, "SELECT * FROM nowhere"),
         (INVALID, "SELECT * FROM trees.nowhere"), (INVALID, "SELECT * FROM trees ORDER BY id"),
+        (INVALID, "UPDATE trees SET n = 1 WHERE id = 'o''k' AND attribute_exists('absent')"),
+        (INVALID, "UPDATE trees SET n = 1 WHERE id = 'o''k' AND 'absent' IS NOT MISSING"),
         (INVALID, "EXISTS(SELECT * FROM trees WHERE id = 'a')"), (INVALID, "SELECT * FROM trees" + " " * 8192),
     ]:
         db.answers(result, "ExecuteStatement", statement(text), text[:60])
