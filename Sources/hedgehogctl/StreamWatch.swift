@@ -43,9 +43,12 @@ final class StreamWatch {
             try session.output.flush()
             let hasAdvanced = exchange(&saved, with: token) != token
             if hasAdvanced { try file?.write(token) }
+            // [Otherwise: a periodic --no-follow succeeds for a day, while a new stream has the changes.]
+            if cursors.allSatisfy(\.isClosed) {
+                throw gone("the stream was disabled, and all its changes are printed; a newer one begins at --since 0")
+            }
             if let ends, !hasAdvanced || zip(cursors, ends).allSatisfy({ $0.next ?? 0 >= $1 ?? 0 }) { return }
             if hasAdvanced { continue }
-            if cursors.allSatisfy(\.isClosed) { throw gone("the stream was disabled, and all its changes are printed") }
             Terminal.wait(milliseconds: Self.pauseMilliseconds)
         }
         throw ControlFailure.outputClosed

@@ -99,6 +99,8 @@ def records_of_two_streams(db):
     db.equal(first.describe()["StreamStatus"], "ENABLING", "earlier writes may still be under way")
     db.answers(INVALID, "UpdateTable", {"TableName": "switched", **stream()}, "that enables a second stream")
     db.write("switched", puts([item(id="a", n=1)]))
+    watch = ["watch", "switched", "--since", "0", "--no-follow", "--state-file", db.folder / "switched"]
+    db.equal(db.command(*watch).code, 0, "watch saves a position in the first stream")
     db.expect("StreamSpecification" not in switch(None), "the stream is disabled")
     db.write("switched", puts([item(id="a", n=2)]))
     second = Consumer(db.caller, switch("OLD_IMAGE")["LatestStreamArn"])
@@ -109,6 +111,9 @@ def records_of_two_streams(db):
              [[None, item(id="a", n=1)], [item(id="a", n=2), None]], "each stream has the changes of its time")
     wait_until(lambda: first.describe()["StreamStatus"] == "DISABLED", "the first stream is disabled")
     db.equal(json.dumps(first.describe()).count("EndingSequenceNumber"), 4, "its shards are closed")
+    db.command(*watch)
+    done = db.command(*watch)
+    db.expect(done.code == 1 and "was disabled" in done.err, f"watch does not go on as if nothing had changed: {done}")
     page = db.call("ListStreams", "switched", Limit=1)
     rest = db.call("ListStreams", "switched", ExclusiveStartStreamArn=page["LastEvaluatedStreamArn"])
     db.equal([each["StreamArn"] for each in page["Streams"] + rest["Streams"]], [first.arn, second.arn],
