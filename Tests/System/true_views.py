@@ -21,6 +21,7 @@ from harness.loaded_cluster import LoadedCluster
 from harness.node import ROOT
 from harness.prometheus_server import PrometheusServer
 from harness.tables import attempt, build_index
+from harness.transactions import update
 
 ADD = {"TableName": "works", "Key": item(id="hot"), "UpdateExpression": "ADD n :one", **values(one=1)}
 BAD_WRITES = 'job_slo:hedgehog_bad_requests:rate5m{slo="write-availability"}'
@@ -66,8 +67,18 @@ class Views:
         self.shows('increase(hedgehog_dynamodb_requests_total{result="ValidationException"}[5m]) >= 50')
         self.shows('job_slo:hedgehog_requests:rate5m{slo="query-latency"} > 0')
 
+    def slow_transaction(self):
+        actions = [update("works", "a", 1), update("works", "b", -1)]
+        with contextlib.closing(self.first.connect(120)) as connection:
+            with frozen(*self.others):
+                connection.send(self.cluster.caller(self.first).request("TransactWriteItems",
+                                                                        {"TransactItems": actions}))
+                time.sleep(1)
+            connection.receive()
+        self.shows('job_slo:hedgehog_budget_burn:rate5m{slo="transaction-latency"} > 1')
+
     def contention_is_no_failure(self):
-        def update(number):
+        def add(number):
             caller = self.cluster.caller(self.cluster.nodes[number % 3])
             for _ in range(20):
                 caller.call("UpdateItem", **ADD)
@@ -77,7 +88,7 @@ class Views:
 
         before = failures(), self.cluster.total("hedgehog_replication_send_total", result="failure")
         with ThreadPoolExecutor(50) as pool:
-            list(pool.map(update, range(50)))
+            list(pool.map(add, range(50)))
         fenced = self.cluster.total("hedgehog_replication_send_total", result="fenced")
         self.expect((failures(), self.cluster.total("hedgehog_replication_send_total", result="failure")) == before,
                     f"{fenced:.0f} writes met a later one at a replica, and none counts as failed replication")
@@ -139,4 +150,5 @@ class Views:
 def run(test):
     views = Views(test)
     test.run_cases(views.runbook_links, views.first_burst, views.contention_is_no_failure, views.throttling,
-                   views.size_with_indexes, views.stopped_reader, views.removed_node, views.without_quorum)
+                   views.slow_transaction, views.size_with_indexes, views.stopped_reader, views.removed_node,
+                   views.without_quorum)

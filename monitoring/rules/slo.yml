@@ -23,6 +23,7 @@ groups:
       - {record: "slo:hedgehog_operation:info", labels: {operation: query_index, slo: query-latency}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: batch, slo: write-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: transaction, slo: write-availability}, expr: "1"}
+      - {record: "slo:hedgehog_operation:info", labels: {operation: transaction, slo: transaction-latency}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: scan_items, slo: read-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: delete_range, slo: write-availability}, expr: "1"}
       - {record: "slo:hedgehog_operation:info", labels: {operation: import, slo: write-availability}, expr: "1"}
@@ -49,6 +50,9 @@ groups:
       - record: slo:hedgehog_error_budget:ratio
         labels: {slo: query-latency}
         expr: vector(0.01)
+      - record: slo:hedgehog_error_budget:ratio
+        labels: {slo: transaction-latency}
+        expr: vector(0.01)
       # One query subtracts the fast requests from all. [Two rules count them at different times. While traffic grows,
       # the difference looks like slow requests.]
       - record: job_slo:hedgehog_bad_requests:rate5m
@@ -72,6 +76,13 @@ groups:
             rate(hedgehog_http_request_latency_seconds_count[5m])
             - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.25"}[5m])
             and on (operation) slo:hedgehog_operation:info{slo="query-latency"}), 0)
+      - record: job_slo:hedgehog_bad_requests:rate5m
+        labels: {slo: transaction-latency}
+        expr: |
+          clamp_min(sum by (job) (
+            rate(hedgehog_http_request_latency_seconds_count[5m])
+            - ignoring (le) rate(hedgehog_http_request_latency_seconds_bucket{le="0.25"}[5m])
+            and on (operation) slo:hedgehog_operation:info{slo="transaction-latency"}), 0)
 
   # A failed request has a 5xx status other than 501, or was throttled. A get of a missing key has not failed. These
   # counters exist from the start of a node, so the first failures have a rate, too.

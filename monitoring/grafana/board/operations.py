@@ -23,7 +23,7 @@ OPERATIONS: dict[str, Operation] = {
     "increment_item": Operation("Increment", "write", "write"),
     "query_index": Operation("Query", "read", "query"),
     "batch": Operation("Batch", "write"),
-    "transaction": Operation("Transaction", "write"),
+    "transaction": Operation("Transaction", "write", "transaction"),
     "scan_items": Operation("List items", "read"),
     "delete_range": Operation("Delete a range", "write"),
     "import": Operation("Import", "write", is_stream=True),
