@@ -40,7 +40,9 @@ struct BackupCommand: ParsableCommand {
                 .run(tables: tables, allowsPartial: allowPartial)
             manifest.warnOfMissingNodes()
             try session.show(manifest.summary) {
-                let items = "\(manifest.rows) items" + (since == nil ? "" : ", \(manifest.parts[0].rows) differences")
+                let saved = manifest.parts[0].rows
+                let differences = since == nil ? "" : ", \(saved) difference\(saved == 1 ? "" : "s")"
+                let items = "\(manifest.rows) items" + differences
                 let size = "\(items), \(sizeText(manifest.parts[0].bytes))\(manifest.partialMark)\n"
                 return (size + "backed up \(manifest.tables.count) tables to \(printable(folder))\n").utf8
             }
