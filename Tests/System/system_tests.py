@@ -106,6 +106,8 @@ TESTS = [
     Test("stream-faults", "stream_faults", "a stream has each change once, and in order, under faults",
          (count("FAULTS", 24, "how many faults happen"), SEED), setup=("faults", "venv"), needs_packages=True,
          cuts_links=True),
+    Test("used-streams", "used_streams", "streams and statements on a used cluster with tokens and TLS, beside wrk",
+         setup=("load", "cluster")),
     Test("streams", "streams", "streams and statements with tokens; a stream that is stuck, as an operator sees it",
          ()),
     Test("restored-copies", "restored_copies", "directories copied one after another and all restored serve again",
