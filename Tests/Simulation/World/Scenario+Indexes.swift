@@ -53,7 +53,10 @@ extension Scenario {
         case .feedOfMovedItem, .feedOfMovedPurge: (replicas, readQuorum, writeQuorum) = (1, 1, 1)
         case .feedThroughFailures, .feedBehindPurge: members = 4
         case .transactionCommitsLate, .transactionOutlivesRows, .streamHeldUp: gcGraceMilliseconds = 2_000
-        case .streamBacklog, .streamRemovalsMissed: outboxesPerShard = 3
+        case .streamBacklog: outboxesPerShard = 3
+        case .streamRemovalsMissed:
+            outboxesPerShard = 3
+            hintBudgetBytes = 1 << 20
         case .streamExpires: streamRetentionMilliseconds = 4_000
         default: break
         }

@@ -44,6 +44,11 @@ struct StreamScript {
         base.expect(answer?.isDone == true, otherwise: "a put failed")
     }
 
+    private func failure(ofIncrement key: Int) -> Unavailable.Reason? {
+        guard case .unavailable(let failure)? = base.wait(for: writes.increment(key)) else { return nil }
+        return failure.reason
+    }
+
     private func waitUntilMoved() {
         run.wait(until: "all entries are moved") { run.nodes.allSatisfy(\.disk.outboxes.shards.isEmpty) }
         run.run(milliseconds: 400)
@@ -194,9 +199,7 @@ struct StreamScript {
         base.expect(bulk.answer == nil, otherwise: "a bulk write does not pause for a growing backlog")
         base.expect(base.wait(for: bulk)?.isDone == true, otherwise: "a bulk write fails below the limit")
         run.run(milliseconds: 30)
-        var reason: Unavailable.Reason?
-        if case .unavailable(let failure)? = base.wait(for: writes.increment(7)) { reason = failure.reason }
-        base.expect(reason == .streamBehind, otherwise: "the backlog of a shard has no limit")
+        base.expect(failure(ofIncrement: 7) == .streamBehind, otherwise: "the backlog of a shard has no limit")
         let waiting = writes.put(5, 7, .strong, at: other)
         run.network.holds = nil
         run.network.release()
@@ -214,17 +217,17 @@ struct StreamScript {
         run.wait(until: "the others have moved the entries") {
             run.nodes.allSatisfy { $0 === late || $0.disk.outboxes.shards.isEmpty }
         }
-        run.run(milliseconds: 2_000)
+        run.run(milliseconds: 5_000)
         base.expect(late.disk.outboxes.shards.values.first?.count == 3, otherwise: "no removal was missed")
-        // Only the calls of the change pass, so neither hints nor repairs remove the outboxes.
-        run.network.holds = { !$0.isHeartbeat && ($0.to == late.index || $0.isComparison) }
-        late.disk.delaysBackgroundWork = true
-        let answer = base.wait(for: writes.increment(7))
-        base.expect(answer?.isApplied == true, otherwise: "a change waits for entries that were moved already")
-        late.disk.delaysBackgroundWork = false
+        base.expect(
+            run.nodes.contains { $0.disk.hintTotals.values.contains { $0.pending > 0 } }, otherwise: "no hint waits")
+        // The node stays cut off, so that it cannot catch up. A change that does not wait then misses its quorum.
+        base.expect(
+            failure(ofIncrement: 7).map { $0 != .streamBehind } == true,
+            otherwise: "a change waits for entries that were moved already")
         run.network.holds = nil
         waitUntilMoved()
-        for key in 4..<8 { expect([1], of: key) }
+        for key in 4..<7 { expect([1], of: key) }
     }
 
     private func expire() {
