@@ -78,17 +78,23 @@ class Views:
         self.shows('job_slo:hedgehog_budget_burn:rate5m{slo="transaction-latency"} > 1')
 
     def contention_is_no_failure(self):
-        def add(number):
-            caller = self.cluster.caller(self.cluster.nodes[number % 3])
+        def add(client):
+            node, connection = client
+            statuses = set()
             for _ in range(20):
-                caller.call("UpdateItem", **ADD)
+                connection.send(self.cluster.caller(node).request("UpdateItem", ADD))
+                statuses.add(connection.receive().status)
+            return statuses
 
         def failures():
             return sum(Path(node.log_path).read_text().count("replication failed") for node in self.cluster.nodes)
 
         before = failures(), self.cluster.total("hedgehog_replication_send_total", result="failure")
-        with ThreadPoolExecutor(50) as pool:
-            list(pool.map(add, range(50)))
+        # On a busy machine, a handshake of TLS for each request keeps the members from connecting to each other.
+        with contextlib.ExitStack() as stack, ThreadPoolExecutor(51) as pool:
+            clients = [(node, stack.enter_context(contextlib.closing(node.connect(120))))
+                       for node in self.cluster.nodes * 17]
+            self.expect(set().union(*pool.map(add, clients)) == {200}, "all updates of the busy item succeed")
         fenced = self.cluster.total("hedgehog_replication_send_total", result="fenced")
         self.expect((failures(), self.cluster.total("hedgehog_replication_send_total", result="failure")) == before,
                     f"{fenced:.0f} writes met a later one at a replica, and none counts as failed replication")

@@ -3,6 +3,7 @@
 import gzip
 import json
 
+from harness.checks import wait_until
 from harness.dynamo_cluster import INVALID, deletes, index, item, puts, same_items
 
 
@@ -55,7 +56,9 @@ def moving_odd_lists(db):
     page = json.dumps({"Items": [item(id=2)], "LastEvaluatedKey": item(id=2)})
     done = load(db, "Items", "page.json", page, "--list", "Items")
     db.expect("imported 1" in done.out and "only one page" in done.err, f"a named page of a scan: {done}")
-    db.cluster.make_table("listed")
+    db.command("create-table", "listed")
+    wait_until(lambda: all(node.ask("GET", "/api/v1/tables/listed").status == 200 for node in db.nodes),
+               "all nodes know the table")
     done = load(db, "listed", "plain.json", '{"Items":[{"id":"a"}]}', "--key", "id", "--list", "Items")
     db.equal(done.code, 0, f"a named list has plain rows, whatever its name is {done.err}")
 
