@@ -47,14 +47,14 @@ enum JSONList: Equatable {
     /// [Otherwise: a mistaken file deletes the items that have the same keys.]
     static func writeRequests(_ text: ArraySlice<UInt8>, for table: TypedTable) -> [String]? {
         var scanner = JSONScanner(text)
-        guard var name = scanner.takeFirstName() else { return nil }
+        guard var name = scanner.takeContainerName() else { return nil }
         var path: [String] = []
-        if name == "RequestItems", let inner = scanner.takeFirstName() {
+        if name == "RequestItems", let inner = scanner.takeContainerName() {
             path = [name]
             name = inner
         }
         var list = scanner
-        guard list.take(.openBracket), ["PutRequest", "DeleteRequest"].contains(list.takeFirstName()) else {
+        guard list.take(.openBracket), ["PutRequest", "DeleteRequest"].contains(list.takeContainerName()) else {
             return nil
         }
         guard text.count < ImportLimits.sampleBytes, JSONObject.isValue(text) else { return path + [table.name] }
@@ -86,8 +86,9 @@ enum JSONList: Equatable {
 }
 
 extension JSONScanner {
-    /// Reads an object up to its first value that can hold requests. Strings are options, as `ReturnConsumedCapacity`.
-    fileprivate mutating func takeFirstName() -> String? {
+    /// Reads an object up to its first value that can hold requests. Skips empty lists, and strings such as the option
+    /// `ReturnConsumedCapacity`.
+    fileprivate mutating func takeContainerName() -> String? {
         guard take(.openBrace) else { return nil }
         repeat {
             guard let name = takeValue().flatMap(jsonString), take(.colon) else { return nil }

@@ -45,7 +45,8 @@ final class StreamWatch {
             if hasAdvanced { try file?.write(token) }
             // [Otherwise: a periodic --no-follow succeeds for a day, while a new stream has the changes.]
             if cursors.allSatisfy(\.isClosed) {
-                throw gone("the stream was disabled, and all its changes are printed; a newer one begins at --since 0")
+                throw gone(
+                    "the stream was disabled, and all its changes are printed; read any newer one with --since 0")
             }
             if let ends, !hasAdvanced || zip(cursors, ends).allSatisfy({ $0.next ?? 0 >= $1 ?? 0 }) { return }
             if hasAdvanced { continue }

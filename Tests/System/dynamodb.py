@@ -21,7 +21,8 @@ from dynamodb_rules import (
 from harness.dynamo_cluster import SHORT_GRACE, DynamoCluster, deletes, item, puts
 
 NODES = {"one": 1, "five": 5, "used": 3}
-MODULES = (tables, limits, reads, writes, indexes, telemetry, copies, moving_in, statements, generated_statements,
+# `telemetry` counts the pages that each node reads, so it runs before the sweep of a table's TTL reads any.
+MODULES = (telemetry, tables, limits, reads, writes, indexes, copies, moving_in, statements, generated_statements,
            records)
 
 

@@ -68,13 +68,6 @@ def replicas_of_requests(db):
     def pages_read():
         return {node.node_id: metric(node, "hedgehog_storage_scan_pages_total") for node in db.nodes}
 
-    def only_replicas_read():
-        before = pages_read()
-        for node in db.nodes:
-            db.caller(node).call("Query", **query)
-        readers = {name for name, pages in pages_read().items() if pages > before[name]}
-        return readers and readers <= replicas
-
     db.create("traced", {"LocalSecondaryIndexes": [index("local", "p", "x")]}, p="S", r="N", x="N")
     table, count = {"TableName": "traced"}, min(3, len(db.nodes))
     trace = trace_of(db, db.next_node, "PutItem", table | {"Item": KEY | item(x=1)}, count)
@@ -84,8 +77,11 @@ def replicas_of_requests(db):
     replicas = {node.node_id for node in db.nodes if node.node_id in replicas}
     db.equal(len(replicas), count, "it names the replicas")
     query = table | where("p = :p", p="a")
-    # The sweeps of other tables' TTL read pages on all nodes now and then. A Query that asked all would do so always.
-    wait_until(only_replicas_read, "only replicas read pages for a Query")
+    before = pages_read()
+    for node in db.nodes:
+        db.caller(node).call("Query", **query)
+    readers = {name for name, pages in pages_read().items() if pages > before[name]}
+    db.expect(readers and readers <= replicas, f"only replicas read pages for a Query: {readers} of {replicas}")
     outsider = min(db.nodes, key=lambda node: node.node_id in replicas)
     for more in {}, {"IndexName": "local"}, {"IndexName": "local", "ConsistentRead": True}:
         trace = trace_of(db, outsider, "Query", query | more, min(2, count))
