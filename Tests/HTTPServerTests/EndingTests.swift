@@ -37,8 +37,7 @@ import Testing
         let server = TestServer(limits: limits)
         let silent = TestClient(port: server.port)
         #expect(silent.receive() == .end)
-        let served = TestClient(port: server.port)
-        served.send(wire("GET /a HTTP/1.1\nHost: h\n\n"))
+        let served = server.client(thatHasSent: "GET /a HTTP/1.1\nHost: h\n\n")
         #expect(readable(served.receive(until: "/a\n")).hasSuffix("\n\n/a\n"))
         #expect(served.receive() == .end)
         #expect(server.inside { server, _ in server.counters.idleTimeouts } == 2)
@@ -57,8 +56,7 @@ import Testing
         limits.idleMilliseconds = 60
         limits.minimumBodyBytesPerSecond = 1_000_000
         let server = TestServer(limits: limits)
-        let client = TestClient(port: server.port)
-        client.send(wire(beginning))
+        let client = server.client(thatHasSent: beginning)
         let wasRejected = server.eventually { server, _ in
             client.send("x")
             return server.counters.rejectedRequests == 1
@@ -77,8 +75,8 @@ import Testing
         limits.idleMilliseconds = 60
         limits.minimumBodyBytesPerSecond = 10
         let server = TestServer(limits: limits)
-        let client = TestClient(port: server.port)
-        client.send(wire("PUT /echo HTTP/1.1\nHost: h\nContent-Length: 1500\nConnection: close\n\n"))
+        let client = server.client(
+            thatHasSent: "PUT /echo HTTP/1.1\nHost: h\nContent-Length: 1500\nConnection: close\n\n")
         for _ in 1...30 { client.send([UInt8](repeating: 120, count: 50), afterMilliseconds: 100) }
         let (bytes, ending) = client.receiveToEnd()
         #expect(String(decoding: bytes, as: UTF8.self).hasPrefix("HTTP/1.1 200 "))

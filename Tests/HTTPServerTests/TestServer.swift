@@ -51,6 +51,16 @@ final class TestServer: Sendable {
         return answer.takeOne()
     }
 
+    /// Returns a client whose first bytes have arrived before the server accepts it, so that no short idle timeout can
+    /// close the connection first.
+    func client(thatHasSent text: String) -> TestClient {
+        inside { [port] _, _ in
+            let client = TestClient(port: port)
+            client.send(wire(text))
+            return client
+        }
+    }
+
     /// Waits until `condition`, which is evaluated on the test server's event loop, holds. Returns false if it does not
     /// within thirty seconds.
     func eventually(_ condition: @escaping @Sendable (Server, TestHandler) -> Bool) -> Bool {

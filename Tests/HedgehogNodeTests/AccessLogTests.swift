@@ -7,7 +7,7 @@ import Testing
     /// Starts a node with the given settings, runs `body` to send it requests, and returns the lines of its log. The
     /// node logs to a file, so that no thread has to read the log while the node runs.
     private func log(_ settings: [Setting: String], _ body: (TestNode) throws -> Void) throws -> [String] {
-        let path = NSTemporaryDirectory() + "log-" + UUID().uuidString
+        let path = TestDirectory().path + ".log"
         _ = FileManager.default.createFile(atPath: path, contents: nil)
         defer { try? FileManager.default.removeItem(atPath: path) }
         let file = try #require(FileHandle(forWritingAtPath: path))

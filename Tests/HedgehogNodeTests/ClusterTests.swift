@@ -48,7 +48,7 @@ import Testing
 
     @Test("The largest item is the same on every node, also when many are written at once")
     func largeItems() throws {
-        let cluster = try TestCluster()
+        let cluster = try TestCluster(of: 3, TestNode.patient.merging([.failureTimeout: "20000"]) { $1 })
         cluster.client(0).makeTable("t")
         let item = #"{"a":""# + String(repeating: "x", count: (1 << 20) - 8) + #""}"#
         let clients = (0..<6).map { cluster.client($0 % 3) }

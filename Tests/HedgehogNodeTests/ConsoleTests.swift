@@ -69,6 +69,10 @@ import Testing
         cluster.stop(2)
         let answer = try #require(client.get("/api/v1/cluster/nodes/node-3/status"))
         #expect(answer.status == 503 && answer.json["code"] as? String == "member_unavailable")
-        #expect(answer.text.contains("node-3 does not show this: connection refused"))
+        // The first request may have used a connection whose end node-1 had not noticed.
+        cluster.poll(0, "names the refusal") {
+            $0.get("/api/v1/cluster/nodes/node-3/status")?.text
+                .contains("node-3 does not show this: connection refused") == true
+        }
     }
 }

@@ -85,7 +85,7 @@ import Testing
         #expect(closed["pending_bytes"] == 0)
         #expect(try Backlog(cluster.client(0)).hints["node-3"]?.isEmpty == true)
         expectMember(cluster.client(0), "node-3", hintsPending: 0)
-        let page = try #require(cluster.client(0).get("/metrics")).text
+        // A replay is counted when it has found no further hints, which is after the last delivery.
         for line in [
             #"hedgehog_replication_hinted_handoff_pending{target_node="node-3"} 0"#,
             #"hedgehog_replication_hints_stored_total{target_node="node-3"} 26"#,
@@ -93,7 +93,7 @@ import Testing
             #"hedgehog_replication_hint_replay_total{target_node="node-3",result="success"} 1"#,
             #"hedgehog_replication_hint_replay_ops_total{target_node="node-3",op="put"} 19"#,
             #"hedgehog_replication_hint_replay_ops_total{target_node="node-3",op="delete"} 1"#,
-        ] { #expect(page.contains(line + "\n"), "\(line)") }
+        ] { cluster.poll(0, "shows \(line)") { $0.get("/metrics")?.text.contains(line + "\n") == true } }
     }
 
     private func expectMember(
@@ -149,8 +149,13 @@ import Testing
                 && client.get("/api/v1/cluster/table-counts")?.json["t"] as? [String: Int]
                     == ["node-1": 10, "node-2": 10, "node-3": 10]
         }
-        let mended = (0..<3).reduce(0) { sum, index in
-            sum + repaired(cluster.client(index).get("/metrics")?.text ?? "")
+        // A sender counts its keys only when the answer has arrived.
+        var mended = 0
+        cluster.poll(2, "has its repairs counted") { _ in
+            mended = (0..<3).reduce(0) { sum, index in
+                sum + repaired(cluster.client(index).get("/metrics")?.text ?? "")
+            }
+            return mended >= 10
         }
         #expect(mended == 10)
     }

@@ -188,7 +188,7 @@ import Testing
 
     @Test("Without a collector, batches are retried until their time limit, and one log line says so")
     func absent() throws {
-        let run = try ExportRun(nil, ["OTEL_BSP_EXPORT_TIMEOUT": "1500"])
+        let run = try ExportRun(nil, ["OTEL_BSP_EXPORT_TIMEOUT": "5000"])
         run.end(3)
         run.settle()
         #expect(run.drops == ["export_failed": 3] && run.attempts["failure"] == 1 && run.attempts["retry"] ?? 0 >= 1)

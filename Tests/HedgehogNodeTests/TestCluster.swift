@@ -10,12 +10,13 @@ final class TestCluster {
     private let settings: [Setting: String]
     private var directories: [TestDirectory] = []
     private var ports: [UInt16] = []
+    private var heldPorts: [HeldPort] = []
     private(set) var nodes: [TestNode?] = []
 
     /// Starts a cluster of test nodes and returns when all of them are ready.
     init(of count: Int = 3, _ settings: [Setting: String] = [:]) throws {
         self.settings = settings.merging([
-            .bootstrapExpect: "\(count)", .heartbeatInterval: "50", .failureTimeout: "300",
+            .bootstrapExpect: "\(count)", .heartbeatInterval: "50", .failureTimeout: "1500",
         ]) { given, _ in given }
         for index in 0..<count {
             let directory = TestDirectory()
@@ -45,6 +46,7 @@ final class TestCluster {
 
     func stop(_ index: Int) {
         nodes[index]?.stop()
+        heldPorts.append(HeldPort(ports[index]))
         nodes[index] = nil
     }
 

@@ -21,6 +21,9 @@ final class TestNode: Sendable {
         let reloading: Wakeup
     }
 
+    /// Timeouts that a debug build does not reach, even while other tests keep all cores busy.
+    static let patient: [Setting: String] = [.replicaTimeout: "20000", .operationTimeout: "25000"]
+
     let directory: TestDirectory
     let address: SocketAddress
     private let stopping: Wakeup
@@ -37,7 +40,9 @@ final class TestNode: Sendable {
         environment: [String: String] = ["OTEL_TRACES_EXPORTER": "none"],
         limits: HTTPServerLimits = HTTPServerLimits(), logDescriptor: Int32 = 1
     ) throws {
-        let flags = Self.standard(directory).merging(settings) { $1 }
+        // A member of a cluster keeps its timeouts, because a recovery waits for them.
+        let isPatient = settings[.bootstrapExpect] == nil && settings[.operationTimeout] == nil
+        let flags = Self.standard(directory).merging(isPatient ? Self.patient : [:]) { $1 }.merging(settings) { $1 }
         let read: @Sendable () throws -> NodeConfiguration = {
             var configuration = try NodeConfiguration(
                 from: SettingSources(flags: flags, environment: environment), terminalOutput: false,

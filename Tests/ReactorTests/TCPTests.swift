@@ -109,8 +109,10 @@ private final class Echo: TCPStreamDelegate {
             guard echo.failure != nil else { return }
             listener.close()
         }
+        // This client connects before the loop runs. Otherwise `connect` could get the reset in place of `receive`.
+        let first = TestClient(port: port)
         onThread {
-            _ = seen.post(TestClient(port: port).receive(), weight: 1)
+            _ = seen.post(first.receive(), weight: 1)
             let second = TestClient(port: port)
             second.send([1])
             _ = second.receive()

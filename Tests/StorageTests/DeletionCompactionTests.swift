@@ -12,8 +12,11 @@ import Testing
             for number in 0..<count { batch.delete(database.handle(.items), key: Array("\(number)".utf8)) }
             try database.write(batch, synced: false)
             try database.flush([.items])
-            // The compaction moves the file out of level 0, and may have ended already.
-            #expect((database.isCompacting || database.countFiles(of: .items, atLevel: 0) == 0) == isCompacted)
+            if isCompacted {
+                try waitUntil { database.countFiles(of: .items, atLevel: 0) == 0 }
+            } else {
+                #expect(!database.isCompacting && database.countFiles(of: .items, atLevel: 0) == 1)
+            }
         }
     }
 }
