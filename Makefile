@@ -7,7 +7,7 @@ SHELL := /bin/bash
 # defaults are in Tests/System/system_tests.py and Tests/Benchmarks/benchmarks.py. If the test is the only target, it
 # also gets all other variables of the command line, so that it refuses a misspelled name.
 given = $(foreach name,$(1),$(if $(filter $(2),$(origin $(name))),'$(name)=$($(name))'))
-read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER JUDGE_TIMES
+read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER JUDGE_TIMES OPTIMIZE
 others = $(if $(word 2,$(MAKECMDGOALS)),,$(filter-out $(1) $(read_from_environment),$(.VARIABLES)))
 arguments = $(call given,$(1),command% environment%) $(call given,$(call others,$(1)),command%)
 forward = @$(1) $@ $(call arguments,$(shell $(1) $@ --parameters))
@@ -127,8 +127,9 @@ mutants: ### plant one fault after another and check that the simulation detects
 fuzz: ### fuzz the parser, percent coding, records and import readers under AddressSanitizer (SECONDS=60)
 	@scripts/fuzz $(RUN_SECONDS)
 
-race-build: setup ### build hedgehogdb with ThreadSanitizer, into .build/tsan
-	swift build -c release --sanitize=thread --scratch-path .build/tsan --product hedgehogdb
+race-build: setup ### build hedgehogdb with ThreadSanitizer, into .build/tsan (OPTIMIZE=0 compiles faster)
+	swift build -c release --sanitize=thread --scratch-path .build/tsan --product hedgehogdb \
+		$(if $(filter 0,$(OPTIMIZE)),-Xswiftc -Onone)
 
 metrics-document: ### generate docs/reference/metrics.md from the catalogue
 	@WRITE_METRICS_DOCUMENT=1 swift test --filter MetricsDocumentTests
