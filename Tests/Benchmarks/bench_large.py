@@ -21,10 +21,24 @@ from harness.tables import attempt
 
 ITEM_BYTES = 2000
 IMPORT_ITEMS = 20_000
+CLIENTS = 16
 FILL = base64.b64encode(random.Random(1).randbytes(3 << 20))
 FILL_BYTES = ITEM_BYTES - len('{"fill":""}')
 # Multiplying by this number shuffles the numbers below KEYS.
 SCRAMBLE, KEYS = 48_271_007, 100_000_000
+
+
+def fills():
+    """Returns the texts of the items of one import."""
+    starts = random.Random(2).sample(range(len(FILL) - FILL_BYTES), IMPORT_ITEMS)
+    return [FILL[at:at + FILL_BYTES] for at in starts]
+
+
+def sizes_of(test):
+    """Returns the sizes in GB, if the disk has room for the last one."""
+    sizes = [int(size) for size in test.values.gigabytes.split(",")]
+    require(shutil.disk_usage(test.folder).free > 1.3e9 * sizes[-1], f"the disk has room for {sizes[-1]} GB")
+    return sizes
 
 
 class LargeStore:
@@ -37,9 +51,7 @@ class LargeStore:
         self.node = self.cluster.node(1)
         self.scramble = SCRAMBLE if test.values.shuffled else 1
         self.items = 0
-        starts = random.Random(2).sample(range(len(FILL) - FILL_BYTES), IMPORT_ITEMS)
-        self.lines = b"".join(b'{"key":"item-%%08d","item":{"fill":"%s"}}\n' % FILL[at:at + FILL_BYTES]
-                              for at in starts)
+        self.lines = b"".join(b'{"key":"item-%%08d","item":{"fill":"%s"}}\n' % fill for fill in fills())
 
     def grow(self, gigabytes):
         """Returns the megabytes a second since the last size."""
@@ -56,7 +68,7 @@ class LargeStore:
         return int(re.search(r"rchar: (\d+)", Path(f"/proc/{self.node.process.pid}/io").read_text())[1])
 
     def load(self, seconds, body=b""):
-        return wrk([self.node.address[1]], None, 16, seconds, [], script="random_items.lua", ITEMS=self.items,
+        return wrk([self.node.address[1]], None, CLIENTS, seconds, [], script="random_items.lua", ITEMS=self.items,
                    SCRAMBLE=self.scramble, KEYS=KEYS, BODY=body.decode()).checked()
 
     def read(self):
@@ -81,8 +93,7 @@ class LargeStore:
 
 
 def run(test):
-    sizes = [int(size) for size in test.values.gigabytes.split(",")]
-    require(shutil.disk_usage(test.folder).free > 1.3e9 * sizes[-1], f"the disk has room for {sizes[-1]} GB")
+    sizes = sizes_of(test)
     store = LargeStore(test)
     rates, reads = [], []
     for size in sizes:

@@ -19,6 +19,12 @@ WRITE_DOCUMENT = Parameter("WRITE", flag, False, "1: write the figures and the c
 INDEX_CASES = ("backfill", "queries", "puts", "expiry")
 DYNAMODB_CASES = ("items", "queries")
 CHANGES_CASES = ("events", "puts", "polls")
+LARGE_STORE = (
+    Parameter("GIGABYTES", list_of(whole_number(1)), "8,24,44", "the sizes at which the store is measured"),
+    Parameter("SHUFFLED", flag, False, "1: keys arrive in random order"),
+    count("READ_SECONDS", 20, "seconds of random GETs at each size"),
+    count("OVERWRITE_SECONDS", 600, "seconds of random PUTs at the last size"),
+)
 
 BENCHMARKS = [
     Test("bench", "bench", "one node and three, beside a bare libuv server, nginx, Redis, etcd, PostgreSQL and MongoDB",
@@ -69,10 +75,9 @@ BENCHMARKS = [
          (count("ITEMS", 300000, "items of 100 B that the node lacks"),
           count("AWAY_SECONDS", 20, "how long the node is away beside writers")), setup=("load",)),
     Test("bench-large", "bench_large", "import rate and bytes read for a GET as one node grows beyond its memory",
-         (Parameter("GIGABYTES", list_of(whole_number(1)), "8,24,44", "the sizes at which the store is measured"),
-          Parameter("SHUFFLED", flag, False, "1: keys arrive in random order"),
-          count("READ_SECONDS", 20, "seconds of random GETs at each size"),
-          count("OVERWRITE_SECONDS", 600, "seconds of random PUTs at the last size")), setup=("load",)),
+         LARGE_STORE, setup=("load",)),
+    Test("bench-large-peer", "bench_large_peer", "the same steps as bench-large, with PostgreSQL in place of the node",
+         LARGE_STORE, setup=("postgresql",), needs_node=False),
     Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
          wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
     Test("bench-metrics", "bench_metrics", "time to count a request, compared with prometheus-cpp and client_golang",

@@ -18,6 +18,7 @@ from generators import output_of
 from harness.checks import CheckFailed, wait_until
 from harness.node import TICKS
 from item_stores import ItemStore
+from servers import Server
 from throughput import Throughput
 from traffic import FILL
 from workload import CLIENTS, SCRAMBLE
@@ -25,6 +26,8 @@ from workload import CLIENTS, SCRAMBLE
 # Keys are decimal numbers that are as long as the node's keys, so the server need not format them.
 FIRST_KEY = 10 ** 12
 ITEMS_PER_WARMING_SECOND = 150_000
+# A start after a crash replays the log since the last checkpoint.
+START_SECONDS = 600
 # PostgreSQL refuses to run as root.
 AS_OWNER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
 SETTINGS = ("listen_addresses=127.0.0.1", "unix_socket_directories=", "checkpoint_timeout=1d", "max_wal_size=64GB",
@@ -50,44 +53,63 @@ def script_of(workload, items):
         *([SELECT] if workload.reads_first else []), UPDATE, "\\else", SELECT, "\\endif", ""])
 
 
-class PostgresItems(ItemStore):
+class Postgres(Server):
+    """A server without tables. Later `settings` override earlier ones."""
     name = "PostgreSQL"
 
-    def __init__(self, test, memory_bytes):
+    def __init__(self, test, memory_bytes, settings=()):
         super().__init__(test)
-        self.settings = (*SETTINGS, f"port={self.ports[0]}", f"shared_buffers={memory_bytes >> 20}MB")
+        self.settings = (*SETTINGS, f"port={self.ports[0]}", f"shared_buffers={memory_bytes >> 20}MB", *settings)
         self.address = f"hostaddr=127.0.0.1 port={self.ports[0]} user=postgres dbname=postgres"
         self.version_command = (program("postgres"), "--version")
-        self.pgbench = self.workload = self.rates = None
 
-    def start(self, items, item_bytes):
+    def create_store(self):
         if AS_OWNER:
             os.chmod(self.test_folder, 0o711)
             shutil.chown(self.folder, "postgres")
         subprocess.run([*AS_OWNER, program("initdb"), "--no-sync", "--no-locale", "--auth=trust", "--username=postgres",
                         "store"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
+
+    def start_server(self):
         self.spawn(*AS_OWNER, program("postgres"), "-D", "store", *(f"--{setting}" for setting in self.settings))
         wait_until(lambda: subprocess.call([program("pg_isready"), "-q", "-d", self.address]) == 0,
-                   f"PostgreSQL in {self.folder} starts")
-        self.fill = FILL[:item_bytes - len(str(FIRST_KEY))].decode()
-        # The free space lets an update stay in its page and leave the index unchanged.
-        self._execute(f"CREATE TABLE items WITH (fillfactor = 90) AS SELECT n::text AS key, '{self.fill}' || n AS item "
-                      f"FROM (SELECT generate_series({FIRST_KEY}, {FIRST_KEY + items - 1}) AS n) AS numbers",
-                      "SET maintenance_work_mem = '512MB'", "ALTER TABLE items ADD PRIMARY KEY (key)",
-                      "VACUUM ANALYZE items", "CREATE EXTENSION pg_prewarm")
+                   f"PostgreSQL in {self.folder} starts", START_SECONDS)
 
-    def _execute(self, *statements):
+    def execute(self, *statements):
         output_of([program("psql"), "-X", "-d", self.address, *(f"--command={text}" for text in statements)])
 
-    def warm(self):
-        self._execute("SELECT pg_prewarm('items'), pg_prewarm('items_pkey')")
+    def stop(self, signal_number):
+        for process in self.processes:
+            process.send_signal(signal_number)
+            process.wait()
+        self.processes.clear()
 
     def end(self):
         """On SIGQUIT, the server ends its child processes and frees its shared memory, without a checkpoint."""
+        self.stop(signal.SIGQUIT)
+
+
+class PostgresItems(ItemStore, Postgres):
+    def __init__(self, test, memory_bytes):
+        super().__init__(test, memory_bytes)
+        self.pgbench = self.workload = self.rates = None
+
+    def start(self, items, item_bytes):
+        self.create_store()
+        self.start_server()
+        self.fill = FILL[:item_bytes - len(str(FIRST_KEY))].decode()
+        # The free space lets an update stay in its page and leave the index unchanged.
+        self.execute(f"CREATE TABLE items WITH (fillfactor = 90) AS SELECT n::text AS key, '{self.fill}' || n AS item "
+                     f"FROM (SELECT generate_series({FIRST_KEY}, {FIRST_KEY + items - 1}) AS n) AS numbers",
+                     "SET maintenance_work_mem = '512MB'", "ALTER TABLE items ADD PRIMARY KEY (key)",
+                     "VACUUM ANALYZE items", "CREATE EXTENSION pg_prewarm")
+
+    def warm(self):
+        self.execute("SELECT pg_prewarm('items'), pg_prewarm('items_pkey')")
+
+    def end(self):
         self._end_clients()
-        for process in self.processes:
-            process.send_signal(signal.SIGQUIT)
-            process.wait()
+        super().end()
 
     def cpu_seconds(self):
         """Adds the child processes that still run."""
