@@ -13,6 +13,13 @@ func checkRecords(_ bytes: Span<UInt8>) {
     checkMeta(bytes)
     checkHint(bytes)
     checkStream(Array(copying: bytes))
+    checkCommitRecord(Array(copying: bytes))
+}
+
+private func checkCommitRecord(_ bytes: [UInt8]) {
+    guard let record = CommitRecord(decoding: bytes) else { return }
+    let again = CommitRecord(decoding: record.encoded)
+    require(again?.items.map(\.place) == record.items.map(\.place), "a commit record is not read as it was written")
 }
 
 private func checkStream(_ bytes: [UInt8]) {
