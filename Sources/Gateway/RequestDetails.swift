@@ -12,12 +12,16 @@ package final class RequestDetails {
     /// The item for which the request counts among the busiest keys. A batch picks one of its items at random.
     package var item: (table: TableState, key: ItemKey)?
     var fault: ExplainedRequest.Fault?
+    private(set) var transaction: TransactionTraffic.Outcome?
 
     var isThrottled: Bool {
         fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue
     }
 
-    package func noteTransaction<Value>(on items: [CommitRecord.Item], _ result: Result<Value, ItemError>) {
+    package func noteTransaction<Value, Refusal>(
+        on items: [CommitRecord.Item], _ result: Result<ItemService.Transacted<Value, Refusal>, ItemError>
+    ) {
+        transaction = TransactionTraffic.Outcome(result)
         // Any item stands for the transaction, but a conflict belongs to one that has caused it.
         var position = items.indices.randomElement()
         if case .failure(.transactionConflict(let positions, _)) = result {

@@ -355,6 +355,9 @@ enum OpenAPISchema: String, CaseIterable {
             {"type":"object","required":["seconds","by","requests","keys","partition_keys","tables","clients"],\
             "properties":{"seconds":{"type":"integer"},"by":{"type":"string"},"requests":{"type":"integer"},\
             "bytes":{"type":"integer"},"throttled":{"type":"integer"},\
+            "transactions":{"type":"object","properties":{"succeeded":{"type":"integer"},\
+            "cancelled":{"type":"integer"},"conflict":{"type":"integer"},"failed":{"type":"integer"},\
+            "oldest_intent_seconds":{"type":"integer"}}},\
             "keys":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
             "partition_keys":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\
             "tables":{"type":"array","items":{"$ref":"#/components/schemas/TopRow"}},\

@@ -51,11 +51,28 @@ struct TopAnswer: Decodable {
         }
     }
 
+    struct Transactions: Decodable {
+        let succeeded: Int
+        let cancelled: Int
+        let conflict: Int
+        let failed: Int
+        let oldestIntentSeconds: Int
+
+        /// Empty if there were no transactions.
+        var line: String {
+            guard succeeded + cancelled + conflict + failed + oldestIntentSeconds > 0 else { return "" }
+            let outcomes = "\(succeeded) succeeded, \(cancelled) cancelled, \(conflict) in conflict, \(failed) failed"
+            let intent = oldestIntentSeconds > 0 ? "; one is unfinished for \(oldestIntentSeconds) s" : ""
+            return "transactions: \(outcomes)\(intent)\n"
+        }
+    }
+
     let seconds: Int
     let by: TopCommand.Measure
     let requests: Int
     let bytes: Int
     let throttled: Int
+    let transactions: Transactions?
     let keys: [Row]
     let partitionKeys: [Row]
     let tables: [Row]
@@ -64,8 +81,9 @@ struct TopAnswer: Decodable {
 
     var text: String {
         let lists = [("KEY", keys), ("PARTITION KEY", partitionKeys), ("TABLE", tables), ("CLIENT", clients)]
-        return "last \(seconds) s: \(requests) requests, \(sizeText(bytes)), \(throttled) throttled\n"
-            + lists.filter { !$1.isEmpty }.map { "\n" + grid($0, $1).text }.joined()
+        let totals = "last \(seconds) s: \(requests) requests, \(sizeText(bytes)), \(throttled) throttled\n"
+        let grids = lists.filter { !$1.isEmpty }.map { "\n" + grid($0, $1).text }
+        return totals + (transactions?.line ?? "") + grids.joined()
     }
 
     private func grid(_ title: String, _ rows: [Row]) -> Grid {

@@ -22,9 +22,16 @@ export async function showTop(place, {names: [measure = "requests"], until}) {
 const content = (top) => [
   element("p", {class: "lead"}, `${plural(top.requests, "request")} with ${bytes(top.bytes)} in the last minute; `
     + `${count(top.throttled)} throttled. Under load these are estimates, in which shares below 1 % mean little.`),
+  transactions(top.transactions),
   silentNotice(top.silent),
   Object.keys(LISTS).filter((name) => top[name].length > 0).map((name) => list(top, name)),
 ];
+
+function transactions({succeeded, cancelled, conflict, failed, oldest_intent_seconds: age}) {
+  if (succeeded + cancelled + conflict + failed + age === 0) return [];
+  return element("p", {}, `Transactions: ${count(succeeded)} succeeded, ${count(cancelled)} cancelled, `
+    + `${count(conflict)} in conflict, ${count(failed)} failed${age > 0 ? `; one is unfinished for ${age} s` : ""}.`);
+}
 
 function list(top, name) {
   const numbers = ["Share", "Requests", "Bytes", "Throttled"].map((name) => ({name, kind: "number"}));

@@ -1,4 +1,4 @@
-internal import Observability
+package import Observability
 
 /// The latest failed and the latest slow requests of a node. Only others of their kind displace them.
 package struct RequestHistory {
@@ -36,13 +36,13 @@ package struct RequestHistory {
 }
 
 extension RequestHistory {
-    /// Counts the kept failures that have ended since then, by their codes. A client that went away is no failure.
-    package func failureCodes(sinceWallNanoseconds start: UInt64) -> [String: Int] {
-        var counts: [String: Int] = [:]
-        for request in failed.newestFirst where request.record.wallNanoseconds >= start {
-            guard let code = request.fault?.code, code != "cut", request.record.operation.isOfClients else { continue }
-            counts[code, default: 0] += 1
+    /// Returns the kept failures that have ended since then. A client that went away is no failure.
+    package func failures(sinceWallNanoseconds start: UInt64) -> [(code: String, operation: RequestOperation)] {
+        failed.newestFirst.compactMap { request in
+            let record = request.record
+            guard record.wallNanoseconds >= start, record.operation.isOfClients else { return nil }
+            guard let code = request.fault?.code, code != "cut" else { return nil }
+            return (code, record.operation)
         }
-        return counts
     }
 }

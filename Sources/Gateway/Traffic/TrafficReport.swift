@@ -24,13 +24,18 @@ package struct TrafficReport {
 
     private let measure: TrafficLoad.Measure
     private var total: TrafficLoad = TrafficLoad()
+    private var transactions: TransactionTraffic
     private var lists: [List: [Subject: Tally]] = [:]
 
-    package init(_ samples: [TrafficSample], by measure: TrafficLoad.Measure, showsKeys: Bool) {
+    package init(
+        _ samples: [TrafficSample], by measure: TrafficLoad.Measure, showsKeys: Bool, oldestIntentSeconds: UInt64
+    ) {
         self.measure = measure
+        transactions = TransactionTraffic(oldestIntentSeconds: oldestIntentSeconds)
         for sample in samples {
             let client = sample.client
             total.add(sample.load)
+            if let outcome = sample.transaction { transactions.add(sample.load.requests, of: outcome) }
             for list in showsKeys ? List.allCases : [.tables, .clients] {
                 if let subject = sample.subject(in: list) { add(sample.load, of: client, to: subject, in: list) }
             }
@@ -41,6 +46,7 @@ package struct TrafficReport {
     package mutating func add(report: [UInt8]) {
         let members = JSONMembers(report[...])
         total.add(TrafficLoad(members))
+        if let text = members["transactions"] { transactions.add(report: JSONMembers(text)) }
         for list in List.allCases {
             for element in members[list.rawValue].flatMap({ jsonElements(of: $0) }) ?? [] {
                 let row = JSONMembers(element)
@@ -62,6 +68,7 @@ package struct TrafficReport {
         json.member("seconds", TrafficSamples.windowSeconds)
         json.member("by", measure.rawValue)
         total.write(to: &json)
+        json.member("transactions") { $0.object(transactions.write) }
         let rank = { (load: TrafficLoad) in (load[measure], load.requests) }
         for list in List.allCases {
             let rows = (lists[list] ?? [:]).filter { isOfMember || $0.value.load[measure] > 0 }

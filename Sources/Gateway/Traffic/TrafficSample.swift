@@ -9,6 +9,7 @@ package struct TrafficSample: Sendable {
     let load: TrafficLoad
     package let table: TableState?
     let key: ItemKey?
+    let transaction: TransactionTraffic.Outcome?
     /// The index and the partition key of a DynamoDB Query.
     private var query: (index: String?, partition: [UInt8])?
     private let token: String?
@@ -22,6 +23,7 @@ package struct TrafficSample: Sendable {
         self.load = load
         table = details?.item?.table ?? context.table?.state
         key = details?.item?.key ?? context.keySegment.flatMap { Self.key(at: $0, of: exchange) }
+        transaction = details?.transaction
         token = context.client?.name
         peer = exchange.peer
         if context.operation == .queryIndex, let partition = details?.key {

@@ -26,10 +26,12 @@ struct DiagnosisRoutes {
         let table = try query.single("table")
         let visible = TableSelection(table: table, client: exchange.context.client)
         let samples = traffic.recent(at: EventLoop.monotonicNanoseconds())
+        let oldestIntentSeconds = node.member.intentSummary.oldestMilliseconds / 1_000
         let answer = { (others: MemberReports) in
             exchange.answer(on: node.workers) {
                 let selected = samples.filter { visible.includes($0.table?.name.description ?? "") }
-                var report = TrafficReport(selected, by: measure, showsKeys: showsKeys)
+                var report = TrafficReport(
+                    selected, by: measure, showsKeys: showsKeys, oldestIntentSeconds: oldestIntentSeconds)
                 for body in others.bodies { report.add(report: body) }
                 return JSONWriter.line {
                     report.write(rows: limit, isOfMember: !asksMembers, to: &$0)

@@ -194,15 +194,20 @@ struct Examination {
     }
 
     private mutating func examineRequests(_ history: RequestHistory) {
-        var codes = history.failureCodes(sinceWallNanoseconds: EventLoop.wallNanoseconds() - Limits.failuresNanoseconds)
-        codes[ErrorCode.indexBuilding.rawValue] = nil
-        let count = codes.values.reduce(0, +)
-        guard count >= Limits.failures, let code = codes.max(by: { $0.value < $1.value })?.key else { return }
+        let failures = history.failures(sinceWallNanoseconds: EventLoop.wallNanoseconds() - Limits.failuresNanoseconds)
+            .filter { $0.code != ErrorCode.indexBuilding.rawValue }
+        let count = failures.count
+        let byCode = Dictionary(grouping: failures, by: \.code)
+        guard count >= Limits.failures, let code = byCode.max(by: { $0.value.count < $1.value.count })?.key else {
+            return
+        }
+        let transactions = failures.count { $0.operation == .transaction }
+        let share = transactions > 0 ? "; transactions among them: \(transactions)" : ""
         let number = count < RequestHistory.capacity ? "\(count)" : "at least \(count)"
         let isOverload = code == "overloaded" || code == "contended"
         add(
             .warning, isOverload ? "overloaded" : "requests_failing",
-            "\(number) requests have failed on \(own) in the last 30 s, most as \(code)",
+            "\(number) requests have failed on \(own) in the last 30 s, most as \(code)\(share)",
             impact: "Clients get errors or are throttled, and must try again.",
             advice: isOverload
                 ? "`hedgehogctl top --by throttled` names the keys and clients. Slow them down, or add capacity."
