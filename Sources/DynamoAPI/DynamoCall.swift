@@ -41,6 +41,15 @@ package final class DynamoCall {
         }
     }
 
+    /// Goes on once there is memory for the stored items that the actions meet.
+    func reserveMemory(for actions: [(Transact.Action, DynamoTable)], then proceed: @escaping () -> Void) {
+        let tables = actions.compactMap { action, table in action.isPut ? nil : table.state.id }
+        let writes = actions.contains { action, _ in action.writes }
+        routes.memory.reserve(forItemsIn: tables, exchange, isRepeated: writes) { [self] failure in
+            if let failure { fail(failure) } else { proceed() }
+        }
+    }
+
     /// Runs `work` on a worker thread if it looks at many bytes, and otherwise at once.
     func compute<Value: Sendable>(
         bytes: Int, _ work: @escaping @Sendable () -> Value, then proceed: @escaping (Value) -> Void

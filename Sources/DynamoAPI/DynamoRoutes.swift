@@ -9,6 +9,7 @@ package final class DynamoRoutes {
     let items: ItemService
     let tables: TableLookup
     let metrics: DynamoMetrics
+    let memory: ItemMemory
     private let access: AccessControl
     private let lateWrites: LateWrites
     let host: DynamoHost
@@ -23,6 +24,7 @@ package final class DynamoRoutes {
         self.lateWrites = lateWrites
         self.host = host
         metrics = DynamoMetrics(registry)
+        memory = ItemMemory(items, lateWrites)
     }
 
     /// A client without a key cannot make the node hold a large body.

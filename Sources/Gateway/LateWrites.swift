@@ -78,4 +78,19 @@ package final class LateWrites {
         failure.shed = .late
         throw failure
     }
+
+    /// Takes memory before a request begins that may write. A wait for it holds the write back, so `check` follows.
+    /// `proceed` gets a failure if the wait took too long, and is not called if the client is gone.
+    package func reserve(
+        _ bytes: Int, for exchange: Exchange, isRepeated: Bool = false, then proceed: @escaping (Failure?) -> Void
+    ) {
+        if exchange.reserve(bytes) { return proceed(nil) }
+        exchange.awaitMemory(bytes) { [self, since = loop.nowMilliseconds] isGranted in
+            guard exchange.isOpen else { return }
+            exchange.heldMilliseconds += loop.nowMilliseconds - since
+            guard isGranted else { return proceed(Failure(.noMemory)) }
+            do throws(Failure) { try check(exchange, isRepeated: isRepeated) } catch { return proceed(error) }
+            proceed(nil)
+        }
+    }
 }

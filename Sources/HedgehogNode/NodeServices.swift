@@ -47,6 +47,8 @@ final class NodeServices {
     /// The address on which this node listens for clients. If several are configured, this is the first of them.
     var address: SocketAddress { listeners[0].address }
 
+    var itemMemory: ItemMemory { ItemMemory(items, lateWrites) }
+
     /// Builds all services of a node. Throws if the address cannot be bound, or if the stored members and replication
     /// settings (the cluster record) do not fit the configuration.
     init(

@@ -9,6 +9,8 @@ package protocol ItemHost: AnyObject {
     /// The rate that this node's store can take from imports; nil if it needs no limit.
     var bulkBytesPerSecond: Int? { get }
 
+    /// The mean size of the table's items in this node's store; 0 if it has none.
+    func meanItemBytes(of table: TableID) -> Int
     /// Returns one sentence for each member that keeps the cluster below the level.
     func obstacles(to level: FeatureLevel) -> [String]
     func randomNumber() -> UInt64

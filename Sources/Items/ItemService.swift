@@ -35,6 +35,8 @@ package final class ItemService {
     /// Whether this node has a current replica of every partition.
     package var holdsAllItems: Bool { host.localCount != nil }
 
+    package func meanItemBytes(of table: TableID) -> Int { host.meanItemBytes(of: table) }
+
     /// Returns for how many milliseconds an import must wait before it writes so many bytes.
     package func pauseOfImport(bytes: Int) -> UInt64 {
         guard let rate = host.bulkBytesPerSecond else { return 0 }

@@ -38,6 +38,8 @@ package struct TransactionOperation: Sendable {
 
     package var edit: ItemEdit.Action? { if case .edit(let action) = kind { action } else { nil } }
 
+    package var isPut: Bool { if case .put? = edit { true } else { false } }
+
     /// `count` operations share the time that the event loop spends on one conditional write.
     package func action(in table: TableState, oneOf count: Int, maximumItemBytes: Int) -> ItemAction<Outcome, ItemError>
     {

@@ -43,6 +43,14 @@ extension ItemRoutes {
     /// Executes a client's conditional write and sends the response. The request body, `body`, is hashed to distinguish
     /// a retry from a different request with the same idempotency key.
     func edit(_ request: ItemRequest, _ action: ItemEdit.Action, _ conditions: WriteConditions, body: [UInt8] = []) {
+        if case .put = action { return run(request, action, conditions, body: body) }
+        memory.reserve(forItemsIn: [request.table.id], request.exchange) { [self] failure in
+            if let failure { return request.exchange.fail(failure) }
+            run(request, action, conditions, body: body)
+        }
+    }
+
+    private func run(_ request: ItemRequest, _ action: ItemEdit.Action, _ conditions: WriteConditions, body: [UInt8]) {
         let (exchange, versions) = (request.exchange, conditions.versions)
         items.edit(
             action, if: versions, request.key, in: request.table, lifetime: request.lifetime,

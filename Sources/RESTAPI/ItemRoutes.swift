@@ -1,6 +1,7 @@
 /// The handlers of requests for one item.
 package final class ItemRoutes {
     package let items: ItemService
+    let memory: ItemMemory
     private let tables: TableLookup
     private var random: IdentifierGenerator
     /// The buffer in which the body of the last answer about an item was written, kept to save an allocation.
@@ -8,7 +9,8 @@ package final class ItemRoutes {
     /// The key of the last read. Its memory is reused for the next one unless an operation or the cache still has it.
     private var spareKey: [UInt8] = []
 
-    package init(_ items: ItemService, _ tables: TableLookup) {
+    package init(_ items: ItemService, _ tables: TableLookup, _ memory: ItemMemory) {
+        self.memory = memory
         var system = SystemRandomNumberGenerator()
         (self.items, self.tables, random) = (items, tables, IdentifierGenerator(seededBy: &system))
     }

@@ -12,11 +12,13 @@ package struct TransactionRoutes {
     private let items: ItemService
     private let tables: TableLookup
     private let access: AccessControl
+    private let memory: ItemMemory
 
-    package init(_ items: ItemService, _ tables: TableLookup, _ access: AccessControl) {
+    package init(_ items: ItemService, _ tables: TableLookup, _ access: AccessControl, _ memory: ItemMemory) {
         self.items = items
         self.tables = tables
         self.access = access
+        self.memory = memory
     }
 
     package func handle(_ exchange: Exchange) throws(Failure) {
@@ -55,7 +57,10 @@ package struct TransactionRoutes {
             }
             found.append(table.state)
         }
-        run(request, in: found, exchange)
+        let stored = zip(request.operations, found).filter { operation, _ in !operation.isPut }
+        memory.reserve(forItemsIn: stored.map { _, table in table.id }, exchange) { [found] failure in
+            if let failure { exchange.fail(failure) } else { run(request, in: found, exchange) }
+        }
     }
 
     private func run(_ request: TransactionRequest, in tables: [TableState], _ exchange: Exchange) {

@@ -104,7 +104,9 @@ struct Transact: DynamoRequest {
         guard Set(steps.map(\.item.place)).count == steps.count else {
             throw .invalid("Transaction request cannot include multiple operations on one item")
         }
-        collectionMetrics.estimate(zip(tables, steps).map { ($0, $1.item.key) }, call) { transact(steps, $0, call) }
+        collectionMetrics.estimate(zip(tables, steps).map { ($0, $1.item.key) }, call) { estimates in
+            call.reserveMemory(for: Array(zip(actions, tables))) { transact(steps, estimates, call) }
+        }
     }
 
     private func transact(
@@ -164,6 +166,10 @@ extension Transact.Action {
         case .write(let write): write.name
         }
     }
+
+    var writes: Bool { if case .write = self { true } else { false } }
+
+    var isPut: Bool { if case .write(let write) = self, case .put = write.change { true } else { false } }
 
     func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
         switch self {

@@ -124,7 +124,8 @@ final class WriteItem: DynamoRequest {
                     $0.capacity(answer.capacity)
                 }
             }
-            WriteRun(self, key, table, call, completion: send).start(identity: call.identity)
+            let run = WriteRun(self, key, table, call, completion: send)
+            call.reserveMemory(for: [(.write(self), table)]) { run.start(identity: call.identity) }
         }
     }
 

@@ -54,7 +54,8 @@ struct BatchExecuteStatement: DynamoRequest {
         guard Set(steps.map { RowPlace(table: $0.table.state.id, key: $0.key) }).count == steps.count else {
             throw .invalid("Provided list of item keys contains duplicates")
         }
-        if writesByStatement || steps.isEmpty { write(steps, of: plan, call) } else { try read(steps, of: plan, call) }
+        guard writesByStatement || steps.isEmpty else { return try read(steps, of: plan, call) }
+        call.reserveMemory(for: steps.map { ($0.action, $0.table) }) { write(steps, of: plan, call) }
     }
 
     private func write(_ steps: [Step], of plan: Plan, _ call: DynamoCall) {

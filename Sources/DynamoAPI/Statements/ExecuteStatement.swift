@@ -82,7 +82,8 @@ struct ExecuteStatement: DynamoRequest {
                 $0.capacity(answer.capacity)
             }
         }
-        WriteRun(write, key, table, call, completion: send).start(identity: call.identity)
+        let run = WriteRun(write, key, table, call, completion: send)
+        call.reserveMemory(for: [(.write(write), table)]) { run.start(identity: call.identity) }
     }
 
     @Sendable private static func show(_ json: inout JSONWriter, _ item: [UInt8]?) {

@@ -40,7 +40,7 @@ final class API: RequestHandler {
         self.spans = spans
         let (configuration, member) = (node.configuration, node.member)
         lookup = TableLookup(node.tables) { member.knowsCatalog }
-        items = ItemRoutes(node.items, lookup)
+        items = ItemRoutes(node.items, lookup, node.itemMemory)
         bulk = BulkRoutes(node.items, lookup, node.workers)
         tables = TableRoutes(
             node.items, lookup, loop: node.loop, partitions: node.partitions,
@@ -124,7 +124,7 @@ final class API: RequestHandler {
             if exchange.head.method != .get, route.needsCluster { try node.lateWrites.check(exchange) }
             let isCompressed = try exchange.isCompressed()
             if route.needsCluster, !node.member.isBootstrapped { try requireMembership() }
-            if isCompressed, !streamsBody(of: exchange.head) { return try unpackWithMemory(exchange, route) }
+            if isCompressed, !streamsBody(of: exchange.head) { return unpackWithMemory(exchange, route) }
             try dispatch(exchange, route)
         } catch {
             node.access.countRefused(error)
@@ -268,7 +268,7 @@ final class API: RequestHandler {
             try indexes.handle(exchange, table: table, name: name)
         case .changes(let table): try node.feeds.handle(exchange, try lookup.table(table, exchange))
         case .batch(let table): try bulk.batch(exchange, table: table)
-        case .transactions: try TransactionRoutes(node.items, lookup, node.access).handle(exchange)
+        case .transactions: try TransactionRoutes(node.items, lookup, node.access, node.itemMemory).handle(exchange)
         case .importItems(let table): try bulk.importItems(exchange, table: table)
         case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)
         case .items(let table) where method == .post: try items.create(exchange, table: table)
@@ -331,19 +331,10 @@ final class API: RequestHandler {
         return min(maximumBodyBytes(of: route), exchange.body.count * highestDeflateRatio)
     }
 
-    private func unpackWithMemory(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        let limit = unpackedLimit(exchange, route)
-        if exchange.reserve(limit) { return try unpack(exchange, route) }
-        exchange.awaitMemory(limit) { [self, since = node.loop.nowMilliseconds] isGranted in
-            guard exchange.isOpen else { return }
-            exchange.heldMilliseconds += node.loop.nowMilliseconds - since
-            do throws(Failure) {
-                guard isGranted else { throw Failure(.noMemory) }
-                try node.lateWrites.check(exchange)
-                try unpack(exchange, route)
-            } catch {
-                exchange.fail(error)
-            }
+    private func unpackWithMemory(_ exchange: Exchange, _ route: Route) {
+        node.lateWrites.reserve(unpackedLimit(exchange, route), for: exchange) { [self] failure in
+            if let failure { return exchange.fail(failure) }
+            do throws(Failure) { try unpack(exchange, route) } catch { exchange.fail(error) }
         }
     }
 

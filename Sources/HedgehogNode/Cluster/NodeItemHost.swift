@@ -30,6 +30,12 @@ final class NodeItemHost: ItemHost {
     var monotonicNanoseconds: UInt64 { EventLoop.monotonicNanoseconds() }
     var bulkBytesPerSecond: Int? { store.gauges.bulkBytesPerSecond }
 
+    func meanItemBytes(of table: TableID) -> Int {
+        let total = store.total(of: table)
+        // The bytes include the keys of tombstones, which must not make the last items of a queue seem large.
+        return Int(total.bytes / max(total.live + total.tombstones, 1))
+    }
+
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }
     func randomNumber() -> UInt64 { random.next() }
     func makeAlarm() -> any Alarm { Timer(loop: workers.loop) }

@@ -18,6 +18,7 @@ final class SimulatedItemHost: ItemHost {
     var bulkBytesPerSecond: Int? { nil }
     var monotonicNanoseconds: UInt64 { world.now * 1_000 }
 
+    func meanItemBytes(of table: TableID) -> Int { 0 }
     func obstacles(to level: FeatureLevel) -> [String] { member.obstacles(to: level) }
     func randomNumber() -> UInt64 { world.random.next() }
     func makeAlarm() -> any Alarm { SimulatedAlarm(process) }
