@@ -7,6 +7,7 @@ import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
+from faults.slow_parts import frozen
 from harness.checks import figure, wait_until
 from harness.control import put_all
 from harness.dynamo import result_of
@@ -17,6 +18,7 @@ from harness.loaded_cluster import LoadedCluster
 from harness.node_queries import metric
 from harness.process_use import all_seconds, loop_seconds, peak_mebibytes
 from harness.tables import attempt, call
+from harness.transactions import PATH, encoded, get, op
 
 BUDGET, IN_FLIGHT, OVERHEAD = 64, 32, 96  # MiB
 FILL = "x" * 150_000
@@ -54,6 +56,25 @@ def native(method, path, body=None):
     return request(method, f"/api/v1/tables/{path}", body and json.dumps(body).encode())
 
 
+def large_reads(caller):
+    """Returns names and requests, each with its clients, their repeats and the least size of an answer."""
+    # The kernel takes several MB of each connection's answers.
+    batches, transactions, singles = (40, 1, 15e6), (40, 2, 3.5e6), (100, 8, len(FILL))
+    keys = [item(id=key) for key in KEYS]
+    return [
+        ("batches", native("POST", "large/batch", {"operations": [{"op": "get", "key": key} for key in KEYS]}),
+         batches),
+        ("BatchGetItem", caller.request("BatchGetItem", {"RequestItems": {"typed": {"Keys": keys}}}), batches),
+        ("transactions", request("POST", PATH, encoded([op("get", "large", key) for key in KEYS[:25]])), transactions),
+        ("TransactGetItems",
+         caller.request("TransactGetItems", {"TransactItems": [get("typed", key) for key in KEYS[:25]]}), transactions),
+        ("GETs", native("GET", "large/items/wide"), singles),
+        ("scans", native("GET", "large/items?prefix=wide"), singles),
+        ("feeds", native("GET", feed_path("large", prefix="wide", include="item", since=0)), singles),
+        ("Scan", caller.request("Scan", {"TableName": "typed", "Limit": 100}), singles),
+    ]
+
+
 def slow_readers(test):
     def while_full():
         wait_until(lambda: metric(node, WAITS) > waits, "large answers wait for memory")
@@ -68,26 +89,47 @@ def slow_readers(test):
             db.call("PutItem", "typed", Item=item(id=key, fill=FILL))
         call(node, "PUT", "large/items/small", {})
         call(node, "PUT", "large/items/wide", {"fill": FILL * 6})
-        reads = {
-            "batches": native("POST", "large/batch", {"operations": [{"op": "get", "key": key} for key in KEYS]}),
-            "BatchGetItem": db.caller().request(
-                "BatchGetItem", {"RequestItems": {"typed": {"Keys": [item(id=key) for key in KEYS]}}}),
-            "GETs": native("GET", "large/items/wide"),
-            "scans": native("GET", "large/items?prefix=wide"),
-            "feeds": native("GET", feed_path("large", prefix="wide", include="item", since=0)),
-            "Scan": db.caller().request("Scan", {"TableName": "typed", "Limit": 100}),
-        }
-        for name, raw in reads.items():
+        for name, raw, (clients, repeats, least) in large_reads(db.caller()):
             waits = metric(node, WAITS)
-            # The kernel takes several MB of each connection's answers.
-            repeats, least = (1, 15e6) if "atch" in name else (8, len(FILL))
-            answers = send_at_once(node, raw, 40 if repeats == 1 else 100, repeats, while_full)
+            answers = send_at_once(node, raw, clients, repeats, while_full)
             db.expect(all(status == 200 and size > least for status, size in answers),
                       f"slow readers of {name} get their answers: {answers}")
             expect_bounded(db, name)
         answers = send_at_once(node, native("PUT", "large/items/wide", {"fill": FILL * 6}), 250)
         db.expect({status for status, _ in answers} == {200}, f"250 large PUTs at once succeed: {answers}")
         expect_bounded(db, "PUTs")
+        wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
+
+
+def large_edits(test):
+    def edit_at_once(raw):
+        """Returns the statuses of small requests that each write a large item, and return it."""
+        with contextlib.ExitStack() as stack:
+            connections = [stack.enter_context(contextlib.closing(node.connect(120))) for _ in range(150)]
+            with frozen(node):
+                for connection in connections:
+                    connection.send(raw)
+            return Counter(connection.receive().status for connection in connections)
+
+    with started(test, "edits", count=1, flags=["--memory", f"{BUDGET}MiB"]) as db:
+        node = db.nodes[0]
+        db.cluster.make_table("large")
+        call(node, "PUT", "large/items/a", {"fill": FILL * 6})
+        db.create("typed", id="S")
+        db.call("PutItem", "typed", Item=item(id="a", fill="x" * 390_000))
+        patch = request("PATCH", "/api/v1/tables/large/items/a", b'{"n":1}',
+                        ["Content-Type: application/merge-patch+json"])
+        db.equal(edit_at_once(patch), {200: 150}, "all patches of a large item succeed")
+        waits = metric(node, WAITS)
+        db.expect(waits > 0, "they have waited for memory")
+        update = {"TableName": "typed", "Key": item(id="a"), "UpdateExpression": "ADD n :one",
+                  "ReturnValues": "ALL_NEW", **values(one=1)}
+        statuses = edit_at_once(db.caller().request("UpdateItem", update))
+        # A write that was held for long is refused, because an SDK may have repeated it.
+        db.expect(statuses.keys() <= {200, 503}, f"updates of a large item succeed or are refused: {statuses}")
+        db.equal(db.get("typed", id="a").get("n"), {"N": str(statuses[200])}, "only the former have an effect")
+        db.expect(metric(node, WAITS) > waits, "they have waited for memory")
+        expect_bounded(db, "edits")
         wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
 
 
@@ -189,4 +231,4 @@ def feed_readers(test):
 
 
 def run(test):
-    test.run_cases(slow_readers, large_items, many_queries, local_index, feed_readers, given=[test])
+    test.run_cases(slow_readers, large_edits, large_items, many_queries, local_index, feed_readers, given=[test])
