@@ -47,7 +47,10 @@ def use_table(test, user):
     query(test, user)
     edit(test, user, caller)
     run_statements(test, user)
+    caller.call("TransactGetItems", TransactItems=[
+        {"Get": {"TableName": "songs", "Key": {name: ITEM[name] for name in ("artist", "track")}}}])
     user.open("top")
+    user.see("Transactions: ")
     user.see("Partition keys", "top")
     user.open("tables/songs")
     user.see("TTL by the attribute due")

@@ -1,4 +1,4 @@
-"""Streams and statements under roles and prefixes, options without effect, and a stream that is stuck."""
+"""Streams and statements under roles and prefixes, options without effect, and streams that are stuck or old."""
 
 from dynamodb_rules.records import create
 from dynamodb_rules.statements import statement
@@ -6,8 +6,9 @@ from harness.checks import wait_until
 from harness.control import control
 from harness.dynamo import Caller, definition, result_of
 from harness.dynamo_cluster import INVALID, DynamoCluster, item
-from harness.node_queries import metric
-from harness.streams import freeze_with_outbox, replay, stream
+from harness.node_queries import ask_json, metric
+from harness.streams import Consumer, freeze_with_outbox, replay, stream
+from harness.transactions import update
 
 DENIED = "AccessDeniedException"
 
@@ -67,8 +68,52 @@ def without_sync(db):
     db.answers(INVALID, "CreateTable", definition("unsafe", id="S") | stream(), "with a stream and --sync interval")
 
 
+def below_the_level(db):
+    db.create("plain", id="S")
+    for operation, body in (("CreateTable", definition("early", id="S") | stream()),
+                            ("UpdateTable", {"TableName": "plain", **stream()}),
+                            ("TransactWriteItems", {"TransactItems": [update("plain", "a", 1)]})):
+        answer = db.caller().attempt(operation, body)
+        db.expect(answer.status == 503 and b"need feature level 5" in answer.body,
+                  f"{operation} names the level that it needs: {answer.body}")
+
+
+def ageing(db):
+    def restart(seconds_later, *flags):
+        db.cluster.terminate(1)
+        clock.set(seconds_later)
+        node.flags += flags
+        db.start()
+
+    def findings():
+        return {finding["code"] for finding in ask_json(node, "/api/v1/debug/health")["findings"]}
+
+    node, clock = db.nodes[0], db.cluster.clocks[0]
+    consumer = create(db, "old")
+    for number in range(2):
+        db.call("PutItem", "old", Item=item(id="a", n=number))
+    first, _ = consumer.read(2)
+    db.collector.wait_for(lambda spans: any(span["name"] == "stream.move" for span in spans), "a span of the mover")
+    restart(120)
+    Consumer(db.caller, consumer.arn, limit=1).poll()
+    db.expect("stream_reader_behind" in findings(), "doctor notices a consumer that is two minutes behind")
+    db.expect(metric(node, "hedgehog_stream_reader_lag_seconds") >= 120, "its lag is a metric")
+    restart(25 * 3600)
+    place = {"StreamArn": consumer.arn, "ShardId": first["shard"], "ShardIteratorType": "AT_SEQUENCE_NUMBER",
+             "SequenceNumber": first["dynamodb"]["SequenceNumber"]}
+    db.answers("TrimmedDataAccessException", "GetShardIterator", place, "at a record of yesterday")
+    db.equal(Consumer(db.caller, consumer.arn).poll(), [], "the horizon is behind the expired records")
+    restart(25 * 3600, "--sync", "interval")
+    db.expect("stream_unsynced" in findings(), "doctor warns of a stream on a node that does not sync")
+
+
 def run(test):
-    DynamoCluster(test, "alone", count=1, flags=["--sync", "interval"]).start().check(without_sync)
+    for check, options in ((without_sync, {"flags": ["--sync", "interval"]}),
+                           (below_the_level, {"flags": ["--max-feature-level", "4"]}),
+                           (ageing, {"clocks": True, "sampler": "always_on"})):
+        alone = DynamoCluster(test, check.__name__, count=1, **options).start()
+        alone.check(check)
+        alone.end()
     db = DynamoCluster(test, "three", has_tokens=True, flags=["--store-unsupported-options", "on"])
     db.limited, db.reader = db.add_key("limited", "write", "own-"), db.add_key("reader", "read")
     db.start().check(rights, options_without_effect, stuck)

@@ -109,7 +109,7 @@ TESTS = [
     Test("used-streams", "used_streams", "streams and statements on a used cluster with tokens and TLS, beside wrk",
          setup=("load", "cluster")),
     Test("streams", "streams", "streams and statements with tokens; a stream that is stuck, as an operator sees it",
-         ()),
+         setup=("faults",)),
     Test("restored-copies", "restored_copies", "directories copied one after another and all restored serve again",
          (Parameter("ORDERS", whole_number(1), 6, "orders of copying and of starting to try"),)),
     Test("rescue", "rescue", "the survivors of too many lost members become a new cluster and keep their items", ()),

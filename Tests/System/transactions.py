@@ -1,6 +1,8 @@
 """Transactions under contention, at their limits, as an operator sees them, and in chains of backups."""
 
+import contextlib
 import json
+import re
 import shutil
 import tarfile
 import threading
@@ -9,16 +11,19 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from faults.slow_parts import frozen
 from harness.checks import figure, wait_until
 from harness.control import control, delete_all, put_all
 from harness.dynamo import Caller, result_of
 from harness.dynamo_cluster import INVALID, DynamoCluster, item, values
+from harness.http_client import request
 from harness.node_queries import ask_json, metric
-from harness.tables import attempt, call
-from harness.transactions import add, freeze_in_transfer, get, numbers, transact, update
+from harness.tables import attempt, call, refusal
+from harness.transactions import CANCELLED, PATH, add, encoded, freeze_in_transfer, get, numbers, transact, update
 
 # A read closes a stalled transaction after a fifth of its timeout, which must come before the sweep's ten seconds.
 TIMEOUTS = ["--operation-timeout-ms", "20000", "--replica-timeout-ms", "8000"]
+WAITING_PER_ITEM = 256
 
 
 def two_accounts(db):
@@ -39,7 +44,44 @@ def two_accounts(db):
     total = sum(results, Counter())
     figure(f"they got {dict(total)}", "no error", total.keys() == {"ok"})
     db.equal(sum(int(db.get("pair", id=key)["n"]["N"]) for key in "ab"), 0, "the total stays")
-    db.expect("pair" in db.command("top").out, "top names the accounts")
+    report = db.command("top").out
+    db.expect("pair" in report, "top names the accounts")
+    db.expect(re.search(r"^transactions: [1-9]\d* succeeded", report, re.MULTILINE), "top counts the transactions")
+
+
+def conflicts(db):
+    def fill_queue(raw):
+        connections = [stack.enter_context(contextlib.closing(first.connect(120))) for _ in range(WAITING_PER_ITEM)]
+        for connection in connections:
+            connection.send(raw)
+        return connections
+
+    first, *others = db.nodes
+    db.cluster.make_table("native")
+    db.create("typed", id="S")
+    body = {"TransactItems": [update("typed", "free", 1), update("typed", "busy", 1)]}
+    with contextlib.ExitStack() as stack:
+        with frozen(*others):
+            waiting = fill_queue(request("POST", PATH, encoded([add("native", "busy", 1)])))
+            waiting += fill_queue(db.caller(first).request(
+                "TransactWriteItems", {"TransactItems": body["TransactItems"][1:]}))
+            wait_until(lambda: metric(first, "hedgehog_http_requests_in_flight") > len(waiting), "all have arrived")
+            natives = [refusal(transact(first, [add("native", "busy", 1)])) for _ in range(3)]
+            plain = db.caller(first).attempt("TransactWriteItems", body)
+            with_token = db.caller(first).attempt("TransactWriteItems", body | {"ClientRequestToken": "token"})
+            findings = ask_json(first, "/api/v1/debug/health")["findings"]
+        successes = sum(connection.receive().status == 200 for connection in waiting)
+    db.equal(natives, [(503, "contended")] * 3, "a transaction that finds its queue full is refused")
+    db.equal((result_of(plain), [reason["Code"] for reason in plain.json()["CancellationReasons"]]),
+             (CANCELLED, ["None", "TransactionConflict"]), "its reasons name the busy item")
+    db.equal(result_of(with_token), "TransactionInProgressException", "its token is not known to be unused")
+    db.equal([each["summary"].partition("most as ")[2] for each in findings if each["code"] == "overloaded"],
+             ["contended; transactions among them: 5"], "doctor names the conflicts")
+    counts = ask_json(others[0], "/api/v1/cluster/top")["transactions"]
+    db.expect(counts["conflict"] >= 5 and counts["succeeded"] > 0, f"top at another member counts them: {counts}")
+    db.equal(numbers(first, "native", "busy")[0] + int(db.get("typed", id="busy")["n"]["N"]), successes,
+             "only the waiting transactions have an effect")
+    db.equal(db.get("typed", id="free"), None, "the refused ones have none")
 
 
 def largest(db):
@@ -119,6 +161,8 @@ def stalled(db):
     wait_until(lambda: "transactions_unfinished" in control(second, "doctor", "--json", *db.token).out,
                "doctor finds old intents", 90)
     db.expect(metric(second, "hedgehog_intent_age_seconds") >= 30, "their age is a metric")
+    db.expect("; one is unfinished for" in control(second, "top", *db.token).out, "top shows it")
+    db.expect(metric(second, "hedgehog_transaction_waits_total") > 0, "the wait is counted")
     done = control(second, "backup", db.folder / "torn", *db.token)
     db.expect(done.code == 1 and "half a transaction" in done.err, f"no backup is made without a snapshot: {done.err}")
     first.kill()
@@ -179,6 +223,9 @@ def run(test):
     alone = DynamoCluster(test, "alone", count=1).start()
     alone.check(two_accounts, largest, one_trace)
     alone.end()
+    patient = DynamoCluster(test, "patient", flags=["--failure-timeout-ms", "120000"]).start()
+    patient.check(conflicts)
+    patient.end()
     db = DynamoCluster(test, "three", has_tokens=True, flags=["--slow-ms", "1", *TIMEOUTS])
     db.limited, db.reader = db.add_key("limited", "write", "own-"), db.add_key("reader", "read")
     db.start().check(two_accounts, largest, rights, one_trace, increments, stalled)

@@ -71,14 +71,14 @@ def same_items(found, wanted):
 
 
 class DynamoCluster:
-    def __init__(self, test, name, count=3, has_tokens=False, flags=(), sampler="parentbased_always_off"):
+    def __init__(self, test, name, count=3, has_tokens=False, flags=(), sampler="parentbased_always_off", clocks=False):
         self.test, self.expect, self.folder = test, test.checks.expect, Path(test.folder) / name
         self.folder.mkdir()
         self.credentials, self.token = None, []
         if has_tokens:
             flags = [*flags, *self._require_tokens()]
         self.collector = Collector(self.folder)
-        self.cluster = Cluster(self.folder, count=count, flags=[*FLAGS, *flags], prefix=[
+        self.cluster = Cluster(self.folder, count=count, clocks=clocks, flags=[*FLAGS, *flags], prefix=[
             "env", f"OTEL_EXPORTER_OTLP_ENDPOINT={self.collector.url}", f"OTEL_TRACES_SAMPLER={sampler}",
             "OTEL_BSP_SCHEDULE_DELAY=100"])
         test.at_end(self.end)
