@@ -43,7 +43,7 @@ package final class DynamoCall {
 
     /// Goes on once there is memory for the stored items that the actions meet.
     func reserveMemory(for actions: [(Transact.Action, DynamoTable)], then proceed: @escaping () -> Void) {
-        let tables = actions.compactMap { action, table in action.isPut ? nil : table.state.id }
+        let tables = actions.compactMap { action, table in action.needsMemoryForItem ? table.state.id : nil }
         let writes = actions.contains { action, _ in action.writes }
         routes.memory.reserve(forItemsIn: tables, exchange, isRepeated: writes) { [self] failure in
             if let failure { fail(failure) } else { proceed() }

@@ -13,7 +13,7 @@ package struct ItemMemory {
         self.lateWrites = lateWrites
     }
 
-    /// `tables` has one entry for each item, except for those of puts, which count in the body of the request already.
+    /// `tables` has one entry for each item, except for those that are only replaced by a part of the request's body.
     /// `proceed` gets a failure if the wait took too long, and is not called if the client is gone.
     package func reserve(
         forItemsIn tables: [TableID], _ exchange: Exchange, isRepeated: Bool = false,

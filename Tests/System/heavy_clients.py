@@ -133,6 +133,26 @@ def large_edits(test):
         wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
 
 
+def returned_items(test):
+    with started(test, "returned", flags=["--failure-timeout-ms", "120000"]) as db:
+        node, *others = db.nodes
+        db.create("typed", id="S")
+        db.call("PutItem", "typed", Item=item(id="a", fill=FILL))
+        db.settle()
+        put = {"TableName": "typed", "Item": item(id="a"), "ConditionExpression": "attribute_not_exists(id)",
+               "ReturnValuesOnConditionCheckFailure": "ALL_OLD"}
+        statement = {"Statement": "UPDATE typed SET n = 1 WHERE id = 'a' RETURNING ALL NEW *"}
+        for operation, body in (("PutItem", put), ("ExecuteStatement", statement),
+                                ("BatchExecuteStatement", {"Statements": [statement]})):
+            wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") == 0, "all memory is given back")
+            with contextlib.closing(node.connect(120)) as connection:
+                with frozen(*others):
+                    connection.send(db.caller(node).request(operation, body))
+                    wait_until(lambda: metric(node, "hedgehog_http_flight_bytes") > len(FILL),
+                               f"a small {operation} takes memory for the item that it returns")
+                db.expect(len(connection.receive().body) > len(FILL), f"{operation} returns the item")
+
+
 def expect_bounded(db, name):
     peak = peak_mebibytes(db.nodes[0])
     db.expect(peak <= BUDGET + IN_FLIGHT + OVERHEAD, f"after {name}, the peak is {peak} MiB")
@@ -231,4 +251,5 @@ def feed_readers(test):
 
 
 def run(test):
-    test.run_cases(slow_readers, large_edits, large_items, many_queries, local_index, feed_readers, given=[test])
+    test.run_cases(slow_readers, large_edits, returned_items, large_items, many_queries, local_index, feed_readers,
+                   given=[test])

@@ -169,7 +169,7 @@ extension Transact.Action {
 
     var writes: Bool { if case .write = self { true } else { false } }
 
-    var isPut: Bool { if case .write(let write) = self, case .put = write.change { true } else { false } }
+    var needsMemoryForItem: Bool { if case .write(let write) = self { write.needsMemoryForItem } else { true } }
 
     func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
         switch self {

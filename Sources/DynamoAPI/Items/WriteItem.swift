@@ -160,6 +160,11 @@ final class WriteItem: DynamoRequest {
         return rule
     }
 
+    /// A put needs none if its answer cannot have the stored item, because its body counts already.
+    var needsMemoryForItem: Bool {
+        if case .put = change { returned != .nothing || returnsItemOnFailure } else { true }
+    }
+
     /// Whether the stored item must be parsed.
     var readsItem: Bool {
         if case .update = change { true } else { condition != nil || detail != .nothing }
