@@ -22,7 +22,7 @@ export async function showTop(place, {names: [measure = "requests"], until}) {
 const content = (top) => [
   element("p", {class: "lead"}, `${plural(top.requests, "request")} with ${bytes(top.bytes)} in the last minute; `
     + `${count(top.throttled)} throttled. Under load these are estimates, in which shares below 1 % mean little.`),
-  transactions(top.transactions),
+  top.transactions ? transactions(top.transactions) : [],
   silentNotice(top.silent),
   Object.keys(LISTS).filter((name) => top[name].length > 0).map((name) => list(top, name)),
 ];

@@ -23,7 +23,9 @@ package struct TrafficSample: Sendable {
         self.load = load
         table = details?.item?.table ?? context.table?.state
         key = details?.item?.key ?? context.keySegment.flatMap { Self.key(at: $0, of: exchange) }
-        transaction = details?.transaction
+        // A transaction that is refused before it begins has a fault, but no outcome.
+        let wasRefused = context.operation == .transaction && details?.fault != nil
+        transaction = details?.transaction ?? (wasRefused ? .failed : nil)
         token = context.client?.name
         peer = exchange.peer
         if context.operation == .queryIndex, let partition = details?.key {
