@@ -39,7 +39,7 @@ package struct StoreActivity: Equatable, Sendable {
     }
 
     private var writeStall: String {
-        "RocksDB has stalled writes for \(Self.text(writeStallNanoseconds)), because flushes or compactions are behind"
+        "writes have stalled for \(Self.text(writeStallNanoseconds)), because flushes or compactions are behind"
     }
 
     private static func text(_ nanoseconds: UInt64) -> String {

@@ -18,7 +18,7 @@ import Testing
         #expect(StoreActivity(commitNanoseconds: limit - 1, readNanoseconds: limit - 1).hang == nil)
         let stalled = StoreActivity(commitNanoseconds: limit, writeStallNanoseconds: limit)
         #expect(stalled.hang == nil)
-        #expect(stalled.delay?.hasPrefix("RocksDB has stalled writes for 10 s") == true)
+        #expect(stalled.delay?.hasPrefix("writes have stalled for 10 s") == true)
         #expect(StoreActivity(totalWriteStallNanoseconds: limit).delay == nil)
     }
 

@@ -183,7 +183,7 @@ class Drills:
             filling.result()
 
         cause = Cause("writes_stalled", self.sick.node_id)
-        panel = Panel("Writes stalled by RocksDB", lambda share: share > 0.25)
+        panel = Panel("Stalled writes", lambda share: share > 0.25)
         with self.drill(full_write_buffers(), cause, "HedgehogWritesStalled", panel) as report:
             self.expect(not any(map(Cause("disk_hung", ANY_NODE).matches, report.judged)), "no disk is called hung")
 

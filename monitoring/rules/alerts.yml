@@ -612,7 +612,7 @@ groups:
         for: 15s
         labels: {severity: warning, target_node: "{{ $labels.node_id }}"}
         annotations:
-          summary: "RocksDB stalls the writes of {{ $labels.node_id }}"
+          summary: "The store of {{ $labels.node_id }} stalls writes"
           description: >-
             Its flushes or compactions are behind. Slow the bulk writers down, or give the node a faster disk.
           findings: writes_stalled

@@ -46,7 +46,7 @@ struct DiskRules {
         guard share >= DiagnosisLimits.lostTimeShare else { return nil }
         return Finding(
             .warning, .writesStalled, at: member.node,
-            "RocksDB on \(member.node) has stalled writes for \(share.percent) of the time, because its flushes or "
+            "the store of \(member.node) has stalled writes for \(share.percent) of the time, because its flushes or "
                 + "compactions are behind",
             impact: "Writes that need this replica are slow or fail.",
             advice: "Write less, or give that node a disk with more throughput.")

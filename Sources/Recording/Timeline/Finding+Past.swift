@@ -16,7 +16,7 @@ extension Finding {
         case .membersDisagree: return "\(member) and another node rejected each other"
         case .peerMessagesRefused: return "\(member) refused messages of other nodes"
         case .memberDown: return "\(member) was down"
-        case .writesStalled: return "RocksDB stalled writes\(place)"
+        case .writesStalled: return "writes waited for flushes or compactions\(place)"
         case .memoryShort: return "\(member) was short of memory"
         case .cpuStarved: return "\(member) lacked processor time"
         case .nodeStalled: return "\(member) stalled"

@@ -66,8 +66,8 @@ def summary(board):
             steps(GREEN, (0.05, YELLOW), (0.1, RED)),
         ),
         bars(
-            "Writes stalled by RocksDB",
-            "Share of the time in which RocksDB delayed or stopped writes, because flushes or compactions were behind.",
+            "Stalled writes",
+            "Share of the time in which writes were delayed or stopped, because flushes or compactions were behind.",
             "percentunit",
             per_node(STALLED),
             steps(GREEN, (0.05, YELLOW), (0.2, RED)),
@@ -189,7 +189,7 @@ def commits(board):
         ),
         series(
             "Write stalls",
-            "Share of the time in which RocksDB delayed or stopped writes.",
+            "Share of the time in which writes were delayed or stopped.",
             "percentunit",
             per_node(STALLED),
         ),
