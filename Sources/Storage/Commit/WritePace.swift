@@ -3,8 +3,7 @@
 ///
 /// The commit thread takes small batches, and pauses after each. Only that thread uses a pace.
 struct WritePace {
-    /// The first rate applies from so many files on, and each further file takes the next. The rates are above those of
-    /// `StoreGauges.bulkBytesPerSecond`, so that an import slows down before other writes have to.
+    /// The first rate applies from so many files on, and each further file takes the next.
     private static let pacedLevelZeroFiles: UInt64 = 12
     private static let mebibytesPerSecond: [Int] = [128, 96, 64, 48, 32, 24, 16, 12, 8, 6, 4, 3, 2]
     /// The time for which the last free write buffer must last, so that a flush ends before it is full.
@@ -18,12 +17,18 @@ struct WritePace {
     private var dueNanoseconds: UInt64 = 0
     private var lastBatchMilliseconds: Int = 0
 
+    /// Returns the rate that so many files allow; nil if they need no limit.
+    static func bytesPerSecond(levelZeroFiles files: UInt64) -> Int? {
+        guard files >= pacedLevelZeroFiles else { return nil }
+        let step = min(Int(files - pacedLevelZeroFiles), mebibytesPerSecond.count - 1)
+        return mebibytesPerSecond[step] << 20
+    }
+
     /// `lastBufferBytes` is the size of the write buffer if all others wait for their flush, and otherwise nil.
     mutating func adjust(levelZeroFiles files: UInt64, lastBufferBytes: Int?) {
         bytesPerSecond = lastBufferBytes.map { $0 / Self.lastBufferSeconds }
-        guard files >= Self.pacedLevelZeroFiles else { return }
-        let step = min(Int(files - Self.pacedLevelZeroFiles), Self.mebibytesPerSecond.count - 1)
-        bytesPerSecond = min(Self.mebibytesPerSecond[step] << 20, bytesPerSecond ?? .max)
+        guard let allowed = Self.bytesPerSecond(levelZeroFiles: files) else { return }
+        bytesPerSecond = min(allowed, bytesPerSecond ?? .max)
     }
 
     /// The most bytes of queued writes that the next batch may take: the rate's share of the time that a batch needs.
