@@ -101,13 +101,13 @@ import Testing
                 }
             }
             let infoLog = FileManager.default.contents(atPath: directory + "/LOG")
-            database.resizeItemBuffers(to: 128 << 20)
+            try database.resizeItemBuffers(to: 128 << 20)
             // The current buffer keeps its size.
             try write(mebibytes: 1)
             try database.flush([.items])
             try write(mebibytes: 80)
             #expect(database.sum("rocksdb.cur-size-active-mem-table") >= 80 << 20)
-            database.resizeItemBuffers(to: nil)
+            try database.resizeItemBuffers(to: nil)
             try waitUntil { database.unflushedBytes < 8 << 20 }
             // A further line could abort the process on a full disk.
             #expect(FileManager.default.contents(atPath: directory + "/LOG") == infoLog)

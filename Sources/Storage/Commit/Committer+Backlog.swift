@@ -8,7 +8,12 @@ extension Committer {
         growth.decide(
             levelZeroFiles: files, cacheBytes: options.blockCacheBytes, freeDiskBytes: health.disk.availableBytes,
             nowNanoseconds: now)
-        database.resizeItemBuffers(to: growth.bufferBytes)
+        do throws(RocksFailure) {
+            try database.resizeItemBuffers(to: growth.bufferBytes)
+        } catch {
+            // RocksDB could not write its file of options. Reopening the database restores the usual sizes.
+            health.fail(error)
+        }
         // A small buffer is flushed in less time than lies between two ticks.
         pace.adjust(levelZeroFiles: files, lastBufferBytes: database.isAtLastItemBuffer ? growth.bufferBytes : nil)
     }

@@ -55,8 +55,8 @@ final class Database {
     let backupSnapshots: BackupSnapshots = BackupSnapshots()
     /// RocksDB's sequence number at the last call of `paceCompactions`.
     private var pacedSequence: UInt64?
-    /// The size that `resizeItemBuffers` has set.
-    private var largeBufferBytes: Int?
+    /// The size of the items' write buffers. It is unknown after a change has failed, which may have taken effect.
+    private var itemBufferBytes: Int?
 
     /// Opens the database in `directory`. Replays its log, which takes about a second for every 64 MiB. If `log` is
     /// `.untilDamage`, the rows after a damaged place of the log are dropped; otherwise a damaged log fails the
@@ -72,6 +72,7 @@ final class Database {
         self.cache = cache
         self.damagedFamilies = damagedFamilies
         sizes = DatabaseSizes(directory: directory, share: share)
+        itemBufferBytes = sizes.writeBufferBytes(.items)
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
@@ -272,15 +273,16 @@ final class Database {
         }
     }
 
-    /// Gives the items write buffers of this size, and the log room for one more; nil restores the usual sizes. The
-    /// next call tries again after a failure. Only the thread that writes to the database may call this method.
-    func resizeItemBuffers(to bytes: Int?) {
-        guard bytes != largeBufferBytes else { return }
+    /// Gives the items write buffers of this size, and the log room for one more; nil restores the usual sizes.
+    /// Only the thread that writes to the database may call this method.
+    func resizeItemBuffers(to bytes: Int?) throws(RocksFailure) {
         let bufferBytes = bytes ?? sizes.writeBufferBytes(.items)
-        let done: Void? = try? setOption("write_buffer_size", to: String(bufferBytes), of: .items)
+        guard bufferBytes != itemBufferBytes else { return }
+        itemBufferBytes = nil
         let isLimited = hedgehog_limit_log(pointer, sizes.totalLogBytes + UInt64(bytes ?? 0))
-        // A call that fails may have taken effect, so the size is then unknown.
-        largeBufferBytes = done != nil && isLimited ? bytes : 0
+        try setOption("write_buffer_size", to: String(bufferBytes), of: .items)
+        guard isLimited else { throw RocksFailure(message: "the size limit of the log could not be changed") }
+        itemBufferBytes = bufferBytes
     }
 
     /// Whether RocksDB will stop writes if the current write buffer of the items fills up before a flush ends.
