@@ -32,6 +32,8 @@ enum StorageLimits {
     // The cache saves most RocksDB lookups that check whether a write is newer than the stored item.
     static let versionTableSets = 8192
     static let versionTableKeyBytes = 128
+    /// The most lookups of stored versions that wait for the disk at once. Each takes a thread.
+    static let parallelLookups: Int = 8
     /// The most rows and bytes that one step of a backfill reads. Writes wait for the step.
     static let backfillRows: Int = 256
     static let backfillBytes: Int = 1 << 20

@@ -16,7 +16,7 @@ import Testing
     /// Commits the given write operations to a temporary database in batches, as the store's writer thread does, and
     /// passes the results of all batches to `body`.
     private func commit(
-        _ commands: [CommitCommand], background: [(ClusterRow, [UInt8])] = [],
+        _ commands: [CommitCommand], background: [(ClusterRow, [UInt8])] = [], waitsForDisk: Bool = false,
         _ body: ([CommitOutcome], Database) throws -> Void
     ) throws {
         let scratch = try Scratch()
@@ -36,6 +36,10 @@ import Testing
         for (row, bytes) in background { dependencies.backgroundRows.set(row, bytes) }
         let committer = Committer(dependencies, loaded: loaded)
         #expect(committer.checkDisk() == .writable)
+        if waitsForDisk {
+            committer.batch.versions = VersionTable(sets: 1)
+            committer.batch.lookupTimes = lookupTimes(slow: LookupTimes.lookupsPerVerdict)
+        }
         committer.run()
         try body(outcomes.takeAll().filter { !$0.results.isEmpty }, database)
     }
@@ -61,6 +65,25 @@ import Testing
             #expect(outcomes[1].changes.hintTotals[1]?.delivered == 1)
             #expect(outcomes[1].changes.hintTotals[2]?.pending == 1)
             #expect(outcomes[1].changes.purgeMarks[place.partition]?.promised == HybridTimestamp(rawValue: 9))
+        }
+    }
+
+    @Test("Rows that were read ahead yield to the writes of their batch, and are forgotten after it")
+    func readAhead() throws {
+        let keys = (10..<22).map { "k\($0)" }
+        func puts(_ clock: UInt64) -> [CommitCommand] { keys.map { .shared(.item(put(users.id, $0, clock))) } }
+        func results(_ result: WriteResult) -> [WriteResult] { keys.map { _ in result } }
+        let border: [CommitCommand] = [.exclusive(.table(users))]
+        let commands = [border, puts(5), border, puts(4), puts(4), puts(7), puts(6), border, puts(6)].flatMap { $0 }
+        try commit(commands, waitsForDisk: true) { outcomes, _ in
+            let older = results(.superseded(by: version(5)))
+            let overtaken = results(.superseded(by: version(7)))
+            #expect(outcomes[1].results == results(.committed))
+            #expect(outcomes[3].results == [older, older, results(.committed), overtaken].flatMap { $0 })
+            #expect(outcomes[5].results == overtaken)
+            // One by one, each write of a key that is not cached would look it up again.
+            let report = try #require(outcomes[3].report)
+            #expect(report.lookups <= keys.count)
         }
     }
 

@@ -115,8 +115,7 @@ extension CommitBatch {
         if ceilings.raise(to: itemKey, of: address.table, in: database) { return nil }
         if let header = versions.header(of: address, hash: hash) { return header }
         if let header = staged.header(of: address) { return header }
-        report.lookups += 1
-        return try database.header(of: address, row: itemKey, tier: .disk)
+        return try storedHeader(of: address, in: database)
     }
 }
 

@@ -23,6 +23,9 @@ struct CommitBatch {
     /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
     var versions = VersionTable()
     var ceilings = KeyCeilings()
+    var lookupTimes: LookupTimes = LookupTimes()
+    /// The headers that `lookAhead` has read for this batch. Nil stands for a key without a row.
+    var headersReadAhead: [ItemAddress: EntryHeader?] = [:]
     /// Whether this process has made sure that the store has the format for intents.
     var hasIntentFormat: Bool = false
     let recordTable: TableID = TableState.transactions.id
@@ -150,6 +153,7 @@ struct CommitBatch {
         outcome.changes = staged.meta
         swap(&outcome.results, &results)
         staged.removeAll()
+        if !headersReadAhead.isEmpty { headersReadAhead = [:] }
         report = CommitReport()
         (judged, weightBytes, deletedBytes) = (0, 0, 0)
         return outcome

@@ -28,6 +28,7 @@ final class Committer {
 
     let state: CommitState
     var batch: CommitBatch
+    private let lookupThreads: LookupThreads
     /// The in-memory state of the journal that logs changes of Merkle tree leaves on the disk. This state is updated
     /// before a batch is written, so it must be reloaded from the disk if the write fails.
     var journal: LeafJournal
@@ -73,6 +74,7 @@ final class Committer {
         options = dependencies.options
         state = CommitState(loaded, leaves: dependencies.leaves, partitions: options.partitions)
         batch = CommitBatch(options: options, uptime: dependencies.uptime, damage: dependencies.engine.damage)
+        lookupThreads = LookupThreads(dependencies.engine)
         journal = loaded.journal
         health = WriteHealth(
             directory: engine.directory,
@@ -98,6 +100,7 @@ final class Committer {
             case .elements: commit(waiting)
             case .timedOut: engine.running.commit.start()
             case .closed:
+                lookupThreads.end()
                 commitBackgroundRows()
                 return saveUptime()
             }
@@ -153,6 +156,7 @@ extension Committer {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
         let mostBytes = pace.batchBytes
+        batch.lookAhead(for: commands, mostBytes: mostBytes, with: lookupThreads)
         var synced = options.sync == .always
         var raisesDurableSequence = false
         for command in commands {

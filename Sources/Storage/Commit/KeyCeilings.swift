@@ -16,6 +16,9 @@ struct KeyCeilings {
         Self.raise(&ceilings[table, default: Self.storedCeiling(of: table, in: database)], to: row)
     }
 
+    /// Whether the ceiling of a table is known, and below the row key `row`.
+    func isBelow(_ row: [UInt8], of table: TableID) -> Bool { ceilings[table]?.lexicographicallyPrecedes(row) == true }
+
     mutating func remove(_ table: TableID) { ceilings[table] = nil }
 
     private static func raise(_ ceiling: inout [UInt8], to row: [UInt8]) -> Bool {
