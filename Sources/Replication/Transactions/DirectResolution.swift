@@ -78,8 +78,16 @@ private final class DirectResolution: Operation {
 
     /// A stream is `ENABLED` once the operations from before its enabling have timed out. [Otherwise: a frozen
     /// coordinator resumes after that, and its change gets no record.]
+    ///
+    /// The monotonic clock stands still in a paused machine, but the answers to the commit correct its cluster time.
+    private var isTooLate: Bool {
+        let preparedAt = row.version.clock.milliseconds
+        let ageMilliseconds = context.services.time.milliseconds.subtractingToZero(preparedAt)
+        return context.scheduler.isPast(sendingDeadline) || ageMilliseconds >= context.scheduler.timeoutMilliseconds
+    }
+
     private func send() {
-        if context.scheduler.isPast(sendingDeadline), !PlantedFault.resolvedAfterDeadline.isPlanted {
+        if isTooLate, !PlantedFault.resolvedAfterDeadline.isPlanted {
             return expire(afterMilliseconds: context.scheduler.timeoutMilliseconds)
         }
         let options = WriteRound.Options(quorum: .write, room: room.take())

@@ -182,6 +182,7 @@ struct Mutants {
         (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
         (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions), (.wholeOutboxRemoved, .streams),
         (.tokenNotChecked, .transactions), (.segmentClosedUnwritten, .streams), (.cutKeepsTurn, .streams),
+        (.resolvedAfterDeadline, .streamEnabledDuringPause),
         (.ackOfReplacedStore, .failedSetsShareAcceptor), (.ackOfReplacedStore, .failedSetsForgetDisk),
         (.outboxUnbounded, .streamBacklog), (.shardNotRestarted, .streams), (.throttledWriteGoesOn, .streams),
     ]

@@ -369,6 +369,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case streamEnabledBeforePrepare = "stream-enabled-before-prepare"
     /// A stream is enabled while the coordinator of a committed transaction is frozen.
     case streamEnabledBeforeResolution = "stream-enabled-before-resolution"
+    /// A stream is enabled while the machine of a coordinator is paused between the prepare and the commit.
+    case streamEnabledDuringPause = "stream-enabled-during-pause"
     /// The removal of an entry shares the write of a prepare.
     case streamDequeueAfterPrepare = "stream-dequeue-after-prepare"
     /// The enabling of a stream reaches three of five members.

@@ -25,6 +25,7 @@ struct StreamScript {
         case .streamEnabledWhileAway: enableWhileAway
         case .streamEnabledBeforePrepare: enableBeforePrepare
         case .streamEnabledBeforeResolution: enableBeforeResolution
+        case .streamEnabledDuringPause: enableDuringPause
         case .streamDequeueAfterPrepare: dequeueAfterPrepare
         case .streamEnabledInPart: enableInPart
         case .streamHeadGoesBack: loseHead
@@ -50,7 +51,7 @@ struct StreamScript {
     func play(_ situation: Situation) {
         switch situation {
         case .streamEnabledWhileAway, .streamEnabledBeforePrepare: base.create()
-        case .streamEnabledInPart, .streamEnabledBeforeResolution:
+        case .streamEnabledInPart, .streamEnabledBeforeResolution, .streamEnabledDuringPause:
             base.create(.keySchema(KeySchema([KeyAttribute(ArraySlice("id".utf8), .string)])))
         default: base.create(.stream(.both))
         }
@@ -134,10 +135,26 @@ struct StreamScript {
         base.c.process?.freeze()
         run.network.holds = nil
         run.network.release()
+        enableBesideIntent { base.c.thaw() }
+    }
+
+    private func enableDuringPause() {
+        let gate = TransactionScript.Gate()
+        _ = writes.begin([writes.adding(1), gate.rule], at: base.c)
+        writes.wait(at: gate)
+        run.run(milliseconds: 20)
+        base.c.pause()
+        enableBesideIntent {
+            base.c.thaw()
+            gate.open(at: base.c)
+        }
+    }
+
+    private func enableBesideIntent(thenResuming resume: () -> Void) {
         base.configure(.stream(.both))
         run.wait(until: "the stream is enabled") { isEnabled(at: base.a) }
         base.expect(base.stored(on: base.a)?.intent != nil, otherwise: "the intent has not outlasted the enabling")
-        base.c.thaw()
+        resume()
         run.wait(until: "the intent is resolved") { run.nodes.allSatisfy(\.disk.intents.isEmpty) }
         waitUntilMoved()
         expect([1])
