@@ -23,6 +23,15 @@ struct PeerRulesTests {
         #expect(scene.first.summary.hasSuffix("200 ms in the phase read"))
     }
 
+    @Test("A member that only waits for its peers is not called slow") func waitingObserver() {
+        let scene = Scene {
+            $0[1].wait(for: "node-2", "replica", mean: 0.2)
+            $0[1].wait(for: "node-3", "replica", mean: 0.2)
+            $0[2].wait(for: "node-1", "replica", mean: 0.002)
+        }
+        #expect(scene.lines == ["warning member_slow node-2", "warning member_slow node-3"])
+    }
+
     @Test("Pauses between fast messages count, although the mean is low") func spells() {
         #expect(Scene { $0[1].set(.peerSlowTime, "node-3,disk_sync", to: 8) }.lines == ["warning disk_slow node-3"])
     }

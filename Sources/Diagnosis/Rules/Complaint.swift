@@ -28,7 +28,13 @@ struct Complaint {
             let badCount = badLinks.count { $0.contains(node) }
             let isMostlyBad = badCount >= 2 && badCount * 2 > links.count { $0.contains(node) }
             guard isMostlyBad, let example = rest.first(where: { $0.link.contains(node) }) else { continue }
-            result.append((.member(node), example))
+            let ofNode = rest.filter { $0.link.contains(node) }
+            if ofNode.contains(where: { $0.peer == node || $0.phase == "network" }) {
+                result.append((.member(node), example))
+            } else {
+                // [Otherwise: two of three members stall, and the one that has waited for them is called slow.]
+                result += ofNode.map { (.member($0.peer), $0) }
+            }
             rest.removeAll { $0.link.contains(node) }
         }
         var seen: Set<Set<String>> = []
