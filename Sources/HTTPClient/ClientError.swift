@@ -17,6 +17,8 @@ package enum ClientError: Error, Equatable, Sendable {
     case refused
     /// The connection failed for another reason than a refusal.
     case unreachable(String)
+    /// The server's certificate has an unknown authority, has expired, or is for another host.
+    case untrustedCertificate
     case connectTimedOut(milliseconds: Int)
     // A request that fails with one of the errors from `timedOut` to the end of this list has perhaps reached the
     // server, and the server has perhaps executed it.
@@ -34,7 +36,9 @@ package enum ClientError: Error, Equatable, Sendable {
     /// Whether the server may have received the request, and so may have executed it.
     package var mayHaveBeenSent: Bool {
         switch self {
-        case .badURL, .badHeaderLine, .tooManyInFlight, .unknownHost, .refused, .unreachable, .connectTimedOut: false
+        case .badURL, .badHeaderLine, .tooManyInFlight, .unknownHost, .refused, .unreachable, .untrustedCertificate,
+            .connectTimedOut:
+            false
         case .timedOut, .disconnected, .malformedResponse, .headTooLarge, .bodyTooLarge, .cancelled, .closed, .other:
             true
         }
@@ -50,6 +54,7 @@ extension ClientError: CustomStringConvertible {
         case .unknownHost: "the host name cannot be resolved"
         case .refused: "connection refused; nothing listens on that port"
         case .unreachable(let reason): "cannot connect: \(reason)"
+        case .untrustedCertificate: "the certificate has an unknown authority, has expired, or is for another host"
         case .connectTimedOut(let milliseconds): "no connection within \(milliseconds) ms"
         case .timedOut(let milliseconds): "no complete response within \(milliseconds) ms"
         case .disconnected: "the connection ended before the response was complete"
@@ -89,6 +94,7 @@ extension ClientError {
         case CURLE_COULDNT_RESOLVE_HOST where !hasSent: self = .unknownHost
         case CURLE_COULDNT_CONNECT where !hasSent && attempt.systemError == ECONNREFUSED: self = .refused
         case CURLE_COULDNT_CONNECT where !hasSent: self = .unreachable(explanation)
+        case CURLE_PEER_FAILED_VERIFICATION where !hasSent: self = .untrustedCertificate
         case CURLE_OPERATION_TIMEDOUT where !hasSent:
             self = .connectTimedOut(milliseconds: attempt.connectTimeoutMilliseconds)
         case CURLE_OPERATION_TIMEDOUT: self = .timedOut(milliseconds: attempt.timeoutMilliseconds)

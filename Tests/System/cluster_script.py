@@ -54,6 +54,7 @@ def tokens(shell, port):
     shell.require("HEDGEHOG_TOKEN_FILE=$DATA/me.token make add-node seed", "node-4 is a member")
     shell.require(f"hedgehogctl list-tables --url https://127.0.0.1:{port + 3} --ca-file $DATA/tls/authority.pem",
                   "requires a token", fails=True)
+    shell.require(f"hedgehogctl create-table t --url https://127.0.0.1:{port + 3}", "--ca-file", fails=True)
 
 
 def forgotten_member(shell, port):

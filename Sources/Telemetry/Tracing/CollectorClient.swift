@@ -95,7 +95,7 @@ extension ClientError {
         switch self {
         case .tooManyInFlight, .unknownHost, .refused, .unreachable, .connectTimedOut, .disconnected: true
         case .badURL, .badHeaderLine, .timedOut, .malformedResponse, .headTooLarge, .bodyTooLarge, .cancelled, .closed,
-            .other:
+            .untrustedCertificate, .other:
             false
         }
     }
