@@ -5,7 +5,6 @@ Only the random bytes that this text encodes count as data, so no compression ma
 """
 
 import base64
-import contextlib
 import json
 import random
 import re
@@ -15,6 +14,7 @@ from harness.arguments import bytes_of
 from harness.bulk_requests import perform
 from harness.checks import CheckFailed
 from harness.cluster import Cluster
+from harness.http_client import ask_once
 from harness.node import PATIENT
 from harness.node_queries import count_of
 
@@ -34,13 +34,14 @@ def new_item(generator):
 
 
 def load(node, items, generator):
-    with contextlib.closing(node.connect(timeout_seconds=300)) as connection:
-        for start in range(0, items, IMPORT_ITEMS):
-            lines = [b'{"key":"%s","item":%s}\n' % (key_of(number).encode(), new_item(generator))
-                     for number in range(start, min(items, start + IMPORT_ITEMS))]
-            last_line = connection.ask("POST", f"{TABLE_PATH}/import", b"".join(lines)).body.splitlines()[-1]
-            if json.loads(last_line).get("saved") != len(lines):
-                raise CheckFailed(f"an import of {len(lines)} items ended with {last_line!r}")
+    for start in range(0, items, IMPORT_ITEMS):
+        lines = [b'{"key":"%s","item":%s}\n' % (key_of(number).encode(), new_item(generator))
+                 for number in range(start, min(items, start + IMPORT_ITEMS))]
+        # An import that reports its progress before its body has ended closes its connection.
+        answer = ask_once(node.address, "POST", f"{TABLE_PATH}/import", b"".join(lines), timeout_seconds=300)
+        last_line = answer.body.splitlines()[-1]
+        if json.loads(last_line).get("saved") != len(lines):
+            raise CheckFailed(f"an import of {len(lines)} items ended with {last_line!r}")
 
 
 def random_requests(items, seconds, generator):
