@@ -187,14 +187,16 @@ final class ReplicaGroup {
 
     init(
         _ count: Int = 3, replicas: Int? = nil, quorums: (read: Int, write: Int)? = nil, isPlaced: Bool = false,
-        operationTimeoutMilliseconds: UInt64 = 5_000, writeLimits: WriteLimits = WriteLimits()
+        operationTimeoutMilliseconds: UInt64 = 5_000, writeLimits: WriteLimits = WriteLimits(),
+        level: FeatureLevel = .first
     ) throws {
-        let record = ClusterRecord(
+        var record = ClusterRecord(
             clusterID: ClusterID(high: 1, low: 1), epoch: 1,
             members: (0..<count).map { .init(nodeID: "node-\($0)", storeID: StoreID(high: 2, low: UInt64($0))) },
             quorums: try Quorums(
                 replicas: replicas ?? count, members: count, read: quorums?.read, write: quorums?.write),
             partitions: 16, gcGraceMilliseconds: 600_000, hintWindowMilliseconds: 300_000)
+        record.level = level
         if isPlaced { placement = PreferenceLists(record: record) }
         nodes = (0..<count).map {
             Node(

@@ -13,6 +13,7 @@ class ChangeGroup {
     let settles: Bool
     /// Rises when the running calls are given up, so that their answers are ignored.
     private(set) var turn: Int = 0
+    private var endedEdits: Int = 0
 
     init(_ first: PendingChange) {
         changes = [first]
@@ -54,13 +55,14 @@ class ChangeGroup {
 
     final func remove(_ change: PendingChange) {
         changes.removeAll { $0 === change }
+        if change.goal.isEdit { endedEdits += 1 }
         if let leader = changes.first(where: \.context.trace.isRecorded) ?? changes.first {
             context = leader.context.noting(in: ticket)
             return
         }
         cancelRounds()
         context.notebook.close(ticket)
-        if !settles { context.services.keyQueue.leave(replicas.place) }
+        if !settles { context.services.keyQueue.leave(replicas.place, edits: endedEdits) }
     }
 
     final func finish(_ answer: Coordinator.ChangeAnswer) { for change in changes { change.finish(answer) } }
