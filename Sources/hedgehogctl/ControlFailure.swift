@@ -148,7 +148,8 @@ extension ControlFailure: CustomStringConvertible {
         case .refused, .unknownHost, .unreachable, .connectTimedOut:
             "no node answers at \(address) (\(error)): start one there, or name another with --url or HEDGEHOG_URL"
         case .untrustedCertificate:
-            "nothing was sent to \(address): \(error); name the cluster's authority with --ca-file or HEDGEHOG_CA_FILE"
+            "nothing was sent to \(address): \(error); name the cluster's authority with --ca-file or "
+                + "HEDGEHOG_CA_FILE, and check the names and dates in the node's certificate"
         case _ where isWrite && error.mayHaveBeenSent:
             "no answer from \(address): \(error); the change may have been applied; "
                 + (addsUp ? "read the item before you repeat the command" : "it is safe to repeat the command")
