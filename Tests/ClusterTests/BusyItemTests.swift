@@ -11,10 +11,23 @@ import Testing
         group.supportConditionalWrites()
     }
 
+    /// Begins an edit that may skip its read, as an increment does.
+    private func append(_ text: String) -> Answer<Coordinator.ChangeAnswer> {
+        let answer = Answer<Coordinator.ChangeAnswer>()
+        let identity = OperationIdentity(hash: UInt64(text.utf8.first ?? 0), fingerprint: 1)
+        var change = ItemChange(identity: identity) { .put(($0?.value ?? []) + text.utf8) }
+        change.start = .guess
+        group.nodes[0].coordinator.change(ReplicaGroup.key, in: ReplicaGroup.table, change, trace: .none) {
+            answer.set($0)
+        }
+        group.settle()
+        return answer
+    }
+
     /// Makes edits that arrive one after another before any peer has answered. Returns the number of their writes.
     private func writes(of texts: String...) throws -> Int {
         group.held = { _ in true }
-        let answers = texts.map { group.append($0) }
+        let answers = texts.map(append)
         group.release()
         let clocks = answers.compactMap { answer in
             if case .written(let item, _)? = answer.value { item.version.clock } else { nil }
