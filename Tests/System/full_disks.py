@@ -37,6 +37,18 @@ def results(db, node, operation, bodies):
     return Counter(result_of(db.caller(node).attempt(operation, {"TableName": "typed", **body})) for body in bodies)
 
 
+def read_natively(db, holder):
+    """If the two other replicas answer first, a read rightly misses a failed write that no read has returned yet."""
+    def status(node, key):
+        return attempt(node, "GET", f"plain/items/{key}?consistency=strong").status
+
+    statuses = {key: status(holder, key) for key in KEYS}
+    db.equal(set(statuses.values()) - {404}, {200}, "also through the native API")
+    found = [key for key in KEYS if statuses[key] == 200]
+    db.equal({status(node, key) for node in db.nodes for key in found}, {200},
+             f"each node then returns these {len(found)} items")
+
+
 def run(test):
     if not enter_namespace():
         test.say("SKIPPED: mounting file systems in a namespace of its own is not permitted here")
@@ -69,8 +81,7 @@ def run(test):
     plain = [found for key in BATCHED
              if (found := db.caller(last).call("GetItem", TableName="typed", Key=item(id=key)).get("Item"))]
     db.expect(plain, f"reads return {len(plain)} of the items of the failed batches")
-    statuses = Counter(attempt(last, "GET", f"plain/items/{key}?consistency=strong").status for key in KEYS)
-    db.equal(statuses, {200: 40}, "also through the native API")
+    read_natively(db, last)
     scans = [db.caller(node).attempt("Scan", {"TableName": "typed"}) for node in reversed(db.nodes)]
     db.equal([result_of(scan) for scan in scans], ["ok"] * 3, "the table can be scanned through each node")
     # A failed write may take effect or not, but a read that has returned it decides that.
