@@ -130,8 +130,7 @@ class CheckMonitoring:
             put_all(self.cluster.nodes[0], table)
         wait_for_feed_level(self.cluster.nodes)
         call(self.cluster.nodes[0], "PATCH", TABLES[0], {"changes": True})
-        first, backup = self.cluster.nodes[0], os.path.join(self.test.folder, "backup")
-        subprocess.run([*self.network.hosts[0].prefix, CONTROL, "backup", backup, "--url", first.url], check=True)
+        self._control("backup", os.path.join(self.test.folder, "backup"))
         self.alertmanager.start()
         self.prometheus.start(self._config())
         self.started = time.time()
@@ -142,13 +141,19 @@ class CheckMonitoring:
         self._check_quiet_time()
         self._check_scrapes()
         self._check_exemplars()
+        self._control("archive", os.path.join(self.test.folder, "archive"), "--once", "--every", "2s")
         self._check_faults()
+        self.checks.expect(self.watch.wait_for("HedgehogArchiveLate", ALERT_SECONDS),
+                           "HedgehogArchiveLate fires, because no restore point has followed the first")
         self.load.stop()
         self.say(f"  responses by status: {self.load.statuses()}")
         self._check_questions()
         self._check_texts()
         self._draw_dashboards()
         self.watch.stop()
+
+    def _control(self, *words):
+        subprocess.run([*self.network.hosts[0].prefix, CONTROL, *words, "--url", self.cluster.nodes[0].url], check=True)
 
     def _has_found_nodes(self):
         """Prometheus takes about five seconds to discover the nodes. Until then HedgehogNoNodes is right to fire."""
