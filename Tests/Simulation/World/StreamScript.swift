@@ -201,7 +201,8 @@ struct StreamScript {
     private func putAndMove(_ numbers: ClosedRange<Int>) {
         for number in numbers {
             put(number)
-            run.wait(until: "the entry is moved") { other.disk.outboxes.shards.isEmpty }
+            // One of these two may not have stored the acknowledged write yet.
+            run.wait(until: "the entry is moved") { [leader, other].allSatisfy(\.disk.outboxes.shards.isEmpty) }
         }
     }
 
