@@ -36,6 +36,7 @@ LIST_POSITIONS = MotoError("moves list elements between actions", "positions are
 APPEND_MISSING = MotoError("fails on appending a missing list", "both operands must be lists", CRASH)
 POSITION_IN_NO_LIST = MotoError("refuses if_not_exists of a position in no list", "a missing path gives the default")
 NAME_IN_NO_MAP = MotoError("updates a name in a value that is no map", "the document path is invalid")
+DOTTED_NAME = MotoError("takes a name with a dot for the path of another action", "a placeholder stands for one name")
 PARTIAL_UPDATE = MotoError("keeps the actions before a refused ADD or DELETE", "an update is atomic", {"stored"})
 INDEX_KEY_UPDATE = MotoError("misses invalid index keys in updates", "they have the declared type and are not empty")
 REMOVAL_CREATES = MotoError("creates an item to remove attributes", "no item is created (observed for REMOVE)",

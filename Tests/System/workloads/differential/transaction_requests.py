@@ -19,7 +19,9 @@ def transact_get_items(case, tables):
         projection = add_projection(case, item, [*table.keys, *table.attributes]) if case.chance(0.2) else dict
         case.note(moto.TRANSACTION_PROJECTION, "ProjectionExpression" in case.body)
         actions.append({"Get": case.body})
-        responses.append({"Item": projection(item)} if item else {})
+        # Unlike GetItem, this operation omits an item of which the projection keeps nothing.
+        kept = item and projection(item)
+        responses.append({"Item": kept} if kept else {})
     case.body = {"TransactItems": actions}
     return {"Responses": responses}
 

@@ -151,6 +151,7 @@ def apply_update(case, actions, key, item):
         case.note(moto.REMOVAL_CREATES)
         return {}
     note_moved_positions(case, actions, item)
+    case.note(moto.DOTTED_NAME, len({".".join(map(str, action.path)) for action in actions}) < len(actions))
     changes, refusal = {}, None
     # The actions after a refused one are evaluated too, because moto may fail on them first.
     for action in actions:
