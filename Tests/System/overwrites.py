@@ -6,7 +6,7 @@ write. The test fails if a write loses against an older one because of a clock.
 
 import time
 
-from harness.checks import CheckFailed, require
+from harness.checks import CheckFailed, require, wait_until
 from harness.cluster import Cluster
 
 OFFSETS_SECONDS = (300, 0, -300)
@@ -51,9 +51,10 @@ def steps(cluster, count):
         cluster.clock(number).set(offset)
     cluster.start_all()
     cluster.make_table(TABLE)
-    skews = [cluster.skew_seconds(number) for number in cluster.numbers]
     offsets = ", ".join(f"{offset:+d} s" for offset in OFFSETS_SECONDS)
-    require(max(skews) < 2, f"the wall clocks of the nodes are at {offsets}")
+    # A skew is read with two requests, between which a new cluster may agree on its time.
+    wait_until(lambda: max(map(cluster.skew_seconds, cluster.numbers)) < 2,
+               f"the wall clocks of the nodes are at {offsets}")
     connections = [node.connect() for node in cluster.nodes]
     median = overwrite(connections, count)
     for connection in connections:
