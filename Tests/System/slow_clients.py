@@ -18,10 +18,7 @@ WATCH_SECONDS = REQUEST_LIMIT_SECONDS + 10
 IDLE_WATCH_SECONDS = 10
 # The timers of an idle node wake its event loop about a third as often.
 WAKEUPS_PER_SECOND = 100
-# Most resident pages are those of the program and its libraries. The kernel maps more or fewer of them, depending on
-# how the files came into its cache, so only the rest has a limit.
-RESIDENT_GOAL_BYTES = 40 << 20
-ANONYMOUS_LIMIT_BYTES = 8 << 20
+RESIDENT_LIMIT_BYTES = 40 << 20
 IDLE_CONNECTION_LIMIT_BYTES = 8 << 10
 P99_LIMIT_SECONDS = 0.050
 PAUSE_SECONDS = 0.002
@@ -113,12 +110,10 @@ def percentile(values, share):
 
 def check_idle_node(node):
     time.sleep(1)
-    resident, anonymous = node.resident_bytes(), node.anonymous_bytes()
+    resident = node.resident_bytes()
     require_asleep(node, "without clients")
-    figure(f"idle resident memory is {resident / (1 << 20):.1f} MiB", f"{RESIDENT_GOAL_BYTES >> 20} MiB",
-           resident < RESIDENT_GOAL_BYTES)
-    require(anonymous < ANONYMOUS_LIMIT_BYTES, f"{anonymous / (1 << 20):.1f} MiB of it are not pages of files "
-            f"(limit {ANONYMOUS_LIMIT_BYTES >> 20} MiB)")
+    require(resident < RESIDENT_LIMIT_BYTES, f"idle resident memory is {resident / (1 << 20):.1f} MiB "
+            f"(limit {RESIDENT_LIMIT_BYTES >> 20} MiB)")
 
 
 def open_idle(node, count):
