@@ -2,11 +2,13 @@
 
 A single node grows to three, and the feature level rises. A member dies just after it has returned with an empty disk.
 Writes wait at a frozen node. The founder starts on an empty disk. A member dies during a join, and then two at once.
+Changes with --wait are requested before all members are ready for them.
 """
 
 import hashlib
 import os
 import socket
+import subprocess
 import time
 
 from faults.network import Host
@@ -15,6 +17,7 @@ from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import control, delete_all, exported, put_all
 from harness.http_client import Access, request
+from harness.node import CONTROL
 from harness.node_queries import ask_json, item_target, metric
 
 QUICK = ["--heartbeat-interval-ms", "200", "--failure-timeout-ms", "1500", "--partitions", "16"]
@@ -194,6 +197,27 @@ class BadMoments:
         wait_until(lambda: all(exported(node, "t") == self.items for node in nodes), "the survivor's items are served")
         self.expect_items(*nodes)
 
+    def ask_early(self, node, arguments, reason, mend=lambda: None):
+        """Runs a command with --wait, and calls `mend` when it has been refused for `reason`."""
+        command = [CONTROL, *arguments, "--yes", "--wait", "--token-file", self.token, "--url", node.url]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+            refusal = next((line for line in process.stdout if reason in line), "")
+            mend()
+            rest = process.stdout.read()
+        require("waiting up to" in refusal and process.returncode == 0, f"{arguments[0]} waits: {refusal + rest!r}")
+
+    def change_early(self, first, second, third):
+        new = self.candidate(5, "--seed-nodes", first.host_port)
+        third.terminate()
+        # This member declares another one dead after 20 s, and the others do after 3 s.
+        third.flags = [*third.flags, "--failure-timeout-ms", "10000"]
+        self.ask_early(first, ["add-node", new.node_id], f"{third.node_id}: ", third.start)
+        self.expect_items(first, second, third, new)
+        new.kill()
+        wait_until(lambda: all(state(new, node) == "dead" for node in (first, second)), "two members miss the new one")
+        self.ask_early(first, ["remove-node", new.node_id], "has answered it recently")
+        self.expect_items(first, second, third)
+
 
 def run(test):
     moments = BadMoments(test)
@@ -204,3 +228,4 @@ def run(test):
     moments.found_again(*nodes)
     moments.die_during_join(*nodes)
     moments.lose_two(*nodes[1:])
+    moments.change_early(*nodes[1:])

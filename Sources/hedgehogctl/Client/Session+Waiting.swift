@@ -31,14 +31,26 @@ extension Session {
         }
     }
 
-    /// Sends a request about a change of the members. If `waits`, a new node gets time to reach the members.
-    func answer(toChange call: Call, waits: Bool) throws -> [UInt8] {
-        func lacksContact(_ failure: ControlFailure) -> Bool {
-            guard case .refused(let refusal) = failure else { return false }
-            return refusal.description.contains("not been in touch")
-        }
-        return try repeating(forSeconds: waits ? Self.contactSeconds : 0, while: lacksContact) {
-            try answer(to: call).body
-        }
+    /// Sends a request about `move`. If `waits`, the nodes get time to reach each other.
+    func answer(to call: Call, about move: MemberMove, waits: Bool) throws -> [UInt8] {
+        try repeating(forSeconds: waits ? Self.contactSeconds : 0, while: move.isEarly) { try answer(to: call).body }
+    }
+}
+
+extension MemberMove {
+    /// Phrases in the refusals that end by themselves, a few heartbeats after a node has started or died. Their error
+    /// codes are those of lasting refusals, too.
+    private static let earlyPhrases: [String] = [
+        "has not been in touch", "bootstrap not complete", "is not bootstrapped on", "not sure yet", "not voting yet",
+        "has answered it recently", "the members are just changing",
+    ]
+
+    /// Whether the request had no effect, and may succeed in a few seconds.
+    func isEarly(_ failure: ControlFailure) -> Bool {
+        guard case .refused(let refusal) = failure, !refusal.hasUnknownOutcome else { return false }
+        // A removal does not wait for a silent member. [Otherwise: the leaving member is declared dead meanwhile, and
+        // is removed with its eventual writes, of which the plan has not warned.]
+        if refusal.code == "member_unavailable", leave.isEmpty { return true }
+        return Self.earlyPhrases.contains { refusal.description.contains($0) }
     }
 }

@@ -38,7 +38,7 @@ extension PlanningCommand {
             try confirmation.ask(for: "\(wanted.replicas)") { "this changes the cluster to \(wanted.text)" }
         }
         let call = try Call.begin(move, epoch: epoch).signed(with: admin.secret())
-        let body = try session.answer(toChange: call, waits: planning.wait)
+        let body = try session.answer(to: call, about: move, waits: planning.wait)
         try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
         guard waits else { return }
         try session.output.flush()
@@ -48,7 +48,7 @@ extension PlanningCommand {
     }
 
     func plan(_ move: MemberMove, _ session: Session) throws -> [UInt8] {
-        try session.answer(toChange: Call.plan(move).signed(with: admin.secret()), waits: planning.wait)
+        try session.answer(to: Call.plan(move).signed(with: admin.secret()), about: move, waits: planning.wait)
     }
 
     /// Prints the plan and returns its epoch. The plan goes to standard error, so that scripts find only the result of
