@@ -47,9 +47,13 @@ package struct Machine: Equatable, Sendable {
     package static func text(ofFile path: String) -> String {
         guard let file = fopen(path, "r") else { return "" }
         defer { fclose(file) }
-        var bytes = [UInt8](repeating: 0, count: 8_192)
-        let count = fread(&bytes, 1, bytes.count, file)
-        return String(decoding: bytes[..<count], as: UTF8.self)
+        var bytes: [UInt8] = []
+        var piece = [UInt8](repeating: 0, count: 8_192)
+        while true {
+            let count = fread(&piece, 1, piece.count, file)
+            bytes += piece[..<count]
+            if count < piece.count { return String(decoding: bytes, as: UTF8.self) }
+        }
     }
 
     /// The threads for reads from the disk, which mostly wait for it.

@@ -50,8 +50,8 @@ extension ProcessReading {
 #if os(Linux)
 extension ProcessReading {
     private static let bootTimeSeconds: Int64? = {
-        let lines = text(of: "/proc/stat")?.split(separator: "\n")
-        return lines?.first { $0.hasPrefix("btime ") }.flatMap { Int64($0.dropFirst(6)) }
+        let lines = Machine.text(ofFile: "/proc/stat").split(separator: "\n")
+        return lines.first { $0.hasPrefix("btime ") }.flatMap { Int64($0.dropFirst(6)) }
     }()
 
     private static let ticksPerSecond = Int64(sysconf(Int32(_SC_CLK_TCK)))
@@ -61,7 +61,8 @@ extension ProcessReading {
     /// page, proc(5), numbers the fields from 1. Field 2, the process name, may contain spaces and ends at the last
     /// parenthesis; the fields after it begin with number 3.
     private mutating func readStat(bootTimeSeconds: Int64?) {
-        guard let stat = Self.text(of: "/proc/self/stat"), let nameEnd = stat.lastIndex(of: ")") else { return }
+        let stat = Machine.text(ofFile: "/proc/self/stat")
+        guard let nameEnd = stat.lastIndex(of: ")") else { return }
         let fields = stat[nameEnd...].split(separator: " ").dropFirst().map { Int64($0) }
         func field(_ number: Int) -> Int64? { number - 3 < fields.count ? fields[number - 3] : nil }
         let nanosecondsPerTick = 1_000_000_000 / Self.ticksPerSecond
@@ -92,10 +93,6 @@ extension ProcessReading {
         var status = stat()
         if stat("/proc/self/fd", &status) == 0, status.st_size > 0 { return Int64(status.st_size) }
         return (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")).map { Int64($0.count) }
-    }
-
-    private static func text(of path: String) -> String? {
-        (try? Data(contentsOf: URL(fileURLWithPath: path))).map { String(decoding: $0, as: UTF8.self) }
     }
 }
 #endif
