@@ -12,9 +12,13 @@ let instrumentation: [SwiftSetting] = isFuzzing ? [.unsafeFlags(["-sanitize=fuzz
 
 /// Release builds do not check at run time that nobody changes a value while somebody else uses it. The checks took a
 /// tenth of each request. Debug builds, in which the tests run, have them. Debug information is limited to lines,
-/// which backtraces and profiles need.
+/// which backtraces and profiles need. The linker may move each function, and drop those that a program does not
+/// call, even public ones.
 let releaseSettings: [SwiftSetting] = [
-    .unsafeFlags(["-enforce-exclusivity=unchecked", "-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
+    .unsafeFlags(["-enforce-exclusivity=unchecked", "-Xfrontend", "-gline-tables-only"], .when(configuration: .release)),
+    .unsafeFlags(
+        ["-Xfrontend", "-function-sections", "-Xfrontend", "-internalize-at-link"],
+        .when(platforms: [.linux], configuration: .release)),
 ]
 
 /// Debug builds can enable a `PlantedFault`, so that a new one is tried without the long build of `make mutants`.
@@ -51,8 +55,12 @@ let revision: [CSetting] = Context.environment["HEDGEHOG_REVISION"].map {
 } ?? []
 
 /// With the layout of lld, which comes with Swift, an idle node has 0.7 MiB less resident. Packed relocations save 1.2
-/// MiB more, and need glibc 2.36.
-var serverLinkerFlags: [String] = ["-use-ld=lld"]
+/// MiB more, and need glibc 2.36. A table of all public symbols, which no library needs, would take another 1.2 MiB.
+/// The order of the functions saves 4 MiB; scripts/order-functions explains it.
+var serverLinkerFlags: [String] = [
+    "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--no-warn-symbol-ordering",
+    "-Xlinker", "--symbol-ordering-file=\(Context.packageDirectory)/Sources/hedgehogdb/functions.order",
+]
 #if canImport(Glibc)
 if __GLIBC_MINOR__ >= 36 { serverLinkerFlags += ["-Xlinker", "-zpack-relative-relocs"] }
 #endif
@@ -161,7 +169,7 @@ let package = Package(
             name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Storage", "TLS", "CConsole"],
             swiftSettings: compositionSettings),
         .executableTarget(
-            name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
+            name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser], exclude: ["functions.order"],
             swiftSettings: compositionSettings,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
         .executableTarget(
