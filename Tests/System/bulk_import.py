@@ -31,6 +31,7 @@ from harness.cluster import Cluster
 from harness.http_client import request
 from harness.node import CONTROL
 from harness.node_queries import ask_json, item_target, metric
+from harness.programs import fault_library
 
 FILL = "x" * 175  # makes items of 200 bytes
 # The test fails if a node's memory grows by more than this many MiB during the second half of an import. Some growth is
@@ -193,9 +194,8 @@ class BulkImport:
     def _import_with_a_stalled_disk(self):
         """The disk stalls until the fourth line of the answer, which is after four seconds if no line fails. A write
         that waits for room at its replicas is refused after three seconds with these timeouts."""
-        library, switch, path = (os.path.join(self.folder, name) for name in ("stalling.so", "stalled", "short.gz"))
-        source = os.path.join(os.path.dirname(__file__), "faults/stalling_sync.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        library = fault_library("stalling_sync")
+        switch, path = (os.path.join(self.folder, name) for name in ("stalled", "short.gz"))
         with gzip.open(path, "wt", encoding="ascii") as file:
             file.writelines(f'{{"key":"{number}","item":{{}}}}\n' for number in range(20000))
         cluster = Cluster(os.path.join(self.folder, "stalling"), count=1,

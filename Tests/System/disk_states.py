@@ -16,6 +16,7 @@ from collections import namedtuple
 
 from harness.checks import CheckFailed
 from harness.node import Node, NodeFailure
+from harness.programs import fault_library
 
 CLONE_NEWNS = 0x20000
 VALUE_BYTES = 30_000
@@ -222,9 +223,8 @@ class DiskStates:
 
     def failing_syncs(self, disk):
         """Every sync fails with EIO. Reads go on, and the node takes writes again when the disk does."""
-        library, switch = (os.path.join(disk.folder, name) for name in ("failing_sync.so", "broken"))
-        source = os.path.join(os.path.dirname(__file__), "faults/failing_sync.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        library = fault_library("failing_sync")
+        switch = os.path.join(disk.folder, "broken")
         disk.node.terminate()
         disk.node.command_prefix = ["env", f"LD_PRELOAD={library}", f"FAIL_SYNCS_WHILE={switch}"]
         disk.node.start_and_wait()

@@ -20,6 +20,7 @@ from harness.checks import require
 from harness.dynamo import client, definition, environment
 from harness.dynamo_cluster import FALSE_CONDITION, NOT_FOUND, DynamoCluster, index, item, puts, same_items, where
 from harness.node import ROOT
+from harness.programs import program_folder
 
 ATTEMPTS = 5
 GO_CACHE = os.path.join(ROOT, ".build/go-cache")
@@ -116,21 +117,21 @@ def aws_cli(db):
     db.expect(done.code == 0 and same_items(db.items("Scan", "copied"), songs), f"its output is imported: {done}")
 
 
-def build_go_client(folder):
+def build_go_client():
     source = Path(__file__).with_name("dynamodb_client.go")
-    subprocess.run(["go", "build", "-o", folder / "go-client", source], check=True,
+    subprocess.run(["go", "build", "-o", program_folder() / "go-client", source], check=True,
                    env={**os.environ, "GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "GOCACHE": GO_CACHE})
 
 
 def go_sdk(db):
-    done = execute(db, db.folder.parent / "go-client")
+    done = execute(db, program_folder() / "go-client")
     db.equal((done.stderr, done.stdout.splitlines()),
              ("", ["false condition: true", "sum: 42", "page: 2", "page: 2", "page: 1", "missing table: true"]),
              "the SDK for Go creates, waits, writes, pages, verifies checksums and recognises errors")
 
 
 def run(test):
-    build_go_client(Path(test.folder))
+    build_go_client()
     for name in "open", "signed":
         db = DynamoCluster(test, name, has_tokens=name == "signed").start()
         db.check(boto3_client, boto3_resource, aws_cli, pynamodb_models, go_sdk)

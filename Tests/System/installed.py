@@ -20,6 +20,7 @@ from harness.checks import require
 from harness.http_client import Connection
 from harness.installation import OWNER, Installation, machine
 from harness.node import ROOT, free_port
+from harness.programs import program_folder
 from harness.shell import Shell
 
 FILES = ("doc/hedgehogdb/docs/alerts.md", "hedgehogdb/dashboards/ring.json", "hedgehogdb/rules/alerts.yml",
@@ -127,7 +128,7 @@ def pods(test, shell):
 
 def run(test):
     os.chmod(test.folder, 0o755)
-    shell, copy, prefix = Shell(test), f"{test.folder}/copy", f"{test.folder}/prefix"
+    shell, copy, prefix = Shell(test), f"{program_folder()}/copy", f"{program_folder()}/prefix"
     shell.require(f"mkdir {copy}; git ls-files -co --exclude-standard | tar -cT - | tar -xC {copy}; "
                   f"make -C {copy} install PREFIX={prefix}; rm -r {copy}")
     test.checks.expect(all(Path(prefix, "share", file).exists() for file in FILES), "the other files are installed")

@@ -12,6 +12,7 @@ import shutil
 import subprocess
 
 from harness.node import Node
+from harness.programs import program_folder
 
 MEBIBYTES = (2, 5, 8, 32)
 TARGET = "/api/v1/tables/t/items/large"
@@ -107,7 +108,7 @@ def clients(folder):
     if shutil.which("go"):
         with open(os.path.join(folder, "put.go"), "w", encoding="ascii") as file:
             file.write(GO_PROGRAM)
-        program = os.path.join(folder, "put")
+        program = os.path.join(program_folder(), "put")
         subprocess.run(["go", "build", "-o", program, file.name], check=True,
                        env={**os.environ, "GOCACHE": os.path.join(folder, "go")})
         found["go net/http"] = by_command(program, "URL", "FILE")

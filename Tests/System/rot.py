@@ -18,7 +18,6 @@ import os
 import random
 import shutil
 import signal
-import subprocess
 import time
 
 from harness.bulk_requests import perform
@@ -27,6 +26,7 @@ from harness.cluster import Cluster
 from harness.convergence import Convergence
 from harness.http_client import request
 from harness.node_queries import item_target, metric
+from harness.programs import fault_library
 
 TABLE = "rot"
 REPAIR_SECONDS = 30
@@ -221,10 +221,9 @@ class Rot:
 
     def _fail_reads(self):
         node = self.cluster.node(1)
-        library, link, settings, quarantine = (os.path.join(node.folder, name) for name in (
-            "failing_reads.so", "failing", "settings.json", "store/damaged"))
-        source = os.path.join(os.path.dirname(__file__), "faults/failing_reads.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        library = fault_library("failing_reads")
+        link, settings, quarantine = (os.path.join(node.folder, name) for name in (
+            "failing", "settings.json", "store/damaged"))
         with open(settings, "w", encoding="ascii") as file:
             file.write("{}")
         node.terminate()

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from faults.network import Host, run
 from harness.node import Node
+from harness.programs import fault_library
 
 
 class NotPermitted(Exception):
@@ -16,9 +17,7 @@ class NotPermitted(Exception):
 
 def prepare_disk(node: Node) -> None:
     """Makes `disk_fault` work for a node that is not started yet."""
-    library = Path(node.folder).with_name("sick_disk.so")
-    if not library.exists():
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("sick_disk.c")], check=True)
+    library = fault_library("sick_disk")
     node.command_prefix += ["env", f"LD_PRELOAD={library}", f"DISK_FAULTS_IN={node.folder}"]
 
 

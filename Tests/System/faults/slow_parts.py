@@ -2,19 +2,18 @@
 
 import contextlib
 import socket
-import subprocess
 import threading
 import time
 from pathlib import Path
 
 from harness.node import free_port
+from harness.programs import fault_library
 
 
 class StallingDisk:
     def __init__(self, node):
-        library, self.switch = Path(node.folder, "stalling.so"), Path(node.folder, "stalled")
-        source = Path(__file__).with_name("stalling_sync.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        library = fault_library("stalling_sync")
+        self.switch = Path(node.folder, "stalled")
         node.command_prefix += ["env", f"LD_PRELOAD={library}", f"STALL_SYNCS_WHILE={self.switch}"]
 
     @contextlib.contextmanager
@@ -30,9 +29,9 @@ class SlowDisk:
     """Counts the syncs of a node. After `slow_down`, each takes 450 ms."""
 
     def __init__(self, node):
-        library, self.switch = Path(node.folder, "slow.so"), Path(node.folder, "slow")
+        library = fault_library("slow_sync")
+        self.switch = Path(node.folder, "slow")
         self.counter = Path(node.folder, "syncs")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("slow_sync.c")], check=True)
         node.command_prefix += ["env", f"LD_PRELOAD={library}", f"SLOW_SYNCS_WHILE={self.switch}",
                                 f"COUNT_SYNCS_IN={self.counter}"]
 

@@ -18,6 +18,7 @@ from harness.checks import require, wait_until
 from harness.dynamo import REGION
 from harness.http_client import Connection
 from harness.node import BINARY, free_port
+from harness.programs import program_folder
 
 OWNER = "nobody" if os.getuid() == 0 else getpass.getuser()
 # HAPROXY names another haproxy than that of the system.
@@ -65,8 +66,7 @@ class Installation:
         os.chmod(test.folder, 0o755)
         if not programs:
             # The nodes' user may not be able to reach the build.
-            programs = Path(test.folder, "bin")
-            programs.mkdir(mode=0o755)
+            programs = program_folder()
             shutil.copy(BINARY, programs)
         path = f"{programs}:{Path(BINARY).parent}:/usr/sbin:/usr/bin:/sbin:/bin"
         self.environment = {"PATH": path, "OTEL_TRACES_EXPORTER": "none", **(PATIENT_NODES if is_patient else {})}
