@@ -25,14 +25,18 @@ internal import Darwin
         #if canImport(Glibc)
         self.thread = thread
         #else
-        guard let thread else { preconditionFailure("pthread_create succeeded without a thread") }
-        self.thread = thread
+        guard let thread = unsafe thread else { preconditionFailure("pthread_create succeeded without a thread") }
+        unsafe self.thread = thread
         #endif
     }
 
     /// Waits until the thread has ended. Must be called at most once.
     package func join() {
+        #if canImport(Glibc)
         pthread_join(thread, nil)
+        #else
+        unsafe pthread_join(thread, nil)
+        #endif
     }
 }
 
