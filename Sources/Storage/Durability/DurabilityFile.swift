@@ -135,7 +135,10 @@ final class DurabilityFile {
         let count = bytes.withUnsafeMutableBytes { Glibc.read(file, $0.baseAddress, $0.count) }
         return count > 0 ? xxh3(Array(bytes.prefix(count))) : 0
         #else
-        return 0
+        var bytes = [UInt8](repeating: 0, count: 64)
+        var count: Int = bytes.count
+        guard sysctlbyname("kern.bootsessionuuid", &bytes, &count, nil, 0) == 0 else { return 0 }
+        return xxh3(Array(bytes.prefix(count)))
         #endif
     }()
 }

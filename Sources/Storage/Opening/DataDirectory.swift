@@ -132,6 +132,6 @@ enum DataDirectory {
     static func identity(_ path: String) -> Identity? {
         var status = stat()
         guard stat(path, &status) == 0, hasDatabase(path) else { return nil }
-        return Identity(device: UInt64(status.st_dev), number: UInt64(status.st_ino))
+        return Identity(device: UInt64(truncatingIfNeeded: status.st_dev), number: UInt64(status.st_ino))
     }
 }
