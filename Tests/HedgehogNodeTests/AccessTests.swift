@@ -18,7 +18,7 @@ import Testing
 
     private struct Row {
         let route: Route
-        let method: Method
+        let method: HTTP.Method
 
         var name: String { "\(method.name) \(route.template ?? "")" }
 

@@ -72,7 +72,7 @@ final class ExportRun {
     /// Runs the test's event loop until `holds` is true, for at most sixty seconds.
     func run(_ what: String, location: SourceLocation = #_sourceLocation, until holds: @escaping () -> Bool) {
         var isLate = false
-        let timeout = Timer(loop: loop)
+        let timeout = Reactor.Timer(loop: loop)
         timeout.start(afterMilliseconds: 60_000) { [loop] in
             isLate = true
             loop.stop()

@@ -1,3 +1,4 @@
+import Base
 import Reactor
 
 #if canImport(Glibc)
@@ -20,18 +21,7 @@ func raise(_ signal: ProcessSignal) {
 
 /// Runs `body` on a new thread and does not wait for it.
 func onThread(_ body: @escaping @Sendable () -> Void) {
-    final class Box: Sendable {
-        let body: @Sendable () -> Void
-        init(_ body: @escaping @Sendable () -> Void) { self.body = body }
-    }
-    var thread = pthread_t()
-    pthread_create(
-        &thread, nil,
-        { pointer in
-            if let pointer { Unmanaged<Box>.fromOpaque(pointer).takeRetainedValue().body() }
-            return nil
-        }, Unmanaged.passRetained(Box(body)).toOpaque())
-    pthread_detach(thread)
+    guard WorkerThread(body) != nil else { fatalError("a test cannot start a thread") }
 }
 
 /// A client with a blocking socket, by which a test talks to a server that runs on an event loop.
@@ -105,5 +95,9 @@ final class TestClient: Sendable {
 }
 
 func threadIdentity() -> UInt {
+    #if canImport(Glibc)
     UInt(pthread_self())
+    #else
+    UInt(bitPattern: pthread_self())
+    #endif
 }

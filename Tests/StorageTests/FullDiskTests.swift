@@ -4,6 +4,7 @@ import Testing
 
 @testable import Storage
 
+#if os(Linux)
 /// A small file system in memory that a test can really fill.
 private final class SmallDisk {
     let path = NSTemporaryDirectory() + "disk-" + UUID().uuidString
@@ -349,3 +350,4 @@ struct FullDiskTests {
         #expect(fixture.store.summary(of: users.id).live == live)
     }
 }
+#endif
