@@ -1,3 +1,4 @@
+import Base
 import Observability
 import Reactor
 import Testing
@@ -84,7 +85,7 @@ import Testing
     func build() throws {
         let page = try #require(try TestNode().client().get("/metrics")).text
         let line = try #require(page.split(separator: "\n").first { $0.hasPrefix("hedgehog_build_info{") })
-        #expect(line.contains(#"version="0.4.0""#) && line.contains(#"libuv_version="1."#))
+        #expect(line.contains(#"version="\#(Release.version)""#) && line.contains(#"libuv_version="1."#))
         #expect(line.contains("revision=\"") && line.contains("libcurl_version=\"") && line.hasSuffix(" 1"))
         #expect(!line.contains("=\"\""))
         #expect(page.contains("\nhedgehog_ready 1\n"))

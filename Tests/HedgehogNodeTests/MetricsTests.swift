@@ -1,3 +1,4 @@
+import Base
 import Testing
 
 @testable import HedgehogNode
@@ -163,7 +164,7 @@ private struct Counted: CustomTestStringConvertible {
             ("hedgehog_storage_bytes", [#"{table="t"}"#: 17]),
         ]
         for (family, expected) in families { #expect(after.moved(since: before, family) == expected, "\(family)") }
-        #expect(after.values[#"hedgehog_node_info{node_id="node-1",version="0.4.0"}"#] == 1)
+        #expect(after.values[#"hedgehog_node_info{node_id="node-1",version="\#(Release.version)"}"#] == 1)
         #expect(after.values["hedgehog_storage_writable"] == 1)
         #expect(after.values["hedgehog_http_requests_in_flight"] == 1)
     }

@@ -1,3 +1,4 @@
+import Base
 import Testing
 
 @Suite(.sharedNode) struct RouteTests {
@@ -13,8 +14,9 @@ import Testing
             #"""
             GET /
             200
-            {"name":"HedgehogDB","version":"0.4.0","node_id":"node-1","api":"/api/v1/tables","health":"/readyz",\#
-            "metrics":"/metrics","cluster":"/api/v1/cluster/status","docs":"README.md and docs/ in the source"}
+            {"name":"HedgehogDB","version":"\#(Release.version)","node_id":"node-1","api":"/api/v1/tables",\#
+            "health":"/readyz","metrics":"/metrics","cluster":"/api/v1/cluster/status",\#
+            "docs":"README.md and docs/ in the source"}
             GET /api/v1/health
             200
             {"status":"ok"}
@@ -86,11 +88,11 @@ import Testing
             "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":6,\#
             "feature_level_waits_for":[],"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
-            "clock_offset_ms":0,"version":"0.4.0"}]}
+            "clock_offset_ms":0,"version":"\#(Release.version)"}]}
             GET /api/v1/cluster/nodes
             200
             {"nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
-            "clock_offset_ms":0,"version":"0.4.0"}]}
+            "clock_offset_ms":0,"version":"\#(Release.version)"}]}
             GET /api/v1/debug/replica-nodes?table=users&key=alice
             200
             {"primary":"node-1","replicas":["node-1"],"versions":{"node-1":"HEX"}}
