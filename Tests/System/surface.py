@@ -15,6 +15,8 @@ from harness.checks import require
 from harness.node import BINARY, ROOT
 from surface_cluster import cluster_lines
 from surface_commands import make_lines, program_lines
+from surface_formats import kernel_metric_lines
+from surface_operations import operation_lines
 
 FIXTURES = Path(__file__).parent / "fixtures"
 # The limits of scripts/lint. A longer fact continues on the next line, which may be in the next file.
@@ -50,7 +52,11 @@ def write(lines, folder):
 def collect(test, binary, tree, name):
     folder = Path(test.folder, name)
     folder.mkdir()
-    return {*make_lines(tree), *program_lines(binary, folder), *cluster_lines(binary, folder)}
+    lines = {*make_lines(tree), *program_lines(binary, folder), *cluster_lines(binary, folder)}
+    if "command hedgehogctl archive" in lines:
+        lines |= operation_lines(binary, folder)
+        lines.update(kernel_metric_lines(Path(tree, "docs/reference/metrics.md").read_text(encoding="utf-8")))
+    return lines
 
 
 def record(test, binary, release):

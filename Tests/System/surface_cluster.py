@@ -26,7 +26,8 @@ TRACING_VARIABLES = ("HEDGEHOG_SPAN_NAMES", "HEDGEHOG_TRACE_KEYS", "HEDGEHOG_TRA
                      "HEDGEHOG_TRACE_MAX_PER_SECOND")
 HEADERS = ("Allow", "ETag", "Location", "Retry-After", "X-Expires-At", "X-Request-ID", "X-Trace-ID")
 PATHS_OUTSIDE_OPENAPI = ("/api/v1/metrics", "/internal/v1/replicate", "/internal/v1/gossip", *(
-    f"/internal/v1/admin/{name}" for name in ("abandon-formation", "accept-data-loss", "backup", "restore")))
+    f"/internal/v1/admin/{name}" for name in (
+        "abandon-formation", "accept-data-loss", "backup", "restore", "restore-rows", "snapshot")))
 STRONG = ("X-Consistency: strong",)
 # A target without a leading slash is below /api/v1.
 ITEM_REQUESTS = (

@@ -5,6 +5,10 @@ import re
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 ERROR = {"$ref": "#/components/schemas/Error"}
 
+# A node has these metrics only if its kernel and its cgroup supply the numbers.
+KERNEL_METRICS = ("hedgehog_cpu_wait_seconds_total", "hedgehog_memory_events_total",
+                  "hedgehog_system_pressure_seconds_total")
+
 
 def value_lines(subject, value):
     yield subject if value is None else f"{subject}: {JSON_TYPES[type(value)]}"
@@ -67,3 +71,11 @@ def metric_lines(page):
         elif not line.startswith("#"):
             for label in re.findall(r'(\w+)="(?:[^"\\]|\\.)*"', line):
                 yield f"metric {family} label {label}"
+
+
+def kernel_metric_lines(reference):
+    """Reads them from the text of docs/reference/metrics.md, which a unit test compares with the catalogue."""
+    for family, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", reference, re.MULTILINE):
+        if family in KERNEL_METRICS:
+            yield f"metric {family}: {kind}"
+            yield from (f"metric {family} label {label}" for label in re.findall(r"\w+", labels))
