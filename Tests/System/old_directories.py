@@ -8,19 +8,27 @@ increment that stopped half way. From format 4 on, it holds the table of fixture
 those of fixture_changes.py and fixture_dynamodb.py; the other clusters get the latter from a backup. From format 5 on,
 a transfer that has committed and is not resolved takes the place of the increment, and where FORMAT ends with
 `streams`, a change that waits for its stream. From d8804d19 on, it also holds the chain of fixture_backups.py.
+
+From a48aceff on, the members have zones, and an archive holds what fixture_shards.py, fixture_history.py and
+fixture_archive.py describe. Records of streams and the logs for restore points last only a day, so such an archive is
+opened twice: with clocks that show the day on which it was written, and with those of today, ten or more years later.
 """
 
 import contextlib
 import glob
 import json
 import os
+import subprocess
 import tarfile
 import time
 
+import fixture_archive
 import fixture_backups
 import fixture_changes
 import fixture_dynamodb
+import fixture_history
 import fixture_options
+import fixture_shards
 import fixture_streams
 from faults.network import Host
 from harness.checks import require, wait_until
@@ -39,6 +47,9 @@ FLAGS = ["--partitions", "16", "--heartbeat-interval-ms", "200", "--anti-entropy
 CLOCK_OFFSET_SECONDS = -10 * 365 * 86400
 CONVERGENCE_SECONDS = 90
 COUNTERS = "counters"
+ZONES = {"node-1": "east", "node-2": "west", "node-3": "north"}
+# The time between the writing of an archive and its opening on the same day.
+PAUSE_SECONDS = 600
 # RocksDB writes the name of the host into each table file.
 ANONYMOUS_HOST = ["unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname localhost && exec "$@"', "sh"]
 
@@ -56,6 +67,18 @@ def contents(node, keys):
 
 def addresses(node):
     return {member["id"]: member["addr"] for member in ask_json(node, "/api/v1/cluster/nodes")["nodes"]}
+
+
+def zones(node):
+    return {member["id"]: member.get("zone") for member in ask_json(node, "/api/v1/cluster/nodes")["nodes"]}
+
+
+def check_placement(node, keys):
+    """node-4 has joined the zone of node-1, so each key has a replica on exactly one of the two."""
+    placed = [set(ask_json(node, f"/api/v1/debug/replica-nodes?table={TABLE}&key={key}")["replicas"]) for key in keys]
+    require(zones(node) == ZONES | {"node-4": ZONES["node-1"]}
+            and {frozenset(replicas - {"node-2", "node-3"}) for replicas in placed}
+            == {frozenset(["node-1"]), frozenset(["node-4"])}, "each key still has one replica in each zone")
 
 
 def is_listening(node):
@@ -132,8 +155,10 @@ def portable(entry):
 def write_archive(test, old, name):
     cluster = Cluster(os.path.join(test.folder, "old"), clocks=True, prefix=ANONYMOUS_HOST, flags=FLAGS)
     test.at_end(cluster.end)
-    for number in cluster.numbers:
-        cluster.node(number).binary = old
+    closes_shards = fixture_shards.FLAGS[0] in subprocess.check_output([old, "--help"], text=True)
+    for number, node in enumerate(cluster.nodes, 1):
+        node.binary = old
+        node.flags += ["--zone", ZONES[node.node_id], *fixture_shards.FLAGS] if closes_shards else []
         cluster.clock(number).set(CLOCK_OFFSET_SECONDS)
     cluster.start_all()
     has_fences = int(test.values.format.partition("-")[0]) >= 3
@@ -152,7 +177,12 @@ def write_archive(test, old, name):
     has_backups = level >= 5
     if has_backups:
         fixture_backups.fill(cluster, old)
-    expected = {**fill(cluster), "schemas": has_schemas, "feed_token": feed_token, "backups": has_backups}
+    expected = {"schemas": has_schemas, "feed_token": feed_token, "backups": has_backups}
+    if closes_shards:
+        expected["zones"] = ZONES
+        expected["shards"] = fixture_shards.fill(cluster.node(1))
+        expected["points"] = fixture_archive.fill(cluster, old)
+    expected.update(fill(cluster))
     if has_options:
         fixture_options.put_last(cluster.node(1))
         expected.update(options=True, hints=expected["hints"] + 1)
@@ -170,29 +200,55 @@ def write_archive(test, old, name):
     cluster.kill(1)
     cluster.node(2).resume()
     cluster.terminate(2)
+    if closes_shards:
+        expected["written_at"] = time.time() + CLOCK_OFFSET_SECONDS
+        expected["history"] = fixture_history.read(cluster, old)
     os.makedirs(FIXTURES, exist_ok=True)
     with open(os.path.join(cluster.folder, "expected.json"), "w", encoding="utf-8") as file:
         json.dump(expected, file)
     with tarfile.open(os.path.join(FIXTURES, f"{name}.tar.gz"), "w:gz") as archive:
         stores = [f"{node.node_id}/store" for node in cluster.nodes]
-        for path in ("expected.json", *stores, *([fixture_backups.FOLDER] if has_backups else [])):
-            archive.add(os.path.join(cluster.folder, path), path, filter=portable)
+        for path in ("expected.json", *stores, fixture_backups.FOLDER, fixture_archive.FOLDER):
+            if os.path.exists(os.path.join(cluster.folder, path)):
+                archive.add(os.path.join(cluster.folder, path), path, filter=portable)
 
 
-def check_archive(test, path):
-    name = os.path.basename(path).removesuffix(".tar.gz")
+def unpack(test, path, name, clocks=False):
+    """Returns a cluster on the directories of an archive, which is not started yet, and what it must hold."""
     test.say(name)
-    cluster = Cluster(os.path.join(test.folder, name), flags=FLAGS)
+    cluster = Cluster(os.path.join(test.folder, name), clocks=clocks, flags=FLAGS)
     test.at_end(cluster.end)
     with tarfile.open(path) as archive:
         archive.extractall(cluster.folder)
     with open(os.path.join(cluster.folder, "expected.json"), encoding="utf-8") as file:
         expected = json.load(file)
+    if "zones" in expected:
+        for node in cluster.nodes:
+            node.flags += ["--zone", expected["zones"][node.node_id]]
+    return cluster, expected
+
+
+def check_same_day(test, path, name):
+    cluster, expected = unpack(test, path, f"{name}-same-day", clocks=True)
+    for clock in cluster.clocks:
+        clock.set(expected["written_at"] + PAUSE_SECONDS - time.time())
+    cluster.start_all()
+    fixture_shards.check_same_day(cluster.node(1), expected["shards"])
+    fixture_history.check(cluster, expected["history"], expected["written_at"])
+    fixture_archive.check_same_day(cluster, expected["points"])
+    cluster.end()
+
+
+def check_archive(test, path):
+    name = os.path.basename(path).removesuffix(".tar.gz")
+    cluster, expected = unpack(test, path, name)
     first, items = cluster.node(1), expected["items"]
     first.start()
     wait_until(lambda: is_listening(first), "node-1 opens its directory")
     require(addresses(first) == {**expected["addresses"], "node-1": first.host_port},
             "before it has met them, node-1 knows the other members and their former addresses")
+    if "zones" in expected:
+        require(zones(first) == expected["zones"], "node-1 knows their zones, too")
     require(Backlog(first).stored("node-3") == expected["hints"], "node-1 has kept its account of hints")
     if "interrupted" in expected:
         wait_until(lambda: metric(first, "hedgehog_fences") == 1, "node-1 has kept its fence")
@@ -221,17 +277,26 @@ def check_archive(test, path):
         fixture_changes.check(cluster.nodes, expected["feed_token"])
     if expected.get("backups"):
         fixture_backups.check(cluster)
-    new = cluster.start_candidate(Host(4))
+    if "shards" in expected:
+        fixture_shards.check_expired(first, expected["shards"])
+        fixture_history.check(cluster, expected["history"], expected["written_at"])
+        fixture_archive.check_expired(cluster, expected["points"])
+    zone = ["--zone", expected["zones"]["node-1"]] if "zones" in expected else []
+    new = cluster.start_candidate(Host(4), lambda node: node.flags.extend(zone))
     begin_adding(first, new)
     new.wait_until_ready()
     wait_for_membership(cluster.nodes, new, is_member=True)
     require(contents(new, items) == items, "a fourth node joins, and serves the same")
+    if "zones" in expected:
+        check_placement(new, items)
     if "options" in expected:
         fixture_options.check([new])
     if not expected.get("schemas"):
         fixture_dynamodb.restore(first, cluster.folder)
     fixture_dynamodb.check(new)
     cluster.end()
+    if "shards" in expected:
+        check_same_day(test, path, name)
 
 
 def run(test):
