@@ -2,6 +2,9 @@
 
 One node is upgraded and taken back; then all are upgraded. No request to a ready node may fail. The first release has
 only the secret, and cannot open a directory again.
+
+If the new program has a higher feature level, the level must wait for the last node and then rise, and the old program
+is refused from then on. If both have the same level, the old program must still work after the upgrade.
 """
 
 import os
@@ -15,7 +18,7 @@ from harness.cluster import Cluster
 from harness.history_checker import expect_linearizable
 from harness.http_client import Unanswered
 from harness.node import BINARY
-from harness.node_queries import ask_json
+from harness.node_queries import ask_json, table_counts
 from harness.tables import build_index, call, expiry_of, queried_keys, wait_for_options_level
 from workloads.mixed_workload import TABLE, Client, History, read_all_keys
 
@@ -47,8 +50,9 @@ class Counter(threading.Thread):
 
 
 class RollingUpgrade:
-    def __init__(self, test, old):
+    def __init__(self, test, old, raises_level):
         self.old, self.checks, self.expect = old, test.checks, test.checks.expect
+        self.raises_level = raises_level
         self.is_first = "--tls-mode" not in subprocess.run([old, "--help"], capture_output=True, text=True).stdout
         secret = write_secret(os.path.join(test.folder, "secret"), "a-secret-of-the-upgrade-test")
         self.cluster = Cluster(os.path.join(test.folder, "rolling"),
@@ -87,9 +91,13 @@ class RollingUpgrade:
         version, level = ask_json(first, "/")["version"], status(first).get("feature_level", 1)
         self.switch(first, BINARY, *flags)
         seen = status(first)
-        self.expect([node["version"] for node in seen["nodes"]] == [ask_json(node, "/")["version"] for node in nodes]
-                    and f"node-2 runs version {version}" in seen["feature_level_waits_for"],
-                    f"the status has all versions, and the level waits: {seen['feature_level_waits_for']}")
+        self.expect([node["version"] for node in seen["nodes"]] == [ask_json(node, "/")["version"] for node in nodes],
+                    "the status has all versions")
+        obstacles = seen["feature_level_waits_for"]
+        if self.raises_level:
+            self.expect(f"node-2 runs version {version}" in obstacles, f"the level waits: {obstacles}")
+        else:
+            self.expect(obstacles == [], f"the level waits for nothing: {obstacles}")
         if not self.is_first:
             self.switch(first, self.old)
             for node in nodes:
@@ -98,7 +106,12 @@ class RollingUpgrade:
             self.expect(status(first)["nodes"][1]["version"] == version, "the status shows that a node went back")
         for node in nodes:
             self.switch(node, BINARY, *flags)
-        wait_until(lambda: all(status(node)["feature_level"] > level for node in nodes), "the feature level rises")
+        if self.raises_level:
+            wait_until(lambda: all(status(node)["feature_level"] > level for node in nodes), "the feature level rises")
+        else:
+            self.switch(second, self.old)
+            self.switch(second, BINARY)
+            self.expect(all(status(node)["feature_level"] == level for node in nodes), f"the level stays at {level}")
         for node in nodes if flags else []:
             self.switch(node, BINARY)
 
@@ -113,13 +126,19 @@ class RollingUpgrade:
                     and expiry_of(third, "indexed", "lasting"),
                     "an index of the upgraded cluster has an item of the old program, and one with a TTL")
 
-    def refuse_old_program(self):
+    def start_old_program_on_empty_disk(self):
         node = self.cluster.node(3)
         node.kill()
         self.cluster.lose_disk(3)
         node.binary = self.old
         node.start()
-        wait_until(lambda: "upgrade it" in node.readiness(), "an old program on an empty disk is told to upgrade")
+        if self.raises_level:
+            wait_until(lambda: "upgrade it" in node.readiness(), "an old program on an empty disk is told to upgrade")
+            return
+        node.wait_until_ready()
+        wait_until(lambda: table_counts(node, "indexed") == {"node-1": 2, "node-2": 2, "node-3": 2},
+                   "an old program on an empty disk copies the items")
+        self.expect(expiry_of(node, "indexed", "lasting"), "an old program on an empty disk recovers from the new ones")
 
     def run(self):
         nodes = self.cluster.nodes
@@ -149,4 +168,4 @@ class RollingUpgrade:
         self.history.close()
         expect_linearizable(self.checks, self.history)
         self.use_index_and_expiry()
-        self.refuse_old_program()
+        self.start_old_program_on_empty_disk()

@@ -66,7 +66,7 @@ TESTS = [
          (count("PAIRS", 200, "pairs of writes in each row of the table"),), setup=("faults",)),
     Test("upgrade-test", "upgrade", "nodes change to another build one by one under strong operations; nothing is lost",
          (Parameter("OLD", text, "", "the hedgehogdb of an earlier commit, built by its scripts/build"),
-          Parameter("RELEASE", text, "d8804d19", "without OLD: the commit whose hedgehogdb is built and used"),
+          Parameter("RELEASE", text, "a48aceff", "without OLD: the commit whose hedgehogdb is built and used"),
           count("ITEMS", 700, "items written before the first node changes")),
          setup=("faults",), products=("check-history",)),
     Test("old-directories", "old_directories", "data directories of earlier releases open, serve and take a new member",

@@ -2,7 +2,7 @@
 
 OLD is the hedgehogdb of an earlier commit. Its data directories hold items, tombstones and hints when the new program
 opens them, and in each step nodes of both programs form every quorum. The last step goes back to OLD on one node, which
-must work if the format and the feature level are unchanged; otherwise OLD must refuse the directory.
+must work if both programs have the same feature level; otherwise OLD may refuse the directory.
 
 While a node is down, more tables are created than one heartbeat names. rolling_upgrade.py is the second part.
 """
@@ -15,7 +15,8 @@ from harness.bulk_requests import perform
 from harness.checks import CheckFailed, require
 from harness.cluster import Cluster
 from harness.convergence import wait_until_settled
-from harness.node import BINARY, ROOT, NodeFailure
+from harness.node import BINARY, ROOT, Node, NodeFailure
+from harness.node_queries import ask_json
 from rolling_upgrade import RollingUpgrade
 
 TABLE = "upgrade"
@@ -103,12 +104,14 @@ def switch(cluster, number, binary, items, tables=None):
             f"{len(items.deleted)} deletes read back through every node, and no hint is pending{problem}")
 
 
-def switch_back(cluster, number, old, items):
+def switch_back(cluster, number, old, items, raises_level):
     """Starts the earlier program on a data directory that this one has used."""
     try:
         switch(cluster, number, old, items, tables="by-new")
         switch(cluster, number, BINARY, items)
     except NodeFailure as failure:
+        if not raises_level:
+            raise
         require("has storage format" in str(failure) or "cannot read the cluster record" in str(failure),
                 f"the old program refuses the format of the directory: {failure}")
         cluster.node(number).binary = BINARY
@@ -121,7 +124,18 @@ def label(binary):
     return "new" if binary == BINARY else "old"
 
 
-def steps(cluster, old, count):
+def level_of(binary, folder):
+    """Returns the highest feature level of a program, which a new single node has from its first start."""
+    node = Node(folder)
+    node.binary = binary
+    try:
+        node.start_and_wait()
+        return ask_json(node, "/api/v1/cluster/status").get("feature_level", 1)
+    finally:
+        node.end()
+
+
+def steps(cluster, old, count, raises_level):
     cluster.start_all()
     cluster.make_table(TABLE)
     items = Items()
@@ -131,7 +145,7 @@ def steps(cluster, old, count):
         items.delete(cluster.nodes[index % 3], f"item-{index}")
     for number in cluster.numbers:
         switch(cluster, number, BINARY, items, tables="by-old" if number == 1 else None)
-    switch_back(cluster, 2, old, items)
+    switch_back(cluster, 2, old, items, raises_level)
 
 
 def run(test):
@@ -139,12 +153,16 @@ def run(test):
     old = os.path.abspath(test.values.old or subprocess.check_output(build, text=True).strip())
     require(os.path.isfile(old) and os.access(old, os.X_OK),
             f"OLD={test.values.old} names the hedgehogdb of an earlier commit")
+    old_level = level_of(old, os.path.join(test.folder, "single-old"))
+    new_level = level_of(BINARY, os.path.join(test.folder, "single-new"))
+    require(old_level <= new_level, f"the old program has feature level {old_level}, and the new one {new_level}")
+    raises_level = old_level < new_level
     cluster = Cluster(test.folder, flags=["--log-format", "text", "--access-log", "errors"])
     for node in cluster.nodes:
         node.binary = old
     test.at_end(cluster.end)
     if test.wants("directories"):
-        steps(cluster, old, test.values.items)
+        steps(cluster, old, test.values.items, raises_level)
     cluster.end()
     if test.wants("under_load"):
-        RollingUpgrade(test, old).run()
+        RollingUpgrade(test, old, raises_level).run()
