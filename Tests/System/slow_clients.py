@@ -18,7 +18,8 @@ WATCH_SECONDS = REQUEST_LIMIT_SECONDS + 10
 IDLE_WATCH_SECONDS = 10
 # The timers of an idle node wake its event loop about a third as often.
 WAKEUPS_PER_SECOND = 100
-RESIDENT_LIMIT_BYTES = 40 << 20
+# The pages of the program and its libraries are left out. Version 0.4.0 has 6,780 KiB, and the limit is a tenth more.
+ANONYMOUS_LIMIT_BYTES = 7_460 << 10
 IDLE_CONNECTION_LIMIT_BYTES = 8 << 10
 P99_LIMIT_SECONDS = 0.050
 PAUSE_SECONDS = 0.002
@@ -110,10 +111,10 @@ def percentile(values, share):
 
 def check_idle_node(node):
     time.sleep(1)
-    resident = node.resident_bytes()
+    anonymous = node.anonymous_bytes()
     require_asleep(node, "without clients")
-    require(resident < RESIDENT_LIMIT_BYTES, f"idle resident memory is {resident / (1 << 20):.1f} MiB "
-            f"(limit {RESIDENT_LIMIT_BYTES >> 20} MiB)")
+    require(anonymous < ANONYMOUS_LIMIT_BYTES, f"an idle node has {anonymous >> 10:,} KiB of anonymous memory "
+            f"(limit {ANONYMOUS_LIMIT_BYTES >> 10:,} KiB)")
 
 
 def open_idle(node, count):

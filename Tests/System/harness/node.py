@@ -140,6 +140,12 @@ class Node:
         with open(f"/proc/{self.process.pid}/statm", encoding="ascii") as file:
             return int(file.read().split()[1]) * PAGE
 
+    def anonymous_bytes(self):
+        """Returns the resident memory without the pages of files, which the kernel can drop and read again."""
+        with open(f"/proc/{self.process.pid}/statm", encoding="ascii") as file:
+            _, resident, of_files, *_ = map(int, file.read().split())
+        return (resident - of_files) * PAGE
+
     def cpu_seconds(self):
         with open(f"/proc/{self.process.pid}/stat", encoding="ascii") as file:
             fields = file.read().rpartition(")")[2].split()
