@@ -57,11 +57,7 @@ let revision: [CSetting] = Context.environment["HEDGEHOG_REVISION"].map {
 
 /// With the layout of lld, which comes with Swift, an idle node has 0.7 MiB less resident. Packed relocations save 1.2
 /// MiB more, and need glibc 2.36. A table of all public symbols, which no library needs, would take another 1.2 MiB.
-/// The order of the functions saves 4 MiB; scripts/order-functions explains it.
-var serverLinkerFlags: [String] = [
-    "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--no-warn-symbol-ordering",
-    "-Xlinker", "--symbol-ordering-file=\(Context.packageDirectory)/Sources/hedgehogdb/functions.order",
-]
+var serverLinkerFlags: [String] = ["-use-ld=lld", "-Xlinker", "--no-export-dynamic"]
 #if canImport(Glibc)
 if __GLIBC_MINOR__ >= 36 { serverLinkerFlags += ["-Xlinker", "-zpack-relative-relocs"] }
 #endif
@@ -170,7 +166,7 @@ let package = Package(
             name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Storage", "TLS", "CConsole"],
             swiftSettings: compositionSettings),
         .executableTarget(
-            name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser], exclude: ["functions.order"],
+            name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
             swiftSettings: compositionSettings,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
         .executableTarget(
