@@ -25,7 +25,21 @@ let releaseSettings: [SwiftSetting] = [
 /// Debug builds can enable a `PlantedFault`, so that a new one is tried without the long build of `make mutants`.
 let plantedFaults: [SwiftSetting] = [.define("PLANTED_FAULTS", .when(configuration: .debug))]
 
-/// Lets other modules inline and specialize all functions of a module, whose values each request uses many times.
+/// The optimizers take three quarters of a module's build. These modules have no code that runs for each request, row
+/// or sample: they hold flags, texts, settings and the rules of `doctor`.
+let unoptimized: Set<String> = ["hedgehogdb", "hedgehogctl", "Settings", "Diagnosis", "simulate"]
+
+/// A manifest cannot set the flags of other packages. So `scripts/build` passes -Onone to all modules, and sets this
+/// variable. Our other modules then pass -O directly to the compiler's front end, where it takes precedence.
+let overridesOnone = Context.environment["UNOPTIMIZED_PACKAGES"] == "1"
+
+func optimization(of module: String) -> [String] {
+    if unoptimized.contains(module) { return ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"] }
+    return overridesOnone ? ["-Xfrontend", "-O"] : []
+}
+
+/// Lets other modules inline and specialize all functions of a module, whose values each request uses many times. Each
+/// of these modules optimizes again all that it can reach, so large functions are kept out with `@export(interface)`.
 let inlinedElsewhere: [SwiftSetting] = [.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release))]
 
 /// Bytes and values: no C beyond xxHash in Base, no Foundation, no clock, every pointer marked.
@@ -33,20 +47,17 @@ let pureSettings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .strictMemorySafety(),
-    .treatAllWarnings(as: .error),
 ] + instrumentation + releaseSettings
 
 /// The modules that own a C library or a file descriptor.
 let edgeSettings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
-    .treatAllWarnings(as: .error),
 ] + instrumentation + releaseSettings
 
 /// Composition, executables and tests.
 let compositionSettings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
-    .treatAllWarnings(as: .error),
 ] + releaseSettings
 
 /// `scripts/build` says which commit it builds. In C and in a module of its own, so that another commit compiles one
@@ -100,8 +111,8 @@ let package = Package(
         .executable(name: "hedgehogctl", targets: ["hedgehogctl"]),
     ],
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
     ],
     targets: [
         // C
@@ -162,19 +173,22 @@ let package = Package(
         .target(
             name: "RESTAPI", dependencies: ["Attributes", "Gateway", "Importing"], swiftSettings: compositionSettings),
         .target(name: "DynamoAPI", dependencies: ["Attributes", "Gateway"], swiftSettings: compositionSettings),
+        .target(name: "Settings", dependencies: ["Gateway", "Storage", "TLS"], swiftSettings: compositionSettings),
         .target(
-            name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Storage", "TLS", "CConsole"],
+            name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Settings", "CConsole"],
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
             swiftSettings: compositionSettings,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
+
+        // The command line client
+        .target(
+            name: "Control",
+            dependencies: ["Attributes", "Authentication", "Backups", "HTTP", "HTTPClient", "Importing"],
+            swiftSettings: compositionSettings),
         .executableTarget(
-            name: "hedgehogctl",
-            dependencies: [
-                "Authentication", "Base", "Model", "Compression", "Document", "HTTP", "HTTPClient", "Importing",
-                "Attributes", "Backups", "Reactor", "Recording", argumentParser,
-            ],
+            name: "hedgehogctl", dependencies: ["Control", "Recording", argumentParser],
             swiftSettings: compositionSettings),
 
         // The benchmark of `make bench-metrics`: the cost of counting a request
@@ -236,6 +250,16 @@ let package = Package(
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx20
 )
+
+for target in package.targets {
+    target.swiftSettings?.append(.unsafeFlags(optimization(of: target.name), .when(configuration: .release)))
+    // Unoptimized code needs a static library with some specialized functions of Array, and Model exports them, too.
+    if target.type == .executable {
+        target.linkerSettings = (target.linkerSettings ?? []) + [
+            .unsafeFlags(["-Xlinker", "-zmuldefs"], .when(platforms: [.linux], configuration: .release))
+        ]
+    }
+}
 
 // A module is compiled again only when one that it names has changed, but it also uses the types that those export.
 // So each names all modules below it. [Otherwise: a type changes its layout, and the next build mixes old and new.]

@@ -1,8 +1,8 @@
 internal import Attributes
-internal import HTTPClient
+package import HTTPClient
 
 /// The reason why a hedgehogctl command failed. The description of this error is printed on standard error.
-enum ControlFailure: Error, Equatable {
+package enum ControlFailure: Error, Equatable {
     case badAddress(String)
     /// The node did not answer. `isWrite` is true if the request may have changed data, and `addsUp` if a repeated
     /// request would change the data once more, as an increment does.
@@ -61,7 +61,7 @@ enum ControlFailure: Error, Equatable {
 extension ControlFailure {
     /// Returns the error for a request that no node has served, with the HTTP status or the connection error of each
     /// node.
-    static func silent(_ nodes: [(address: ServerAddress, answer: Failover.Answer)]) -> ControlFailure {
+    package static func silent(_ nodes: [(address: ServerAddress, answer: Failover.Answer)]) -> ControlFailure {
         .noNodeAnswers(nodes.map { node in
             switch node.answer {
             case .success(let response): "\(node.address): status \(response.status)"
@@ -72,7 +72,7 @@ extension ControlFailure {
 }
 
 extension ControlFailure: CustomStringConvertible {
-    var description: String {
+    package var description: String {
         switch self {
         case .badAddress(let text):
             "\"\(printable(text))\" is not a server address; give one such as \(ServerAddress.standard)"
@@ -159,20 +159,20 @@ extension ControlFailure: CustomStringConvertible {
 
     /// Whether a single node caused the failure: its address is invalid, or it did not answer as requested. A backup
     /// can go on without that node.
-    var isOfServer: Bool {
+    package var isOfServer: Bool {
         switch self {
         case .noAnswer, .refused, .invalidAnswer, .badAddress: true
         default: false
         }
     }
 
-    var isDenial: Bool {
+    package var isDenial: Bool {
         if case .refused(let refusal) = self { [401, 403].contains(refusal.status) } else { false }
     }
 
     /// The process exit code for this failure. It is 141, as after SIGPIPE, if standard output was closed, for example
     /// by `| head`. It is 1 for every other failure.
-    var exitCode: Int32 {
+    package var exitCode: Int32 {
         self == .outputClosed ? 141 : 1
     }
 }

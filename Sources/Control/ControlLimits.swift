@@ -1,24 +1,24 @@
 /// The limits and timeouts of hedgehogctl.
-enum ControlLimits {
+package enum ControlLimits {
     static let connectTimeoutMilliseconds = 3_000
     /// The time after which hedgehogctl gives up a request that changes nothing.
-    static let readTimeoutMilliseconds = 5_000
+    package static let readTimeoutMilliseconds = 5_000
     /// The time limit of a request that counts the items of a range. It is longer than a node's operation timeout,
     /// after which the node answers with the count so far.
-    static let countTimeoutMilliseconds = 10_000
+    package static let countTimeoutMilliseconds = 10_000
     /// The time limit of a look into the past, for which a node asks the other members twice.
-    static let historyTimeoutMilliseconds: Int = 30_000
+    package static let historyTimeoutMilliseconds: Int = 30_000
     /// For a verdict, a node waits up to 3 s for reports, 3 s for new connections, and 1 s for the last hour.
-    static let diagnosisTimeoutMilliseconds: Int = 8_000
+    package static let diagnosisTimeoutMilliseconds: Int = 8_000
     /// The time limit of a request that changes something. It is far longer than a node's operation timeout, so that
     /// the node's own error arrives first and tells what became of the change.
-    static let writeTimeoutMilliseconds = 30_000
+    package static let writeTimeoutMilliseconds = 30_000
     /// If the user named several nodes, hedgehogctl waits this long for a node's answer before it also sends the
     /// request to the next node.
     static let failoverMilliseconds: UInt64 = 300
     /// The time limit of a request that a command sends to every member. It is short, so that the answers of the other
     /// members are shown in time if one does not answer.
-    static let memberTimeoutMilliseconds = 2_000
+    package static let memberTimeoutMilliseconds = 2_000
     /// The time limit of an answer as a whole if hedgehogctl prints it while it arrives, such as a scan. It can be as
     /// long as a day, because a separate, short limit on the wait for each piece detects a node that has stopped.
     static let streamTimeoutMilliseconds = 86_400_000
@@ -26,17 +26,17 @@ enum ControlLimits {
     /// serve it yet.
     static let repetitions = 60
     /// How long `ready --wait` waits without `--timeout`.
-    static let readyWaitSeconds: Int = 300
+    package static let readyWaitSeconds: Int = 300
     /// How long a poll of `watch` waits for changes. It is short, because a frozen node shows only after it.
-    static let feedWaitSeconds = 2
+    package static let feedWaitSeconds = 2
     /// How often `watch` lists the members, at which it goes on if its node fails.
-    static let feedMembersSeconds = 10
+    package static let feedMembersSeconds = 10
     /// The maximum number of trace spans that hedgehogctl fetches from a node in one request.
-    static let spans = 5_000
+    package static let spans = 5_000
     /// The most traces shown for one request id, newest first.
-    static let traces = 20
+    package static let traces = 20
     /// The largest answer, in bytes, that hedgehogctl reads into memory as a whole.
-    static let answerBytes = 64 * 1024 * 1024
+    package static let answerBytes = 64 * 1024 * 1024
     /// The maximum size in bytes of an item that hedgehogctl reads from a file or from standard input. The node that
     /// receives the item applies its own, lower limit, `--max-item-bytes`.
     static let inputBytes = 64 * 1024 * 1024

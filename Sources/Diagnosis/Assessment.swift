@@ -1,4 +1,5 @@
 package import Base
+package import Observability
 
 /// The verdict on a cluster during one span of time, and the findings that lead to it.
 package struct Assessment: Sendable {

@@ -1,4 +1,5 @@
 package import Base
+internal import Observability
 
 /// One thing that is wrong with a cluster, with its effect on clients and its remedy.
 package struct Finding: Equatable, Sendable {

@@ -1,3 +1,4 @@
+package import Settings
 internal import Storage
 
 /// One node of a cluster: opens its store, builds its services, serves until it is told to stop, and shuts down. All

@@ -1,3 +1,4 @@
+internal import Settings
 internal import Storage
 
 // Log lines about the start of the node, its bootstrap and the state of its store.

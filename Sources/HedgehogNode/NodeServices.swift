@@ -1,4 +1,5 @@
 internal import DynamoAPI
+internal import Settings
 internal import Storage
 internal import TLS
 

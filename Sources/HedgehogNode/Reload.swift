@@ -1,4 +1,5 @@
 internal import HTTPClient
+internal import Settings
 internal import TLS
 
 /// Compares the settings that a running node has read again with those in force.

@@ -1,3 +1,5 @@
+package import Gateway
+
 /// The settings that say which clients may use the API.
 package struct AccessSettings: Sendable {
     /// The clients that may use the API, with their tokens and roles, as listed in the file of `--auth-token-file`; nil
@@ -5,9 +7,9 @@ package struct AccessSettings: Sendable {
     package let tokens: AccessTokens?
     /// Whether a request is refused if it has no valid token with the required role. If false (`--auth-mode warn`),
     /// such a request is served, and is counted in the metrics.
-    let isEnforced: Bool
+    package let isEnforced: Bool
     /// Whether the metrics page can be read without a token (`--metrics-access open`).
-    let opensMetrics: Bool
+    package let opensMetrics: Bool
 
     init(from sources: SettingSources) throws(ConfigurationError) {
         if let (path, origin) = sources.text(.authTokenFile) {

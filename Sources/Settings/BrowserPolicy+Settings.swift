@@ -1,3 +1,5 @@
+internal import Gateway
+
 extension BrowserPolicy {
     /// Reads two lists from the settings, which protect the API from foreign web pages: the host names by which
     /// requests may address this node, and the origins whose web pages may call it. `ownName`, the node's own host name

@@ -1,3 +1,5 @@
+package import Gateway
+
 /// The validated cluster settings of one node. This type checks that they are consistent with each other. They are
 /// later also checked against the configuration that the cluster's members have agreed on.
 package struct ClusterConfiguration: Sendable {
@@ -5,7 +7,7 @@ package struct ClusterConfiguration: Sendable {
     /// them.
     package let seeds: [Endpoint]
     /// The number of members of the cluster that the node bootstraps with others; 0 if it is to join one that exists.
-    package internal(set) var bootstrapExpect: Int
+    package var bootstrapExpect: Int
     package let zone: Zone?
     package let replicas: Int
     package let readQuorum: Int?
@@ -27,7 +29,7 @@ package struct ClusterConfiguration: Sendable {
     /// again, they are compared with the values that were stored when the cluster was created.
     package let fixedSettingsGiven: Set<Setting>
 
-    static let maximumMembers = 99
+    package static let maximumMembers = 99
 
     init(from sources: SettingSources) throws(ConfigurationError) {
         bootstrapExpect = try sources.integer(.bootstrapExpect, default: 1, in: 0...Self.maximumMembers)
@@ -123,7 +125,7 @@ extension ClusterConfiguration {
 }
 
 extension Quorums.Invalid {
-    var explanation: String {
+    package var explanation: String {
         switch self {
         case .readBeyondReplicas(let given, let replicas):
             "--read-quorum \(given) was given; 1 to the number of replicas, \(replicas), is allowed"

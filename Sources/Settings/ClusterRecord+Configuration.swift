@@ -1,8 +1,10 @@
+internal import Gateway
+
 extension ClusterRecord {
     /// Compares the settings that the operator gave this node with the stored settings that all cluster members share.
     /// Returns a sentence about the first difference, with both values; nil if all agree. `ours` is the number of
     /// partitions in this node's data directory.
-    func contradiction(of cluster: ClusterConfiguration, partitions ours: Int) -> String? {
+    package func contradiction(of cluster: ClusterConfiguration, partitions ours: Int) -> String? {
         // `--bootstrap-expect`, the number of members of a new cluster, must match the stored number of members only
         // until the first membership change. Afterwards a different number is not an error.
         let expected = hasFirstMembers && cluster.bootstrapExpect > 0 ? members.count : cluster.bootstrapExpect
@@ -26,7 +28,7 @@ extension ClusterRecord {
         return partitions == ours ? nil : Self.contradiction(.partitions, "\(ours)", "\(partitions)")
     }
 
-    static func contradiction(_ setting: Setting, _ given: String, _ stored: String) -> String {
+    package static func contradiction(_ setting: Setting, _ given: String, _ stored: String) -> String {
         "--\(setting.rawValue) is \(given), but the cluster's bootstrap fixed it at \(stored); "
             + "remove the setting or give the same value"
     }

@@ -1,14 +1,15 @@
+package import Gateway
 internal import Storage
 
 /// The settings with which a node works with the peers and the clients of earlier releases, and those of DynamoDB.
-struct CompatibilitySettings: Sendable {
-    let allowedLevel: FeatureLevel
+package struct CompatibilitySettings: Sendable {
+    package let allowedLevel: FeatureLevel
     /// The cluster secret, if it is also sent and accepted in clear, as `X-Cluster-Secret`.
-    let plainSecret: ClusterSecret?
-    let confirmsTableDeletion: Bool
-    let storesUnsupportedOptions: Bool
+    package let plainSecret: ClusterSecret?
+    package let confirmsTableDeletion: Bool
+    package let storesUnsupportedOptions: Bool
     /// Nil leaves the choice to the cluster record.
-    let segmentPeriod: SegmentPeriod?
+    package let segmentPeriod: SegmentPeriod?
 
     init(from sources: SettingSources, secret: ClusterSecret?) throws(ConfigurationError) {
         let level = try sources.optionalInteger(.maximumFeatureLevel, in: 1...Int(UInt8.max))
@@ -25,7 +26,7 @@ struct CompatibilitySettings: Sendable {
         }
     }
 
-    func warnings(at level: FeatureLevel?) -> [String] {
+    package func warnings(at level: FeatureLevel?) -> [String] {
         var warnings: [String] = []
         if let level, level > allowedLevel {
             warnings.append(
@@ -67,12 +68,12 @@ extension SegmentPeriod {
 extension Store {
     private static let formerPort: Int = 8080
 
-    var formerAddress: SocketAddress? {
+    package var formerAddress: SocketAddress? {
         clusterRows[.formerPort] == [1] ? try? SocketAddress("127.0.0.1:\(Self.formerPort)") : nil
     }
 
     /// Stores whether the directory is served on the former port. If that fails, the next start tries again.
-    func noteServed(at address: SocketAddress) {
+    package func noteServed(at address: SocketAddress) {
         let isFormer = address.port == Self.formerPort
         if isFormer != (formerAddress != nil) { submit(.formerPort, [isFormer ? 1 : 0]) { _ in } }
     }

@@ -1,16 +1,18 @@
+internal import Gateway
+
 /// The settings in the file that `--config` names: a JSON object whose values are strings or numbers.
 ///
 /// JSON has no comments. So that a file can list and explain all settings, names that begin with `//` are ignored, and
 /// the value null leaves a setting at its default.
 package struct ConfigurationFile {
-    struct Entry: Equatable {
+    package struct Entry: Equatable {
         /// The value of a setting in the configuration file, as text; nil if the file leaves it at its default.
-        let value: String?
+        package let value: String?
         /// The file and the line in which a setting stands, such as `config.json:7`, for error messages.
-        let place: String
+        package let place: String
     }
 
-    private(set) var entries: [String: Entry] = [:]
+    package private(set) var entries: [String: Entry] = [:]
 
     package init() {}
 

@@ -38,7 +38,7 @@ package struct DescriptorBudget: Equatable, Sendable {
     /// Returns a warning if `limit`, the process's limit on open files, is too low for the wanted number of client
     /// connections; otherwise nil. That number is `maximumConnections` if the operator has set `--max-connections`, and
     /// the built-in default if not (`isDefault`).
-    static func warning(limit: Int, maximumConnections: Int, isDefault: Bool) -> String? {
+    package static func warning(limit: Int, maximumConnections: Int, isDefault: Bool) -> String? {
         let wanted = isDefault ? standardConnections : maximumConnections
         let needed = Self.limit(for: wanted)
         guard limit < needed else { return nil }

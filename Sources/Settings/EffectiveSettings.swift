@@ -1,9 +1,10 @@
-internal import Model
+package import Gateway
+package import Model
 internal import Replication
 
 /// The settings with which a node runs: those of its start, unless its data directory, a reload or the cluster record
 /// has replaced them.
-struct EffectiveSettings {
+package struct EffectiveSettings {
     /// The settings that properly differ between members.
     private static let own: Set<Setting> = [
         .nodeID, .bind, .advertise, .zone, .dataDirectory, .seedNodes, .bootstrapExpect, .allowedHosts,
@@ -13,7 +14,7 @@ struct EffectiveSettings {
     private var values: [Setting: ShownSetting] = [:]
 
     /// `addresses` are those on which the node listens, and `partitions` is the number in its data directory.
-    init(_ configuration: NodeConfiguration, addresses: [SocketAddress], partitions: Int) {
+    package init(_ configuration: NodeConfiguration, addresses: [SocketAddress], partitions: Int) {
         var bound = configuration
         bound.bind = addresses
         started = bound
@@ -30,7 +31,7 @@ struct EffectiveSettings {
 
     /// Returns all settings. `record` is nil while the node is no member of a cluster, and `historyBytes` until the
     /// recorder has derived its limit from the size of the disk.
-    func all(in record: ClusterRecord?, historyBytes: UInt64?) -> [ShownSetting] {
+    package func all(in record: ClusterRecord?, historyBytes: UInt64?) -> [ShownSetting] {
         var current = self
         if let historyBytes, started.historyBytes == nil {
             current.set(.historySize, .size(bytes: Int(historyBytes)), from: .standard)
@@ -41,7 +42,7 @@ struct EffectiveSettings {
     }
 
     /// Takes the settings that a running node applies, and returns those whose values have changed.
-    mutating func reload(_ new: NodeConfiguration) -> [ShownSetting] {
+    package mutating func reload(_ new: NodeConfiguration) -> [ShownSetting] {
         let before = values
         take([.logLevel, .tracesPerSecond], from: new)
         if started.access.tokens != nil, new.access.tokens != nil { take([.authTokenFile], from: new) }

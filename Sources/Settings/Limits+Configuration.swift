@@ -1,7 +1,8 @@
+package import Gateway
 internal import Storage
 
 extension HTTPServerLimits {
-    func with(_ configuration: NodeConfiguration) -> HTTPServerLimits {
+    package func with(_ configuration: NodeConfiguration) -> HTTPServerLimits {
         var limits = self
         limits.maximumConnections = configuration.maximumConnections
         limits.idleMilliseconds = configuration.idleTimeoutMilliseconds
@@ -14,7 +15,7 @@ extension StoreOptions {
     /// The interval at which the disk is synced under `--sync interval`.
     private static let syncIntervalMilliseconds = 1000
 
-    init(_ configuration: NodeConfiguration, partitions: Int) {
+    package init(_ configuration: NodeConfiguration, partitions: Int) {
         self.init()
         blockCacheBytes = configuration.blockCacheBytes
         chargesTableReaders = configuration.givenTexts[.blockCache] == nil

@@ -1,5 +1,7 @@
+internal import Gateway
+
 /// How `--memory` is divided between the caches and the write buffers.
-struct MemoryBudget: Equatable, Sendable {
+package struct MemoryBudget: Equatable, Sendable {
     /// The rest is left to the kernel, whose page cache holds the compressed files.
     private static let standardPercent: Int = 25
     private static let range: ClosedRange<Int> = (32 << 20)...(1 << 40)

@@ -2,7 +2,7 @@ extension NodeConfiguration {
     /// The settings that should be equal on all members, with one spelling for each value. A file of credentials shows
     /// only as `on` or `off`. None of them changes while a node runs. The cluster record already enforces N, R, W and
     /// the like, and sizes of memory, rates and logs may differ by machine.
-    var sharedSettings: [(setting: Setting, value: String)] {
+    package var sharedSettings: [(setting: Setting, value: String)] {
         func word(_ isOn: Bool) -> String { isOn ? "on" : "off" }
         let origins = Set(browsers.origins).sorted().joined(separator: ",")
         return [

@@ -61,7 +61,7 @@ extension NodeConfiguration {
         }
     }
 
-    func source(of setting: Setting) -> ShownSetting.Source {
+    package func source(of setting: Setting) -> ShownSetting.Source {
         let source = givenSources[setting] ?? .standard
         return source == .variable && !usedVariables.contains(setting.environmentName) ? .standard : source
     }

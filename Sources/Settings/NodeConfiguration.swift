@@ -1,3 +1,5 @@
+package import Gateway
+
 /// The validated settings of one node.
 package struct NodeConfiguration: Sendable {
     package enum Sync: Equatable, Sendable {
@@ -9,20 +11,20 @@ package struct NodeConfiguration: Sendable {
     }
 
     /// The id of the node. Without `--node-id`, an existing data directory says which node it belongs to.
-    package internal(set) var nodeID: NodeID
-    let isNodeIDGiven: Bool
+    package var nodeID: NodeID
+    package let isNodeIDGiven: Bool
     /// Whether the data directory held the folder of a replaced store at the start. The node then forms no cluster.
-    var hasReplacedStore = false
+    package var hasReplacedStore = false
     /// A program that embeds a node in a directory of its own making may turn this off.
-    var waitsForFormerPeers: Bool = true
+    package var waitsForFormerPeers: Bool = true
     /// The addresses on which the node listens, at least one. Other nodes use the first, unless `advertise` is given.
-    package internal(set) var bind: [SocketAddress]
+    package var bind: [SocketAddress]
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.
     package let advertise: Endpoint?
     package let dataDirectory: String
-    package internal(set) var cluster: ClusterConfiguration
+    package var cluster: ClusterConfiguration
     package let access: AccessSettings
-    let compatibility: CompatibilitySettings
+    package let compatibility: CompatibilitySettings
     /// How connections with clients and other nodes are encrypted; nil if TLS is off.
     package let tls: TLSSettings?
     package let browsers: BrowserPolicy
@@ -35,7 +37,7 @@ package struct NodeConfiguration: Sendable {
     package let isDefaultMaximumConnections: Bool
     /// How long a client connection may be idle between two requests before the node closes it.
     package let idleTimeoutMilliseconds: UInt64
-    let memory: MemoryBudget
+    package let memory: MemoryBudget
     package let blockCacheBytes: Int
     package let itemCacheBytes: Int
     /// The most disk space that hints may take, in bytes.
@@ -49,7 +51,7 @@ package struct NodeConfiguration: Sendable {
     package let sync: Sync
     /// The path of the file for the log; nil for standard output.
     package let logFile: String?
-    let logMaximumBytes: Int?
+    package let logMaximumBytes: Int?
     package let logFormat: LogFormat
     package let logLevel: LogLevel
     package let accessLog: AccessLog
@@ -57,7 +59,7 @@ package struct NodeConfiguration: Sendable {
     package let logsProbes: Bool
     package let slowMilliseconds: UInt64
     /// The most disk space for the history; 0 turns it off, and nil derives it from the size of the disk.
-    let historyBytes: UInt64?
+    package let historyBytes: UInt64?
     /// The maximum number of tables whose requests are counted separately in the metrics. All further tables are
     /// counted together.
     package let metricsMaximumTables: Int
@@ -70,7 +72,7 @@ package struct NodeConfiguration: Sendable {
     package let tracingWarnings: [String]
     let variableWarnings: [String]
     /// The text of each setting that was given, by which a reload finds those that have changed.
-    let givenTexts: [Setting: String]
+    package let givenTexts: [Setting: String]
     let givenSources: [Setting: ShownSetting.Source]
     /// The names of the environment variables that are set and not ignored.
     let usedVariables: Set<String>
@@ -181,14 +183,14 @@ package struct NodeConfiguration: Sendable {
 
     /// Whether a client with this address runs on the node's own machine. A client there that connects to an address of
     /// `--bind` has that same IP address itself.
-    func isOwnMachine(_ client: SocketAddress) -> Bool {
+    package func isOwnMachine(_ client: SocketAddress) -> Bool {
         client.isLoopback || bind.contains(where: client.hasSameHost)
     }
 
     /// Whether this node refuses all messages from other nodes. It does if clients need tokens, but nodes authenticate
     /// with neither a cluster secret nor certificates. [Otherwise: a client without a token poses as a node, and so
     /// reads and writes items.]
-    var excludesPeers: Bool {
+    package var excludesPeers: Bool {
         access.tokens != nil && access.isEnforced && cluster.secret == nil && tls?.requiresPeerCertificate != true
     }
 

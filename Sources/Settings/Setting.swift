@@ -1,3 +1,5 @@
+package import Gateway
+
 /// All settings of a node. The raw value is the name of the command-line flag and of the key in the configuration file;
 /// `environmentName` is the name of the environment variable.
 package enum Setting: String, CaseIterable, Sendable {
@@ -78,10 +80,10 @@ package struct SettingSources {
     private let flags: [Setting: String]
     /// All environment variables of the process. They include those of OpenTelemetry, which are not in `Setting` and
     /// are read by OpenTelemetry's rules.
-    let environment: [String: String]
+    package let environment: [String: String]
     private let file: ConfigurationFile
     /// One sentence for each variable that looks like a setting and is ignored.
-    private(set) var warnings: [String] = []
+    package private(set) var warnings: [String] = []
 
     /// Collects the settings from flags, environment and configuration file. Throws if the file names an unknown
     /// setting, or the environment a misspelled one for access or TLS.
@@ -102,7 +104,7 @@ package struct SettingSources {
         self.file = file
     }
 
-    func text(_ setting: Setting) -> (value: String, origin: String)? {
+    package func text(_ setting: Setting) -> (value: String, origin: String)? {
         if let value = flags[setting] { return (value, "--\(setting.rawValue)") }
         if let value = environment[setting.environmentName], !value.isEmpty {
             return (value, setting.environmentName)
@@ -112,7 +114,7 @@ package struct SettingSources {
     }
 
     /// Returns nil if the setting is not given.
-    func source(of setting: Setting) -> ShownSetting.Source? {
+    package func source(of setting: Setting) -> ShownSetting.Source? {
         guard let origin = text(setting)?.origin else { return nil }
         if flags[setting] != nil { return .flag }
         return origin == setting.environmentName ? .variable : .file
@@ -124,7 +126,7 @@ package struct SettingSources {
 
     /// Returns the value of a setting: its text parsed by `parse`, or the default `standard` if the setting is not
     /// given. Throws if `parse` returns nil; `allowed` then describes the valid values.
-    func value<Value>(
+    package func value<Value>(
         _ setting: Setting, default standard: Value, allowed: String, _ parse: (String) -> Value?
     ) throws(ConfigurationError) -> Value {
         guard let (text, origin) = text(setting) else { return standard }
@@ -139,7 +141,7 @@ package struct SettingSources {
         return value
     }
 
-    func integer(
+    package func integer(
         _ setting: Setting, default standard: Int, in range: ClosedRange<Int>
     ) throws(ConfigurationError) -> Int {
         let allowed = "a whole number from \(range.lowerBound) to \(range.upperBound)"
@@ -156,7 +158,7 @@ package struct SettingSources {
         isGiven(setting) ? try integer(setting, default: range.lowerBound, in: range) : nil
     }
 
-    func milliseconds(
+    package func milliseconds(
         _ setting: Setting, default standard: Int, in range: ClosedRange<Int>
     ) throws(ConfigurationError) -> UInt64 {
         UInt64(try integer(setting, default: standard, in: range))
@@ -167,7 +169,7 @@ package struct SettingSources {
     }
 
     /// Parses the value of a setting that is a list of addresses, separated by commas.
-    func addresses(_ setting: Setting, default standard: String) throws(ConfigurationError) -> [SocketAddress] {
+    package func addresses(_ setting: Setting, default standard: String) throws(ConfigurationError) -> [SocketAddress] {
         let (text, origin) = text(setting) ?? (standard, "the default of --\(setting.rawValue)")
         var addresses: [SocketAddress] = []
         do {

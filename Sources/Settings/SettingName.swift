@@ -1,3 +1,5 @@
+internal import Gateway
+
 /// The names of settings in the environment and in the configuration file, for the detection of misspelled ones.
 enum SettingName {
     enum Source {

@@ -2,7 +2,7 @@ internal import Recording
 
 extension SettingSources {
     /// Returns nil if `--history-size` is not given.
-    func historyBytes() throws(ConfigurationError) -> UInt64? {
+    package func historyBytes() throws(ConfigurationError) -> UInt64? {
         guard isGiven(.historySize) else { return nil }
         let range = RecordingLimits.smallestBytes...(1 << 34)
         let allowed = "0, or \(ByteSize.allowed) from \(range.lowerBound) to \(range.upperBound) bytes"

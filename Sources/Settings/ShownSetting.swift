@@ -1,6 +1,6 @@
 /// A setting as operators see it. Its value leaves the node, in answers, in the history and in bundles.
-struct ShownSetting: Equatable, Sendable {
-    enum Source: String, Sendable {
+package struct ShownSetting: Equatable, Sendable {
+    package enum Source: String, Sendable {
         case flag, variable, file
         case standard = "default"
         case clusterRecord = "cluster_record"
@@ -8,7 +8,7 @@ struct ShownSetting: Equatable, Sendable {
     }
 
     /// The kinds of values that may be shown. There is no case for arbitrary text, because it could be a secret.
-    enum Value: Sendable {
+    package enum Value: Sendable {
         case unset
         case number(Int)
         case share(Double, after: StaticString = "")
@@ -27,18 +27,18 @@ struct ShownSetting: Equatable, Sendable {
     }
 
     /// The part of a setting that should be the same at all members.
-    enum Agreement: Sendable {
+    package enum Agreement: Sendable {
         case value
         /// Members may keep a file at different paths, but either all have one or none has.
         case presence
         case nothing
     }
 
-    let name: String
+    package let name: String
     /// The value in the form in which it can be given; nil if the setting has none.
-    let value: String?
-    let source: Source
-    let agreement: Agreement
+    package let value: String?
+    package let source: Source
+    package let agreement: Agreement
 
     /// `isOwn` is true for a setting that properly differs between members, such as an address.
     init(_ name: String, _ value: Value, from source: Source, isOwn: Bool = false) {
@@ -62,7 +62,7 @@ extension ShownSetting.Value {
     private static let sizeUnits: [Unit] = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)]
     private static let timeUnits: [Unit] = [("h", 3_600_000), ("m", 60_000), ("s", 1_000)]
 
-    var text: String? {
+    package var text: String? {
         switch self {
         case .unset: nil
         case .number(let number): "\(number)"

@@ -1,10 +1,10 @@
 // Parses sizes and durations with units, such as 64MiB and 3h. Only whole numbers are allowed, so nothing is rounded.
 
-struct ByteSize: Equatable {
-    static let allowed = "a size such as 65536, 64KiB, 64MiB or 1GiB"
-    let bytes: Int
+package struct ByteSize: Equatable {
+    package static let allowed = "a size such as 65536, 64KiB, 64MiB or 1GiB"
+    package let bytes: Int
 
-    init?(_ text: String) {
+    package init?(_ text: String) {
         let units: [(String, Int)] = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10), ("B", 1), ("", 1)]
         guard let bytes = parseQuantity(text, units: units) else { return nil }
         self.bytes = bytes

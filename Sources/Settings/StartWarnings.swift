@@ -1,9 +1,12 @@
-internal import Storage
+internal import Gateway
+package import Storage
 
 extension NodeConfiguration {
+    package var quarantine: Quarantine { Quarantine(directory: dataDirectory) }
+
     /// Returns warnings about risky or ignored settings, one sentence for each, to be logged when the node starts.
     /// `isBootstrapped` tells whether the node's data directory already belongs to a cluster.
-    func startWarnings(isBootstrapped: Bool) -> [String] {
+    package func startWarnings(isBootstrapped: Bool) -> [String] {
         var warnings = variableWarnings + tracingWarnings + credentialWarnings
         if sync == .interval {
             warnings.append(
@@ -47,7 +50,7 @@ extension NodeConfiguration {
     }
 
     /// Warnings about the files with tokens and certificates, to be logged whenever they are read.
-    var credentialWarnings: [String] {
+    package var credentialWarnings: [String] {
         let certificate = tls?.problem(for: nodeID, hasPeers: true).map { "\($0): replace the file and send SIGHUP" }
         return (access.tokens?.warnings ?? []) + (certificate.map { [$0] } ?? [])
     }
@@ -56,7 +59,7 @@ extension NodeConfiguration {
 extension ClusterConfiguration {
     /// The reason why no cluster can be bootstrapped with these settings: there are seed nodes but no number of
     /// members, or more replicas are asked for than there will be members. Nil if the settings fit together.
-    var bootstrapRefusal: String? {
+    package var bootstrapRefusal: String? {
         if !seeds.isEmpty, bootstrapExpect == 1 {
             return "--seed-nodes was given without --bootstrap-expect; set it to the number of members of the cluster, "
                 + "2 to \(Self.maximumMembers), or to 0 to join a running cluster, or remove the seed nodes"

@@ -1,3 +1,4 @@
+package import Gateway
 internal import TLS
 
 extension TLSServer {
@@ -10,7 +11,7 @@ extension TLSServer {
 
     /// Makes the part of a node's HTTP server that encrypts its connections with TLS. Failed handshakes are logged,
     /// each reason at most once in a minute.
-    convenience init(_ settings: TLSSettings, loop: EventLoop, log: NodeLog) {
+    package convenience init(_ settings: TLSSettings, loop: EventLoop, log: NodeLog) {
         self.init(
             loop: loop, credentials: settings.credentials, allowsPlain: settings.mode != .require,
             plainRefusal: Self.plainRefusal)
@@ -25,12 +26,12 @@ extension TLSServer {
     }
 
     /// Uses new TLS settings, such as a renewed certificate, for the connections that are accepted from now on.
-    func apply(_ settings: TLSSettings) {
+    package func apply(_ settings: TLSSettings) {
         credentials = settings.credentials
         allowsPlain = settings.mode != .require
     }
 }
 
 extension TLSServer.FailedHandshake {
-    var explanation: String { subject.map { "\(reason) (subject \($0))" } ?? reason }
+    package var explanation: String { subject.map { "\(reason) (subject \($0))" } ?? reason }
 }

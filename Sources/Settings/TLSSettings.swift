@@ -1,3 +1,4 @@
+package import Gateway
 package import HTTPClient
 package import TLS
 
@@ -26,10 +27,10 @@ package struct TLSSettings: Sendable {
     package var messageCertificates: ClientCertificates? { mode == .accept ? nil : peerCertificates }
 
     /// Whether a message from another node is accepted only if the sender has a certificate for its node id.
-    var requiresPeerCertificate: Bool { mode == .require && peerCertificates != nil }
+    package var requiresPeerCertificate: Bool { mode == .require && peerCertificates != nil }
 
     /// Returns why clients, or peers with the same authorities, refuse the node's certificate; nil if they accept it.
-    func problem(for nodeID: NodeID, hasPeers: Bool) -> String? {
+    package func problem(for nodeID: NodeID, hasPeers: Bool) -> String? {
         let subject = "the certificate of --tls-certificate-file"
         if let problem = credentials.timeProblem { return "\(subject) \(problem), so clients and nodes refuse it" }
         guard hasPeers, let reason = credentials.refusal(as: "\(nodeID)") else { return nil }
@@ -39,7 +40,7 @@ package struct TLSSettings: Sendable {
 
     /// Reads the TLS settings of the node, and the files with certificates and keys that they name. Returns nil if TLS
     /// is off.
-    static func read(
+    package static func read(
         _ sources: SettingSources, nodeID: NodeID, members: Int
     ) throws(ConfigurationError) -> TLSSettings? {
         guard let (certificate, origin) = sources.text(.tlsCertificateFile) else {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 
 /// Suggests a command of hedgehogctl to users who misspell its name, or type the name that another program has for it.
 enum CommandNames {

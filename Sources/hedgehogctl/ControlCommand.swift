@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 
 struct ControlCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

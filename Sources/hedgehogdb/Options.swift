@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import HedgehogNode
+internal import Settings
 
 // Every command-line option is declared as text. `NodeConfiguration` parses and checks all settings in one place,
 // whether they come from an option, the environment or the configuration file.

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import HedgehogNode
 internal import Reactor
+internal import Settings
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else

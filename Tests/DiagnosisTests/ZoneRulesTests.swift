@@ -1,4 +1,5 @@
 import Diagnosis
+import Observability
 import Testing
 
 struct ZoneRulesTests {

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 @Suite struct AccessLogTests {
     /// Starts a node with the given settings, runs `body` to send it requests, and returns the lines of its log. The

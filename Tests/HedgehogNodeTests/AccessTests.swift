@@ -5,6 +5,7 @@ import Testing
 
 @testable import HedgehogNode
 @testable import RESTAPI
+@testable import Settings
 
 @Suite struct AccessTests {
     /// The credentials that a request can show, in the order of the columns of the table in docs/operations/access.md.

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// Tests of the reasons that nodes report while the bootstrap of their cluster cannot complete.
 @Suite struct BootstrapTests {

@@ -2,6 +2,7 @@
 @testable import Maintenance
 @testable import Model
 @testable import Replication
+@testable import Settings
 @testable import Telemetry
 import Foundation
 import Observability

@@ -4,6 +4,7 @@ import Simulation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// Tests that a request for an item never reaches a table instead, even if a client or proxy normalises the path and
 /// removes segments such as `..`.

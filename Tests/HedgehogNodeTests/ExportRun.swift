@@ -4,6 +4,7 @@ import Reactor
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 @testable import Telemetry
 
 /// The tracing of a node, on an event loop that the test's own thread runs. Spans are exported as soon as they have

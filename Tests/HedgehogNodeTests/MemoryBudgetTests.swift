@@ -2,6 +2,7 @@ import Reactor
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 @Suite struct MemoryBudgetTests {
     private func budget(_ text: String?, memoryBytes: Int = 8 << 30) throws -> MemoryBudget {

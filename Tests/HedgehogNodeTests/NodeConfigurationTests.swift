@@ -4,6 +4,7 @@ import Reactor
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 import Storage
 
 @Suite struct NodeConfigurationTests {

@@ -4,6 +4,7 @@ import Reactor
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 @Suite struct NodeLifeTests {
     private func configuration(in directory: TestDirectory) throws -> NodeConfiguration {

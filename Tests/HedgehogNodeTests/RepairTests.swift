@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 @testable import Storage
 
 /// Tests of clusters that lose a node or its disk: what the nodes report until all replicas are in sync again.

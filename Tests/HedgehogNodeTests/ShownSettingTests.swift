@@ -1,6 +1,7 @@
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 struct ShownSettingTests {
     @Test(

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 @testable import Storage
 @testable import Telemetry
 

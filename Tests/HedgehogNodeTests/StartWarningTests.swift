@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// Tests of what a starting node reports or refuses because it endangers the data or the credentials.
 @Suite struct StartWarningTests {

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// Tests of a cluster whose first node has a store that is damaged beyond repair.
 @Suite(.serialized) struct StoreReplacementTests {

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// A cluster of nodes in one process, each with its own thread, event loop and port. All other nodes contact the first
 /// node when they start.

@@ -4,6 +4,7 @@ import HTTPServer
 import Reactor
 
 @testable import HedgehogNode
+@testable import Settings
 
 /// A complete node with its own thread and event loop, like that of the executable but without signal handlers. When
 /// `init` returns, the node serves requests, or waits for other nodes with which it bootstraps a cluster. It is stopped
@@ -33,8 +34,8 @@ final class TestNode: Sendable {
 
     var port: UInt16 { address.port }
 
-    /// Starts a node for tests. Unless `settings` says otherwise, it does not sync writes, logs only errors and exports
-    /// no spans.
+    /// Starts a node for tests. Unless `settings` says otherwise, it does not sync writes, logs only errors, exports no
+    /// spans and records no history.
     init(
         in directory: TestDirectory = TestDirectory(), _ settings: [Setting: String] = [:],
         environment: [String: String] = ["OTEL_TRACES_EXPORTER": "none"],
@@ -89,7 +90,7 @@ final class TestNode: Sendable {
     private static func standard(_ directory: TestDirectory) -> [Setting: String] {
         [
             .bind: "127.0.0.1:0", .dataDirectory: directory.path, .sync: "interval", .logLevel: "error",
-            .accessLog: "off", .blockCache: "1MiB", .maximumConnections: "200",
+            .accessLog: "off", .blockCache: "1MiB", .maximumConnections: "200", .historySize: "0",
         ]
     }
 

@@ -1,4 +1,5 @@
 import HTTPClient
+@testable import Control
 @testable import hedgehogctl
 import Testing
 

@@ -4,6 +4,7 @@ import Foundation
 import Testing
 
 @testable import Backups
+@testable import Control
 @testable import hedgehogctl
 
 @Suite struct BackupTests {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Authentication
 import Foundation
 import HTTPClient
+@testable import Control
 @testable import hedgehogctl
 import Testing
 

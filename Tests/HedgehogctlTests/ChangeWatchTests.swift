@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Control
 @testable import hedgehogctl
 
 /// Tests how hedgehogctl follows a change in which the node d replaces the member c.

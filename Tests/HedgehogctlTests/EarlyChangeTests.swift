@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Control
 @testable import hedgehogctl
 
 /// Tests which refusals of a change of the members are repeated with --wait.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Control
 @testable import hedgehogctl
 
 @Suite struct FeedAnswerTests {

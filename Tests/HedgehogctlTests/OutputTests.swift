@@ -1,6 +1,7 @@
 import Foundation
 import Testing
 
+@testable import Control
 @testable import hedgehogctl
 
 @Suite struct OutputTests {
@@ -10,7 +11,7 @@ import Testing
         ("{\"a\":\r\n1}\n", nil, ["{\"a\":  1}"]), (#"{"error":"e"}"#, "tables", [#"{"error":"e"}"#]),
     ] as [(String, String?, [String])])
     func lines(answer: String, list: String?, expected: [String]) {
-        let lines = String(decoding: jsonLines(of: answer.utf8, list: list), as: UTF8.self)
+        let lines = String(decoding: jsonLines(of: ArraySlice(answer.utf8), list: list), as: UTF8.self)
         #expect(lines == expected.map { $0 + "\n" }.joined())
     }
 

@@ -1,3 +1,4 @@
+@testable import Control
 @testable import hedgehogctl
 import Testing
 

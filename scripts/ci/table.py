@@ -9,7 +9,7 @@ class Area(Enum):
 
     ACCESS = r"^Sources/(Authentication|Gateway|TLS)/|^scripts/certificates"
     BACKUPS = r"^Sources/.*(Archive|Backup|Restore|Snapshot)"
-    COMMANDS = r"^Sources/hedgehogctl/"
+    COMMANDS = r"^Sources/(Control|hedgehogctl)/"
     CONSOLE = r"^Sources/CConsole/"
     DYNAMO = r"^Sources/(Attributes|DynamoAPI)/"
     FEED = r"^Sources/.*(Feed|Watch)"
@@ -20,7 +20,7 @@ class Area(Enum):
     MANUAL = r"^(README\.md|docs/(guide|operations)/|examples/)"
     MEMBERS = r"^Sources/(Cluster|Maintenance/(Change|Recovery)|Replication/(Member|Membership|Placement))/"
     NATIVE = r"^Sources/(Document|Items|RESTAPI|HedgehogNode/API)/"
-    PACKAGING = r"^(packaging/|Makefile|scripts/(cluster|install)|Sources/(hedgehogdb|HedgehogNode/Settings)/)"
+    PACKAGING = r"^(packaging/|Makefile|scripts/(cluster|install)|Sources/(hedgehogdb|Settings)/)"
     QUORUMS = r"^Sources/Replication/(Admission|Coordinator|Peers|Replica|Time)/"
     REPAIR = r"^Sources/(Maintenance/(AntiEntropy|Purge)|Replication/Hints)/"
     SIMULATION = r"^(Tests/Simulation/|Sources/Model/PlantedFault)"

@@ -1,4 +1,5 @@
 package import Model
+
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else

@@ -1,4 +1,5 @@
 internal import Base
+
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else

@@ -3,9 +3,16 @@ internal import Document
 internal import HTTPClient
 internal import Reactor
 
+/// The kinds of requests that a benchmark sends: only writes, only reads, or both.
+package enum Workload: String, CaseIterable {
+    case put, get
+    /// The benchmark sends reads and writes in random order, about nine reads for each write.
+    case mixed
+}
+
 /// Sends requests for the items of one table, several at the same time, and measures how long each takes.
-final class Bench {
-    static let minimumItemBytes = 16
+package final class Bench {
+    package static let minimumItemBytes = 16
     /// The most bytes of items in one of the requests that fill the table before a benchmark.
     private static let batchBytes = 1 << 20
     /// The number of failed requests after which a benchmark gives up and reports the last error.
@@ -28,7 +35,7 @@ final class Bench {
     private var measuredSeconds = 0.0
     private var failure: ControlFailure?
 
-    init(_ session: Session, table: String, itemCount: Int, itemBytes: Int, consistency: ConsistencyOption?) {
+    package init(_ session: Session, table: String, itemCount: Int, itemBytes: Int, consistency: ConsistencyOption?) {
         self.session = session
         self.table = table
         self.itemCount = itemCount
@@ -38,7 +45,7 @@ final class Bench {
     }
 
     /// Stores all items of the benchmark's table, so that the reads to be measured find them.
-    func fill() throws {
+    package func fill() throws {
         let progress = TransferProgress(unit: "items")
         defer { progress.end() }
         let batchCount = max(1, min(200, Self.batchBytes / item.count))
@@ -61,7 +68,7 @@ final class Bench {
         if let failure { throw failure }
     }
 
-    func run(_ workload: Workload, clients: Int, seconds: Int) throws {
+    package func run(_ workload: Workload, clients: Int, seconds: Int) throws {
         let progress = TransferProgress(unit: "requests")
         defer { progress.end() }
         let began = EventLoop.monotonicNanoseconds()
@@ -112,7 +119,7 @@ extension Bench {
         Int(Double(measurement.latencies.count) / max(measuredSeconds, 0.001))
     }
 
-    var text: String {
+    package var text: String {
         let titles = ["REQUESTS", "PER SECOND"] + Self.percentiles.map(\.title) + ["FAILED"]
         var grid = Grid([.init(title: "OPERATION")] + titles.map { .init(title: $0, alignment: .right) })
         for measurement in measurements {
@@ -124,7 +131,7 @@ extension Bench {
         return grid.text
     }
 
-    var json: [UInt8] {
+    package var json: [UInt8] {
         JSONWriter.line {
             $0.array("operations", measurements) { json, measurement in
                 json.object {
@@ -141,7 +148,7 @@ extension Bench {
     }
 
     /// Returns a number of microseconds as milliseconds with two decimals.
-    static func milliseconds(_ microseconds: Int) -> String {
+    package static func milliseconds(_ microseconds: Int) -> String {
         let hundredths = (microseconds + 5) / 10
         return "\(hundredths / 100).\(hundredths % 100 < 10 ? "0" : "")\(hundredths % 100)"
     }

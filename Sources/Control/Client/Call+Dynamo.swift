@@ -1,9 +1,10 @@
-internal import Base
-internal import Document
+package import Base
+package import Document
 
 // Requests of the DynamoDB API, which takes a bearer token for the operations that these commands use.
 extension Call {
-    static func dynamo(_ operation: String, service: String = "DynamoDB", _ members: (inout JSONWriter) -> Void) -> Call
+    package static func dynamo(_ operation: String, service: String = "DynamoDB", _ members: (inout JSONWriter) -> Void)
+        -> Call
     {
         var call = Call(.post, [""], body: JSONWriter.line(members))
         call.headerLines = ["X-Amz-Target: \(service)_20120810.\(operation)"]
@@ -20,7 +21,7 @@ extension Call {
 
 extension JSONMembers {
     /// The elements of a list; none if the member is absent.
-    func elements(_ name: String) -> [ArraySlice<UInt8>] { self[name].flatMap { jsonElements(of: $0) } ?? [] }
+    package func elements(_ name: String) -> [ArraySlice<UInt8>] { self[name].flatMap { jsonElements(of: $0) } ?? [] }
 
-    func objects(_ name: String) -> [JSONMembers] { elements(name).map(JSONMembers.init) }
+    package func objects(_ name: String) -> [JSONMembers] { elements(name).map(JSONMembers.init) }
 }

@@ -1,41 +1,41 @@
-internal import Authentication
-internal import Base
-internal import Model
+package import Authentication
+package import Base
+package import Model
 internal import HTTP
-internal import HTTPClient
+package import HTTPClient
 
 /// One API request without the address of the server that it is sent to.
-struct Call: Equatable {
+package struct Call: Equatable {
     let method: ClientMethod
     /// The percent-encoded path and query of the request.
     private(set) var target: String
-    let body: [UInt8]
+    package let body: [UInt8]
     /// Additional header lines for this request, for example `If-Match` for a conditional write.
-    var headerLines: [String] = []
+    package var headerLines: [String] = []
     /// Whether the request changes the item once more when it is repeated, as an increment does. If such a request gets
     /// no answer, hedgehogctl advises the user to read the item before repeating the command.
-    var addsUp = false
+    package var addsUp = false
     /// Whether the request is a query or asks for a plan, so that it has changed nothing if it gets no answer.
-    var onlyReads = false
+    package var onlyReads = false
     /// The cluster secret, with which a command that only an operator may give is signed.
-    var secret: ClusterSecret?
+    package var secret: ClusterSecret?
     /// Whether the request is a command that changes one node and not the cluster's data. Such a command is refused if
     /// the user gave the addresses of several nodes.
-    private(set) var isForOneNode = false
+    package var isForOneNode = false
     /// The timeout for a slow kind of request, such as counting a table's items; nil to use the default timeout. A
     /// timeout given by the user always takes precedence.
-    var timeoutMilliseconds: Int?
+    package var timeoutMilliseconds: Int?
     var maximumAnswerBytes: Int = ControlLimits.answerBytes
 
     /// Makes a request whose path consists of `segments`. A segment may hold any text: a slash in it is
     /// percent-encoded.
-    init(_ method: ClientMethod, _ segments: [String], body: [UInt8] = []) {
+    package init(_ method: ClientMethod, _ segments: [String], body: [UInt8] = []) {
         self.method = method
         self.body = body
         target = segments.map { "/" + Self.encoded($0) }.joined()
     }
 
-    mutating func addParameter(_ name: String, _ value: String?) {
+    package mutating func addParameter(_ name: String, _ value: String?) {
         guard let value else { return }
         target += (target.utf8.contains(UInt8(ascii: "?")) ? "&" : "?") + name + "=" + Self.encoded(value)
     }
@@ -46,7 +46,7 @@ struct Call: Equatable {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    func request(to address: ServerAddress) -> ClientRequest {
+    package func request(to address: ServerAddress) -> ClientRequest {
         var request = ClientRequest(method, url: address.description + target, body: body)
         let type = method == .patch ? "application/merge-patch+json" : "application/json"
         if [.put, .post, .patch].contains(method) { request.headerLines = ["Content-Type: \(type)"] }
@@ -59,34 +59,34 @@ struct Call: Equatable {
 
 // Tables.
 extension Call {
-    static let tables = ["api", "v1", "tables"]
+    package static let tables = ["api", "v1", "tables"]
 
     /// The list has the index definitions of all tables, so it can be as large as the catalog.
-    static var listTables: Call {
+    package static var listTables: Call {
         var call = Call(.get, tables)
         call.maximumAnswerBytes = .max
         return call
     }
 
-    static func createTable(_ name: String, _ defaults: TableDefaults? = nil) -> Call {
+    package static func createTable(_ name: String, options: (inout JSONWriter) -> Void = { _ in }) -> Call {
         var json = JSONWriter()
         json.object {
             $0.member("name", name)
-            defaults?.write(to: &$0)
+            options(&$0)
         }
         return Call(.post, tables, body: json.bytes)
     }
 
     /// The request to delete a table. It repeats the table's name as a confirmation, because without that the server
     /// deletes only an empty table.
-    static func deleteTable(_ name: String) -> Call {
+    package static func deleteTable(_ name: String) -> Call {
         var call = Call(.delete, tables + [name])
         call.addParameter("confirm", name)
         return call
     }
 
     /// The request that counts the items in a range of keys, or all items of the table if the range has no bounds.
-    static func count(_ table: String, _ range: ScanRange = ScanRange()) -> Call {
+    package static func count(_ table: String, _ range: ScanRange = ScanRange()) -> Call {
         var call = Call(.get, tables + [table, "count"])
         call.addParameters(range)
         if range != ScanRange() { call.timeoutMilliseconds = ControlLimits.countTimeoutMilliseconds }
@@ -96,20 +96,22 @@ extension Call {
 
 // Items.
 extension Call {
-    static func get(_ table: String, _ key: String, _ consistency: ConsistencyOption?) -> Call {
+    package static func get(_ table: String, _ key: String, _ consistency: ConsistencyOption?) -> Call {
         item(.get, table, key, consistency)
     }
 
-    static func put(_ table: String, _ key: String, _ item: [UInt8], _ consistency: ConsistencyOption?) -> Call {
+    package static func put(
+        _ table: String, _ key: String, _ item: [UInt8], _ consistency: ConsistencyOption?
+    ) -> Call {
         self.item(.put, table, key, consistency, body: item)
     }
 
-    static func delete(_ table: String, _ key: String, _ consistency: ConsistencyOption?) -> Call {
+    package static func delete(_ table: String, _ key: String, _ consistency: ConsistencyOption?) -> Call {
         item(.delete, table, key, consistency)
     }
 
     /// The request that changes fields of an item by a JSON merge patch.
-    static func patch(_ table: String, _ key: String, _ patch: [UInt8], createsItem: Bool) -> Call {
+    package static func patch(_ table: String, _ key: String, _ patch: [UInt8], createsItem: Bool) -> Call {
         var call = item(.patch, table, key, nil, body: patch)
         call.addParameter("upsert", createsItem ? "true" : nil)
         return call
@@ -117,7 +119,9 @@ extension Call {
 
     /// The request that adds `step` to a number in an item, which a JSON pointer selects. If `initial` is nil, the
     /// number must exist already.
-    static func increment(_ table: String, _ key: String, _ pointer: String, by step: Int64, initial: Int64?) -> Call {
+    package static func increment(
+        _ table: String, _ key: String, _ pointer: String, by step: Int64, initial: Int64?
+    ) -> Call {
         var body = Array(#"{"pointer":"#.utf8)
         body.appendJSONString(pointer)
         body += Array(#","by":\#(step)"#.utf8)
@@ -130,7 +134,7 @@ extension Call {
 
     /// Returns the request with the condition that the item has the given version, or exists if the version is `*`; the
     /// request itself if the version is nil.
-    func ifMatch(_ version: String?) -> Call {
+    package func ifMatch(_ version: String?) -> Call {
         guard let version else { return self }
         var call = self
         call.headerLines.append("If-Match: " + (version == "*" || version.hasSuffix("\"") ? version : "\"\(version)\""))
@@ -138,7 +142,7 @@ extension Call {
     }
 
     /// Returns the request with the condition that the item does not exist, so that it overwrites no item.
-    var ifAbsent: Call {
+    package var ifAbsent: Call {
         var call = self
         call.headerLines.append("If-None-Match: *")
         return call
@@ -161,7 +165,7 @@ extension Call {
         return call
     }
 
-    static func describe(_ table: String) -> Call { Call(.get, tables + [table]) }
+    package static func describe(_ table: String) -> Call { Call(.get, tables + [table]) }
 
     static func batch(_ table: String, _ operations: [[UInt8]], _ consistency: ConsistencyOption?) -> Call {
         let body = Array(#"{"operations":["#.utf8) + Array(operations.joined(separator: [UInt8(ascii: ",")]))
@@ -170,7 +174,7 @@ extension Call {
         return call
     }
 
-    static func scan(_ table: String, _ range: ScanRange) -> Call {
+    package static func scan(_ table: String, _ range: ScanRange) -> Call {
         var call = Call(.get, tables + [table, "items"])
         call.addParameters(range)
         return call
@@ -178,7 +182,7 @@ extension Call {
 
     /// Returns the HTTP request that deletes all items whose keys are in `range`. `range.prefix` must be set, and only
     /// keys with that prefix are deleted.
-    static func deleteRange(_ table: String, _ range: ScanRange, _ consistency: ConsistencyOption?) -> Call {
+    package static func deleteRange(_ table: String, _ range: ScanRange, _ consistency: ConsistencyOption?) -> Call {
         var call = Call(.delete, tables + [table, "items"])
         call.addParameters(range)
         call.addParameter("consistency", consistency?.rawValue)
@@ -199,88 +203,22 @@ extension Call {
     }
 }
 
-// The cluster.
+// Operators.
 extension Call {
-    static var health: Call { Call(.get, ["api", "v1", "health"]) }
-    static var ready: Call { Call(.get, ["readyz"]) }
-    static var clusterStatus: Call { Call(.get, ["api", "v1", "cluster", "status"]) }
-    static var clusterNodes: Call { Call(.get, ["api", "v1", "cluster", "nodes"]) }
-
-    private static let changes = ["api", "v1", "cluster", "changes"]
-
-    /// The request that asks what a change of the members would do, and changes nothing.
-    static func plan(_ move: MemberMove) -> Call {
-        var call = Call(.post, changes + ["plan"], body: move.json(epoch: nil))
-        call.onlyReads = true
-        return call
-    }
-
-    /// The request that begins a change of the members, if the cluster is still at the epoch of the plan.
-    static func begin(_ move: MemberMove, epoch: UInt32) -> Call { Call(.post, changes, body: move.json(epoch: epoch)) }
-
-    static var cancelChange: Call { Call(.delete, changes + ["current"]) }
-
-    static func pauseChange(_ isPaused: Bool) -> Call {
-        Call(.put, changes + ["current"], body: Array(#"{"paused":\#(isPaused)}"#.utf8))
-    }
-
-    static func setCopyRate(_ rate: String) -> Call {
-        var body = Array(#"{"copy_rate":"#.utf8)
-        body.appendJSONString(rate)
-        body.append(UInt8(ascii: "}"))
-        return Call(.put, changes + ["current"], body: body)
-    }
-
-    static func replicaNodes(_ table: String, _ key: String) -> Call {
-        var call = Call(.get, ["api", "v1", "debug", "replica-nodes"])
-        call.addParameter("table", table)
-        call.addParameter("key", key)
-        return call
-    }
-
-    static func hints(limit: Int?) -> Call {
-        var call = Call(.get, ["api", "v1", "debug", "replication-backlog"])
-        call.addParameter("limit", limit.map { "\($0)" })
-        return call
-    }
-
-    static func replayHints(for node: String) -> Call {
-        var call = Call(.post, ["api", "v1", "debug", "replay-hints", node])
-        call.isForOneNode = true
-        return call
-    }
+    package static var ready: Call { Call(.get, ["readyz"]) }
 
     /// Returns the request so that it is signed with the cluster secret; the request itself if the secret is nil.
-    func signed(with secret: ClusterSecret?) -> Call {
+    package func signed(with secret: ClusterSecret?) -> Call {
         var call = self
         call.secret = secret
         return call
     }
 
-    /// Requests the spans that one node holds of one trace or of one client request.
-    static func traces(_ subject: TraceSubject) -> Call {
-        var call = Call(.get, ["api", "v1", "debug", "traces"])
-        switch subject {
-        case .trace(let id): call.addParameter("trace_id", id)
-        case .request(let id): call.addParameter("request_id", id)
-        }
-        call.addParameter("limit", "\(ControlLimits.spans)")
-        return call
-    }
-
-    static func requests(kind: String?, table: String?, limit: Int) -> Call {
-        var call = Call(.get, ["api", "v1", "cluster", "requests"])
-        if let kind { call.addParameter("kind", kind) }
-        if let table { call.addParameter("table", table) }
-        call.addParameter("limit", "\(limit)")
-        return call
-    }
-
-    static func abortBootstrap(secret: ClusterSecret?) -> Call {
+    package static func abortBootstrap(secret: ClusterSecret?) -> Call {
         admin("abandon-formation", Array("{}".utf8), secret, isForOneNode: true)
     }
 
-    static func acceptDataLoss(_ node: String, secret: ClusterSecret?) -> Call {
+    package static func acceptDataLoss(_ node: String, secret: ClusterSecret?) -> Call {
         var body = Array(#"{"node":"#.utf8)
         body.appendJSONString(node)
         body.append(UInt8(ascii: "}"))
@@ -289,7 +227,7 @@ extension Call {
 
     /// Builds the request that reads the next page of a table's rows from one node, for a backup. The page has keys
     /// greater than `after`, or starts at the first key if `after` is nil.
-    static func backUp(_ table: String, after: ItemKey?, secret: ClusterSecret?) -> Call {
+    package static func backUp(_ table: String, after: ItemKey?, secret: ClusterSecret?) -> Call {
         var body = Array(#"{"table":"#.utf8)
         body.appendJSONString(table)
         if let after {
@@ -301,7 +239,7 @@ extension Call {
         return admin("backup", body, secret)
     }
 
-    static func snapshot(
+    package static func snapshot(
         _ action: String, secret: ClusterSecret?, _ more: (inout JSONWriter) -> Void = { _ in }
     ) -> Call {
         let body = JSONWriter.line {
@@ -328,27 +266,33 @@ extension Call {
     }
 }
 
-enum ConsistencyOption: String, CaseIterable {
+package enum ConsistencyOption: String, CaseIterable {
     case strong, eventual
 }
 
 /// The part of a table that a scan returns. Options that are nil are left out of the request, so the server's defaults
 /// apply.
-struct ScanRange: Equatable {
-    var prefix: String?
-    var start: String?
-    var end: String?
-    var limit: Int?
-    var after: String?
-    var reverse = false
-    var keysOnly = false
-    var filter: String?
-    var fields: String?
-    var consistency: ConsistencyOption?
+package struct ScanRange: Equatable {
+    package var prefix: String?
+    package var start: String?
+    package var end: String?
+    package var limit: Int?
+    package var after: String?
+    package var reverse = false
+    package var keysOnly = false
+    package var filter: String?
+    package var fields: String?
+    package var consistency: ConsistencyOption?
+
+    package init(prefix: String? = nil, after: String? = nil, consistency: ConsistencyOption? = nil) {
+        self.prefix = prefix
+        self.after = after
+        self.consistency = consistency
+    }
 
     /// Makes the next request for the range begin where the last page ended, at the cursor `next`. Throws if the last
     /// page began at the same cursor: the command would request that page for ever.
-    mutating func advance(to next: String) throws(ControlFailure) {
+    package mutating func advance(to next: String) throws(ControlFailure) {
         guard next != after else { throw .invalidAnswer("\"next\" of a page is the cursor of the same page") }
         after = next
     }

@@ -1,4 +1,4 @@
-internal import HTTPClient
+package import HTTPClient
 internal import Reactor
 
 /// Sends one request to several nodes until one of them gives a usable answer.
@@ -7,8 +7,8 @@ internal import Reactor
 /// `ControlLimits.failoverMilliseconds` have passed without a usable answer. The earlier requests go on meanwhile, so a
 /// request that takes long on every node succeeds, too. Several nodes may execute the request, so it must not change
 /// anything.
-final class Failover {
-    typealias Answer = Result<ClientResponse, ClientError>
+package final class Failover {
+    package typealias Answer = Result<ClientResponse, ClientError>
 
     enum Outcome {
         case answer(ClientResponse, from: ServerAddress)

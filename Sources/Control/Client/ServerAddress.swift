@@ -1,15 +1,15 @@
 /// The base URL of a node, `http://host:port`, to which request paths are appended.
-struct ServerAddress: Equatable, CustomStringConvertible {
-    static let standard = "http://127.0.0.1:8081"
-    static let variable = "HEDGEHOG_URL"
+package struct ServerAddress: Equatable, CustomStringConvertible {
+    package static let standard = "http://127.0.0.1:8081"
+    package static let variable = "HEDGEHOG_URL"
 
-    let description: String
+    package let description: String
 
     /// `http` or `https`.
-    var scheme: String { String(description.prefix { $0 != ":" }) }
+    package var scheme: String { String(description.prefix { $0 != ":" }) }
 
     /// Parses a base URL, or an address with a port such as `127.0.0.1:8081`, which stands for `http://127.0.0.1:8081`.
-    init(parsing given: String) throws(ControlFailure) {
+    package init(parsing given: String) throws(ControlFailure) {
         let text = Self.hasOnlyHostAndPort(given) ? "http://" + given : given
         let scheme = text.lowercased().prefix { $0 != "/" }
         let rest = text.dropFirst(scheme.count)
@@ -29,7 +29,7 @@ struct ServerAddress: Equatable, CustomStringConvertible {
 
     /// Returns the addresses of the nodes, which commas separate: those of the command-line option, else those of the
     /// environment variable, else the default. An empty variable counts as unset.
-    static func list(option: String?, environment: String?) throws(ControlFailure) -> [ServerAddress] {
+    package static func list(option: String?, environment: String?) throws(ControlFailure) -> [ServerAddress] {
         let variable = environment?.isEmpty == false ? environment : nil
         var addresses: [ServerAddress] = []
         for text in (option ?? variable ?? standard).split(separator: ",", omittingEmptySubsequences: false) {

@@ -1,7 +1,7 @@
 internal import Document
 
 /// An error answer of the API, described by the server's own sentence.
-struct ServerRefusal: Error, Equatable, CustomStringConvertible {
+package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     private struct Body: Decodable {
         let error: String
         let code: String?
@@ -11,15 +11,15 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
         let outcome: String?
     }
 
-    var description: String
+    package var description: String
     /// Whether a write may take effect although it has failed.
-    private(set) var hasUnknownOutcome: Bool = false
-    let status: Int
+    package private(set) var hasUnknownOutcome: Bool = false
+    package let status: Int
     /// The error code in the response body, such as `table_not_found`; nil if the response does not come from a
     /// database node but, for example, from a proxy.
-    let code: String?
+    package let code: String?
     /// The body of the server's error answer, which hedgehogctl prints unchanged with `--output json`.
-    let body: [UInt8]
+    package let body: [UInt8]
 
     /// Phrases in the error messages of nodes that tell users of the HTTP API what to do, each with the phrase that
     /// hedgehogctl prints in its place, because its users type commands.
@@ -32,7 +32,7 @@ struct ServerRefusal: Error, Equatable, CustomStringConvertible {
         ("/readyz", "`hedgehogctl ready`"),
     ]
 
-    init(status: Int, body: [UInt8]) {
+    package init(status: Int, body: [UInt8]) {
         self.body = body
         let members = JSONMembers(body[...])
         if let exception = members["__type"].flatMap(jsonString)?.split(separator: "#").last {

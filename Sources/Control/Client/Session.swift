@@ -1,5 +1,5 @@
 internal import Authentication
-internal import HTTPClient
+package import HTTPClient
 internal import Reactor
 #if canImport(Glibc)
 internal import Glibc
@@ -12,21 +12,21 @@ internal import Darwin
 ///
 /// If the user named several nodes, a request that changes nothing goes to the next one when a node does not answer. A
 /// request that changes something goes to one node that is ready, and to another one only if it was not sent.
-final class Session {
+package final class Session {
     /// The addresses of the nodes that the user named, each one once.
-    let addresses: [ServerAddress]
+    package let addresses: [ServerAddress]
     /// The address of the node to which the next request goes first.
-    private(set) var address: ServerAddress
+    package private(set) var address: ServerAddress
     /// Whether hedgehogctl has chosen which of the nodes named by the user receives its write requests. If so,
     /// `address` is that node's address. True from the start if the user named only one node.
     private var isNodeChosen: Bool
-    let output = Output()
+    package let output = Output()
     /// The timeout for every HTTP request that hedgehogctl sends. If nil, each kind of request uses its own default.
-    var timeoutMilliseconds: Int?
-    let format: OutputFormat
+    package var timeoutMilliseconds: Int?
+    package let format: OutputFormat
     /// The path of the file with the authority that signed the nodes' certificates; nil for those that the system
     /// trusts.
-    var authorities: String?
+    package var authorities: String?
     /// The header line with the client's token; nil if it has none.
     private let authorization: String?
     private var signer: MessageSigner?
@@ -34,7 +34,7 @@ final class Session {
     private let loop: EventLoop
     private let client: Client
 
-    init(addresses: [ServerAddress], token: String? = nil, format: OutputFormat) throws {
+    package init(addresses: [ServerAddress], token: String? = nil, format: OutputFormat) throws {
         guard let first = addresses.first else { preconditionFailure("a session has no address") }
         self.addresses = addresses.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
         address = first
@@ -45,41 +45,36 @@ final class Session {
         client = Client(loop: loop)
     }
 
-    func close() {
+    package func close() {
         client.close()
         loop.close()
     }
 
     /// Prints the answer of a node in the format that the user chose. `text` makes the text for people. `list` is the
     /// name of the JSON member whose elements get a line each with `--output jsonl`.
-    func show<Text: Collection>(
+    package func show<Text: Collection>(
         _ answer: some Collection<UInt8>, list: String? = nil, asText text: () throws -> Text
     ) throws where Text.Element == UInt8 {
         let bytes: [UInt8] =
             switch format {
             case .table: Array(try text())
             case .json: Array(answer)
-            case .jsonl: Array(jsonLines(of: answer, list: list))
+            case .jsonl: jsonLines(of: ArraySlice(answer), list: list)
             }
         try output.write(Terminal.isOutput ? escapingWideControls(bytes) : bytes)
     }
 
     /// Prints the warnings of an answer on standard error, each once, although every page of a range may have it.
-    func report(warnings: [String]?) {
+    package func report(warnings: [String]?) {
         for warning in warnings ?? [] where shownWarnings.insert(warning).inserted {
             Output.complain("warning: \(printable(warning))")
         }
     }
 
-    /// Returns the address of a member of the cluster, with `http` or `https` as in the address that the user gave.
-    func address(of member: NodeList.Entry) throws(ControlFailure) -> ServerAddress {
-        try ServerAddress(parsing: address.scheme + "://" + member.addr)
-    }
-
     /// Sends a request and returns the answer if its status is 2xx; throws any other answer as
     /// `ControlFailure.refused`. The request goes to the node at `other` or, if `other` is nil, to one that the user
     /// named.
-    func answer(to call: Call, at other: ServerAddress? = nil) throws -> ClientResponse {
+    package func answer(to call: Call, at other: ServerAddress? = nil) throws -> ClientResponse {
         if call.isForOneNode, other == nil, addresses.count > 1 { throw ControlFailure.severalAddresses }
         if let other { return try check(send(call, to: other)) }
         if call.method == .get, call.secret == nil, addresses.count > 1 { return try check(firstAnswer(to: call)) }
@@ -96,7 +91,7 @@ final class Session {
 
     /// Sends a request and returns the answer. While the node answers that it cannot serve the request yet, repeats it
     /// for up to a minute. Requires: to repeat the request does no harm. `onRepeat` receives each such answer.
-    func patientAnswer(
+    package func patientAnswer(
         to call: Call, at other: ServerAddress? = nil, onRepeat: (ServerRefusal) -> Void = { _ in }
     ) throws -> ClientResponse {
         for _ in 0..<ControlLimits.repetitions {
@@ -147,7 +142,7 @@ final class Session {
     /// Sends requests to several nodes at the same time and returns their answers in the same order. An answer with an
     /// error status counts as `.success` here, because the node has answered. Each node must answer within
     /// `milliseconds` if that is less than the usual time limit.
-    func answers(
+    package func answers(
         to calls: [(call: Call, address: ServerAddress)], within milliseconds: Int = .max
     ) -> [Result<ClientResponse, ClientError>] {
         guard !calls.isEmpty else { return [] }

@@ -12,7 +12,7 @@ internal import Darwin
 ///
 /// Rows that a node could not save for the moment are sent again; to save an item twice does no harm. If a node
 /// refuses a whole batch because of one row, the batch is halved until that row is alone.
-final class Import {
+package final class Import {
     /// The rows with one key among those that are saved together. Only the last one is sent, unless a node refuses it.
     private struct Row {
         var last: ImportInput.Row
@@ -34,15 +34,17 @@ final class Import {
     private let table: String
     private let consistency: ConsistencyOption?
     /// The TTL of the rows that have no expiry of their own.
-    var ttl: TTLOption?
+    package var ttl: TTLOption?
     private let parallel: Int
-    private(set) var savedCount = 0
-    private(set) var deletedCount: Int = 0
+    package private(set) var savedCount = 0
+    package private(set) var deletedCount: Int = 0
     /// A line before which the import has saved or refused every row. If the import fails, the user is told to continue
     /// at this line.
-    private(set) var firstUnfinishedLine: Int
+    package private(set) var firstUnfinishedLine: Int
 
-    init(_ session: Session, _ input: ImportInput, table: String, consistency: ConsistencyOption?, parallel: Int) {
+    package init(
+        _ session: Session, _ input: ImportInput, table: String, consistency: ConsistencyOption?, parallel: Int
+    ) {
         self.session = session
         self.input = input
         self.table = table
@@ -51,7 +53,7 @@ final class Import {
         firstUnfinishedLine = input.line
     }
 
-    func run() throws {
+    package func run() throws {
         try session.chooseNode()
         Interruption.watch()
         defer { input.finish() }

@@ -1,13 +1,13 @@
 internal import Attributes
 internal import Base
-internal import Importing
-internal import Model
+package import Importing
+package import Model
 
 /// Yields the rows of the input that can be stored, and reports and counts all others.
-final class ImportInput {
-    struct Row {
-        let place: InputPlace
-        let item: InputRow.Item
+package final class ImportInput {
+    package struct Row {
+        package let place: InputPlace
+        package let item: InputRow.Item
     }
 
     private enum Limits {
@@ -21,7 +21,7 @@ final class ImportInput {
     private let source: ImportSource
     private let firstLine: Int
     /// Only a table of the DynamoDB API has one.
-    let schema: KeySchema?
+    package let schema: KeySchema?
     private let maximumRefusals: Int
     private let progress: TransferProgress = TransferProgress()
     private var keyHashes: Set<UInt64> = []
@@ -31,15 +31,15 @@ final class ImportInput {
     private var refusedFile: String?
     private var repetitions: (count: Int, first: InputPlace)?
     private var ignoredExpiry: Bool = false
-    private(set) var refusedCount: Int = 0
+    package private(set) var refusedCount: Int = 0
     /// The rows that are left out because an earlier row has a later change of their item.
-    private(set) var outdatedCount: Int = 0
+    package private(set) var outdatedCount: Int = 0
     /// The line in which the row that was read last begins.
-    private(set) var line: Int
+    package private(set) var line: Int
     /// The reason why the input has ended before the file.
-    private(set) var failure: ControlFailure?
+    package private(set) var failure: ControlFailure?
 
-    init(path: String, _ options: ImportOptions, schema: KeySchema? = nil, fromLine: Int, maximumRefusals: Int)
+    package init(path: String, _ options: ImportOptions, schema: KeySchema? = nil, fromLine: Int, maximumRefusals: Int)
         throws(ControlFailure)
     {
         self.schema = schema
@@ -49,7 +49,7 @@ final class ImportInput {
     }
 
     /// Returns nil at the end of the file, and after a `failure`.
-    func next() -> Row? {
+    package func next() -> Row? {
         defer { reportLeadingRefusals() }
         while failure == nil, let row = read() {
             guard source.line >= firstLine else {
@@ -94,10 +94,10 @@ final class ImportInput {
         leadingRefusals.lines = (leadingRefusals.lines ?? place.lines).lowerBound...place.lines.upperBound
     }
 
-    func showProgress(_ count: Int) { progress.show(count, share: source.share) }
+    package func showProgress(_ count: Int) { progress.show(count, share: source.share) }
 
     /// Ends the progress line, and tells of repeated keys and of doubts about the file.
-    func finish() {
+    package func finish() {
         progress.end()
         for note in source.notes + order.notes { Output.complain(printable(note)) }
         if ignoredExpiry { Output.complain(Expiry.otherFormWarning) }

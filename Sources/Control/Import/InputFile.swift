@@ -1,4 +1,4 @@
-internal import Importing
+package import Importing
 #if canImport(Glibc)
 internal import Glibc
 #else
@@ -6,15 +6,15 @@ internal import Darwin
 #endif
 
 /// Reads a file or standard input piece by piece, so that a file of any size needs little memory.
-final class InputFile {
-    let name: String
+package final class InputFile {
+    package let name: String
     private let descriptor: Int32
     private var readBytes = 0
     /// The size of the input file; nil for standard input and for other inputs whose size is not known.
     private let sizeBytes: Int?
 
     /// Opens the file at `path`; `-` is standard input.
-    init(path: String) throws(ControlFailure) {
+    package init(path: String) throws(ControlFailure) {
         name = path == "-" ? "standard input" : path
         descriptor = path == "-" ? STDIN_FILENO : open(path, O_RDONLY)
         guard descriptor >= 0 else { throw .unreadableInput(path, reason: String(cString: strerror(errno))) }
@@ -32,7 +32,7 @@ final class InputFile {
     var share: Double? { sizeBytes.map { Double(readBytes) / Double($0) } }
 
     /// Returns the next bytes; none at the end of the input.
-    func next() throws(InputError) -> [UInt8] {
+    package func next() throws(InputError) -> [UInt8] {
         var chunk = [UInt8](repeating: 0, count: 64 * 1024)
         while true {
             let count = chunk.withUnsafeMutableBytes { read(descriptor, $0.baseAddress, $0.count) }

@@ -6,14 +6,14 @@ internal import Darwin
 #endif
 
 /// The source of the item that the command `put` stores: an argument, a file or standard input.
-enum ItemSource: Equatable {
+package enum ItemSource: Equatable {
     case text(String)
     case file(String)
     case standardInput
 
     /// Chooses the source of the item from a command's argument and its file option; `-` in either means standard
     /// input. Returns nil if neither or both are given.
-    init?(argument: String?, file: String?) {
+    package init?(argument: String?, file: String?) {
         switch (argument, file) {
         case ("-", nil), (nil, "-"): self = .standardInput
         case (let text?, nil): self = .text(text)
@@ -22,7 +22,7 @@ enum ItemSource: Equatable {
         }
     }
 
-    func read() throws(ControlFailure) -> [UInt8] {
+    package func read() throws(ControlFailure) -> [UInt8] {
         switch self {
         case .text(let text): return Array(text.utf8)
         case .standardInput: return try Self.readToEnd(STDIN_FILENO, called: "standard input")

@@ -1,10 +1,10 @@
-internal import Authentication
-internal import Backups
+package import Authentication
+package import Backups
 internal import HTTPClient
 internal import Model
 
 /// Stores the items of a backup in a cluster, which may have any number of nodes. To restore them twice does no harm.
-final class RestoreRun {
+package final class RestoreRun {
     private struct PageAnswer: Decodable {
         let outcomes: [String]
         /// So many of the identical rows are items that have expired.
@@ -29,7 +29,7 @@ final class RestoreRun {
 
     private let session: Session
     private let backup: any SavedTables
-    private let options: RestoreOptions
+    private let scope: RestoreScope
     private let secret: ClusterSecret?
     private let progress = TransferProgress()
     /// The target of each table that is restored, by the table's position in the backup.
@@ -37,21 +37,21 @@ final class RestoreRun {
     private var prefix: RestorePrefix?
     /// Whether the node is of release 0.1.0, which does not report what it has stored.
     private var isNodeOld: Bool = false
-    private(set) var summary: RestoreSummary = RestoreSummary()
+    package private(set) var summary: RestoreSummary = RestoreSummary()
 
-    init(_ session: Session, _ backup: any SavedTables, _ options: RestoreOptions, secret: ClusterSecret?) {
+    package init(_ session: Session, _ backup: any SavedTables, _ scope: RestoreScope, secret: ClusterSecret?) {
         self.session = session
         self.backup = backup
-        self.options = options
+        self.scope = scope
         self.secret = secret
     }
 
     /// Verifies the backup, and creates the missing tables. Throws before anything is changed if the backup is damaged
     /// or lacks what was asked for, or if a table has items and the options do not say what becomes of them.
-    func prepare() throws {
+    package func prepare() throws {
         try chooseTargets()
         let schemas = targets.compactMapValues(\.options.keySchema)
-        prefix = options.prefix.map { RestorePrefix($0, schemas: schemas) }
+        prefix = scope.prefix.map { RestorePrefix($0, schemas: schemas) }
         try backup.verifyShowingProgress { row in
             guard targets[row.table] != nil, !row.entry.item.isTombstone else { return }
             prefix?.count(row.entry.key, in: row.table)
@@ -61,7 +61,7 @@ final class RestoreRun {
         let known = try session.tables(secret: secret)
         let names = Set(targets.values.map(\.name.description))
         let filled = known.filter { names.contains($0.name) && $0.itemCount != 0 }.map(\.name)
-        guard options.allowsItems || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
+        guard scope.allowsItems || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
         // A table with a key schema is created by the page with its options.
         let plain = Set(targets.values.filter { $0.options.keySchema == nil }.map(\.name.description))
         for table in plain.subtracting(known.map(\.name)).sorted() {
@@ -89,11 +89,11 @@ final class RestoreRun {
     private func chooseTargets() throws {
         let tables = backup.tables
         let names = tables.map(\.name)
-        if let unknown = options.tables.first(where: { !names.contains($0) }) {
+        if let unknown = scope.tables.first(where: { !names.contains($0) }) {
             throw ControlFailure.noSuchTable(unknown, in: "the backup", known: names)
         }
-        for (index, name) in names.enumerated() where options.tables.isEmpty || options.tables.contains(name) {
-            guard let target = TableName(stored: Array((options.newName ?? name).utf8)) else {
+        for (index, name) in names.enumerated() where scope.tables.isEmpty || scope.tables.contains(name) {
+            guard let target = TableName(stored: Array((scope.newName ?? name).utf8)) else {
                 throw BackupFailure.damaged("\(name) is not the name of a table")
             }
             let saved = try Self.options(of: tables[index])
@@ -108,10 +108,10 @@ final class RestoreRun {
     /// A tombstone, which only format 1 has, matters where the newer of two rows stays.
     private func isWanted(_ row: BackupRows.Row) -> Bool {
         targets[row.table] != nil && prefix?.admits(row.entry.key, in: row.table) != false
-            && (!row.entry.item.isTombstone || options.policy == .replaceOlder)
+            && (!row.entry.item.isTombstone || scope.policy == .replaceOlder)
     }
 
-    func run() throws {
+    package func run() throws {
         defer { progress.end() }
         Interruption.watch()
         var rows = try backup.rows()
@@ -160,9 +160,9 @@ final class RestoreRun {
     /// Returns the answer with the outcomes of a page; nil if the node is too old to give one.
     private func send(_ page: [UInt8]) throws -> [UInt8]? {
         do {
-            if !isNodeOld { return try session.patientAnswer(to: .restore(page, options.policy, secret: secret)).body }
+            if !isNodeOld { return try session.patientAnswer(to: .restore(page, scope.policy, secret: secret)).body }
         } catch ControlFailure.refused(let refusal)
-            where refusal.code == "path_not_found" && !options.missing && !options.overwrite
+            where refusal.code == "path_not_found" && scope.suitsFirstRelease
         {
             isNodeOld = true
         }

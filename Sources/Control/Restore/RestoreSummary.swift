@@ -2,7 +2,7 @@ internal import Base
 internal import Model
 
 /// Counts what the cluster has done with the items of a restore.
-struct RestoreSummary {
+package struct RestoreSummary {
     /// The number of the backup's items that were asked for.
     var wanted: Int = 0
     private var counts: [RestoreOutcome: Int] = [:]
@@ -12,10 +12,10 @@ struct RestoreSummary {
         set { counts[outcome] = newValue }
     }
 
-    var stored: Int { self[.storedWithVersion] + self[.storedWithNewVersion] }
+    package var stored: Int { self[.storedWithVersion] + self[.storedWithNewVersion] }
     var finished: Int { stored + self[.identical] + self[.different] + self[.expired] }
 
-    var text: String {
+    package var text: String {
         let details: [(count: Int, words: String)] = [
             (self[.storedWithNewVersion], "of them have a new version"), (self[.identical], "were there already"),
             (self[.expired], "have expired since the backup"),
@@ -25,7 +25,7 @@ struct RestoreSummary {
     }
 
     /// `moment` is that of the point, if one of an archive was restored.
-    func json(isPartial: Bool, moment: String? = nil) -> [UInt8] {
+    package func json(isPartial: Bool, moment: String? = nil) -> [UInt8] {
         JSONWriter.line {
             $0.member("rows", stored)
             $0.member("new_versions", self[.storedWithNewVersion])

@@ -1,7 +1,7 @@
-internal import Backups
+package import Backups
 
 extension SavedTables {
-    func verifyShowingProgress(visit: (BackupRows.Row) -> Void = { _ in }) throws(BackupFailure) {
+    package func verifyShowingProgress(visit: (BackupRows.Row) -> Void = { _ in }) throws(BackupFailure) {
         let progress = TransferProgress(unit: "rows verified")
         defer { progress.end() }
         let total = rowCount.map(Double.init)
@@ -15,7 +15,7 @@ extension SavedTables {
 }
 
 extension BackupManifest {
-    func warnOfMissingNodes() {
+    package func warnOfMissingNodes() {
         if partial == true, missing.isEmpty { Output.complain("the backup is partial: it may hold half a transaction") }
         guard !missing.isEmpty else { return }
         let names = printable(missing.joined(separator: ", "))

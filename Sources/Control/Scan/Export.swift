@@ -2,8 +2,8 @@ internal import Base
 internal import Document
 
 /// Prints the items of a range as they arrive, with memory for one item.
-final class Export {
-    let progress: TransferProgress = TransferProgress()
+package final class Export {
+    package let progress: TransferProgress = TransferProgress()
     private let session: Session
     private let table: String
     private var range: ScanRange
@@ -11,14 +11,14 @@ final class Export {
     /// The line that was printed last, if it belongs to the page that is arriving.
     private var lastLine: [UInt8] = []
 
-    init(_ session: Session, _ table: String, _ range: ScanRange) {
+    package init(_ session: Session, _ table: String, _ range: ScanRange) {
         self.session = session
         self.table = table
         self.range = range
     }
 
     /// The cursor from which another export prints the remaining items. Within a page it is made as a node makes it.
-    var cursor: String? {
+    package var cursor: String? {
         guard let key = JSONMembers(lastLine[...])["key"].flatMap(jsonStringContent) else { return range.after }
         var text = Array("1".utf8)
         for byte in key { text.appendHex(UInt64(byte), digitCount: 2) }
@@ -26,7 +26,7 @@ final class Export {
     }
 
     /// `total` is the expected number of items, for the progress.
-    func run(total: Int?) throws {
+    package func run(total: Int?) throws {
         defer { progress.end() }
         Interruption.watch()
         while let next = try printPage(total: total) {

@@ -1,13 +1,13 @@
 internal import Document
 
 /// One page of the changes feed. Items stay the bytes that the node has sent.
-struct FeedAnswer {
-    let body: [UInt8]
-    let changes: [ArraySlice<UInt8>]
-    let next: String
-    let hasMore: Bool
+package struct FeedAnswer {
+    package let body: [UInt8]
+    package let changes: [ArraySlice<UInt8>]
+    package let next: String
+    package let hasMore: Bool
 
-    init(_ body: [UInt8]) throws(ControlFailure) {
+    package init(_ body: [UInt8]) throws(ControlFailure) {
         let members = JSONMembers(body[...])
         guard let list = members["changes"], let changes = jsonElements(of: list), let next = members["next"],
             let more = members["more"]
@@ -19,7 +19,7 @@ struct FeedAnswer {
     }
 
     /// Returns a line for each change: the operation, a tab, and the key and the item as a scan prints them.
-    func text() throws(ControlFailure) -> [UInt8] {
+    package func text() throws(ControlFailure) -> [UInt8] {
         var lines: [UInt8] = []
         for change in changes {
             let members = JSONMembers(change)

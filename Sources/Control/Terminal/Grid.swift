@@ -1,27 +1,32 @@
 /// A table of text with aligned columns and a header line.
-struct Grid {
-    enum Alignment { case left, right }
+package struct Grid {
+    package enum Alignment { case left, right }
 
-    struct Column {
+    package struct Column {
         let title: String
-        var alignment = Alignment.left
+        let alignment: Alignment
+
+        package init(title: String, alignment: Alignment = .left) {
+            self.title = title
+            self.alignment = alignment
+        }
     }
 
     private let columns: [Column]
     private var rows: [[String]] = []
 
-    init(_ columns: [Column]) {
+    package init(_ columns: [Column]) {
         self.columns = columns
     }
 
-    mutating func add(_ cells: [String]) {
+    package mutating func add(_ cells: [String]) {
         precondition(cells.count == columns.count, "a row has one cell for each column")
         rows.append(cells.map(printable))
     }
 
     /// The table's header and all rows as text, each line with its line feed. Widths are counted in characters, so
     /// characters that take two terminal columns, such as Chinese ones, shift the columns behind them.
-    var text: String {
+    package var text: String {
         let lines = [columns.map(\.title)] + rows
         let widths = columns.indices.map { column in lines.map { $0[column].count }.max() ?? 0 }
         return lines.map { line($0, widths) + "\n" }.joined()

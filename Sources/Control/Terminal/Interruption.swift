@@ -11,13 +11,13 @@ private let flag = Atomic<Bool>(false)
 
 /// Notices that the user wants to end a long command with Ctrl-C or `kill`, so that the command can tell how to
 /// continue it. The second signal ends the program at once.
-enum Interruption {
-    static var hasCome: Bool { flag.load(ordering: .relaxed) }
+package enum Interruption {
+    package static var hasCome: Bool { flag.load(ordering: .relaxed) }
 
     /// Lets the first signal end the program again.
-    static func stopWatching() { for number in [SIGINT, SIGTERM] { signal(number, SIG_DFL) } }
+    package static func stopWatching() { for number in [SIGINT, SIGTERM] { signal(number, SIG_DFL) } }
 
-    static func watch() {
+    package static func watch() {
         flag.store(false, ordering: .relaxed)
         for number in [SIGINT, SIGTERM] {
             signal(number) { number in

@@ -5,22 +5,22 @@ internal import Darwin
 #endif
 
 /// Buffered standard output. Takes bytes rather than text, so that items are printed exactly as they are stored.
-final class Output {
+package final class Output {
     private let descriptor: Int32
     private var buffer: [UInt8] = []
 
-    init(descriptor: Int32 = STDOUT_FILENO) {
+    package init(descriptor: Int32 = STDOUT_FILENO) {
         self.descriptor = descriptor
     }
 
     /// Whether the reader of a pipe has gone. A command that has nothing to write would not notice otherwise.
-    var isClosed: Bool {
+    package var isClosed: Bool {
         var state = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         guard poll(&state, 1, 0) > 0 else { return false }
         return state.revents & Int16(POLLERR | POLLHUP) != 0
     }
 
-    func write(_ bytes: some Collection<UInt8>) throws(ControlFailure) {
+    package func write(_ bytes: some Collection<UInt8>) throws(ControlFailure) {
         var rest = bytes[...]
         while !rest.isEmpty {
             let piece = rest.prefix(ControlLimits.outputBufferBytes)
@@ -30,11 +30,11 @@ final class Output {
         }
     }
 
-    func write(_ text: String) throws(ControlFailure) {
+    package func write(_ text: String) throws(ControlFailure) {
         try write(text.utf8)
     }
 
-    func flush() throws(ControlFailure) {
+    package func flush() throws(ControlFailure) {
         var rest = buffer[...]
         while !rest.isEmpty {
             let count = rest.withUnsafeBytes { systemWrite(descriptor, $0.baseAddress, $0.count) }
@@ -49,11 +49,11 @@ final class Output {
     }
 
     /// Writes one line with the name of the program to standard error.
-    static func complain(_ line: String) { inform("hedgehogctl: \(line)\n") }
+    package static func complain(_ line: String) { inform("hedgehogctl: \(line)\n") }
 
     /// Writes text to standard error, if possible in one system call. A failure is ignored: there is no other place to
     /// report it.
-    static func inform(_ text: String) {
+    package static func inform(_ text: String) {
         try? { () throws(ControlFailure) in
             let output = Output(descriptor: STDERR_FILENO)
             try output.write(text)

@@ -1,9 +1,8 @@
-internal import ArgumentParser
 internal import Base
 internal import Document
 
 /// The form in which a command prints its result.
-enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
+package enum OutputFormat: String, CaseIterable {
     /// The command prints text for people, often in aligned columns.
     case table
     /// The command prints the JSON text with which the node answered, unchanged.
@@ -14,8 +13,8 @@ enum OutputFormat: String, CaseIterable, ExpressibleByArgument {
 
 /// Returns a JSON answer as lines with one JSON value each: the elements of its member `list`, or the whole answer if
 /// `list` is nil.
-func jsonLines(of answer: some Collection<UInt8>, list: String? = nil) -> [UInt8] {
-    let elements = list.flatMap { JSONMembers(Array(answer)[...])[$0] }.flatMap { jsonElements(of: $0) }
+package func jsonLines(of answer: ArraySlice<UInt8>, list: String? = nil) -> [UInt8] {
+    let elements = list.flatMap { JSONMembers(answer)[$0] }.flatMap { jsonElements(of: $0) }
     if let elements { return elements.flatMap { jsonLines(of: $0) } }
     var line: [UInt8] = []
     line.reserveCapacity(answer.count + 1)

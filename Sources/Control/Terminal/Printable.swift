@@ -5,13 +5,13 @@ internal import Document
 // write a key could recolour, overwrite or reverse what an operator reads.
 
 /// `text` with the characters that a terminal interprets escaped, such as `\u{1b}`.
-func printable(_ text: String) -> String {
+package func printable(_ text: String) -> String {
     text.unicodeScalars.map { $0.isObeyedByTerminals ? "\\u{\(String($0.value, radix: 16))}" : String($0) }.joined()
 }
 
 /// A key as printed in a column or at the start of a line: unchanged, or as a JSON string if it is ambiguous, because
 /// it is empty, begins with a quote, has a blank at an end, or holds control characters.
-func printableKey(_ key: String) -> String {
+package func printableKey(_ key: String) -> String {
     let isPlain =
         !key.unicodeScalars.contains(where: \.isObeyedByTerminals) && !key.hasPrefix("\"") && !key.hasPrefix(" ")
         && !key.hasSuffix(" ") && !key.isEmpty
@@ -20,7 +20,7 @@ func printableKey(_ key: String) -> String {
 }
 
 /// An item as one line without control characters, which is the same JSON value.
-func printableJSON(_ item: ArraySlice<UInt8>) -> [UInt8] {
+package func printableJSON(_ item: ArraySlice<UInt8>) -> [UInt8] {
     let line = item.contains { $0 < 0x20 } ? compactJSON(item) : Array(item)
     return escapingWideControls(line)
 }

@@ -6,18 +6,18 @@ internal import Darwin
 
 /// Tells whether standard input and standard output are a terminal. If so, a person uses hedgehogctl and no script, and
 /// it may ask questions or clear the screen.
-enum Terminal {
-    static var isInput: Bool { isatty(STDIN_FILENO) == 1 }
-    static var isOutput: Bool { isatty(STDOUT_FILENO) == 1 }
+package enum Terminal {
+    package static var isInput: Bool { isatty(STDIN_FILENO) == 1 }
+    package static var isOutput: Bool { isatty(STDOUT_FILENO) == 1 }
 
     /// Clears the terminal and moves its cursor to the beginning.
-    static func clear() throws(ControlFailure) {
+    package static func clear() throws(ControlFailure) {
         let output = Output()
         try output.write("\u{1B}[H\u{1B}[2J")
         try output.flush()
     }
 
-    static func wait(seconds: UInt32) { sleep(seconds) }
+    package static func wait(seconds: UInt32) { sleep(seconds) }
 
-    static func wait(milliseconds: UInt32) { usleep(milliseconds * 1_000) }
+    package static func wait(milliseconds: UInt32) { usleep(milliseconds * 1_000) }
 }

@@ -6,26 +6,26 @@ internal import Darwin
 
 /// Shows on a terminal how far a command with many requests is, at most once a second. Nothing is shown if standard
 /// error is no terminal.
-final class TransferProgress {
+package final class TransferProgress {
     private static let barWidth = 20
 
-    let isShown = isatty(STDERR_FILENO) == 1
+    package let isShown = isatty(STDERR_FILENO) == 1
     /// The noun after the number in the progress text, such as `items`.
     private let unit: String
     private let began = time(nil)
     private var shownAt = 0
     private var isLineOpen = false
 
-    init(unit: String = "items") { self.unit = unit }
+    package init(unit: String = "items") { self.unit = unit }
 
     /// Updates the progress line on the terminal. `count` is the number of items or requests processed so far. `share`
     /// is the finished fraction of the work, from 0 to 1, or nil if the total is unknown.
-    func show(_ count: Int, share: Double?) {
+    package func show(_ count: Int, share: Double?) {
         show(Self.text(count, unit, share: share, afterSeconds: time(nil) - began))
     }
 
     /// Replaces the progress line on the terminal by `text`, which must be shorter than the terminal is wide.
-    func show(_ text: @autoclosure () -> String) {
+    package func show(_ text: @autoclosure () -> String) {
         let now = time(nil)
         guard isShown, now != shownAt else { return }
         shownAt = now
@@ -35,12 +35,12 @@ final class TransferProgress {
     }
 
     /// Ends the line that shows the progress, so that other text begins on a line of its own.
-    func end() {
+    package func end() {
         if isLineOpen { write("\n") }
         isLineOpen = false
     }
 
-    static func text(_ count: Int, _ unit: String, share: Double?, afterSeconds seconds: Int) -> String {
+    package static func text(_ count: Int, _ unit: String, share: Double?, afterSeconds seconds: Int) -> String {
         let rate = "\(count) \(unit), \(count / max(1, seconds)) per second"
         guard let share, share > 0 else { return rate }
         let part = min(share, 1)
@@ -48,13 +48,13 @@ final class TransferProgress {
     }
 
     /// Returns a bar and a percentage for the finished fraction of the work, which is from 0 to 1.
-    static func bar(_ share: Double) -> String {
+    package static func bar(_ share: Double) -> String {
         let filled = Int(share * Double(barWidth))
         let bar = String(repeating: "#", count: filled) + String(repeating: ".", count: barWidth - filled)
         return "[\(bar)] \(Int(share * 100)) %"
     }
 
-    static func timeLeft(seconds: Int) -> String { "\(seconds / 60) min \(seconds % 60) s left" }
+    package static func timeLeft(seconds: Int) -> String { "\(seconds / 60) min \(seconds % 60) s left" }
 
     private func write(_ text: String) {
         let output = Output(descriptor: STDERR_FILENO)

@@ -1,3 +1,5 @@
+internal import Observability
+
 /// A member from which there is no evidence.
 package struct AbsentMember: Codable, Equatable, Sendable {
     package let node: String

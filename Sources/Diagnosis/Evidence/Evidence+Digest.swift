@@ -1,3 +1,5 @@
+internal import Observability
+
 extension Evidence {
     package var digest: UInt32 { EvidenceDigest(of: self).bits }
 

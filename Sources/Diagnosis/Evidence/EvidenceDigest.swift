@@ -1,5 +1,5 @@
 internal import Base
-internal import Observability
+package import Observability
 
 /// Four bytes that tell whether the rules need to see a member's evidence. The recorder stores one with each sample, so
 /// that a search through two weeks decodes few samples.

@@ -1,3 +1,5 @@
+internal import Observability
+
 /// Finds requests that fail or are slow. These rules need no known cause, so they catch faults that nobody has listed.
 struct RequestRules {
     /// The phases in which a request waits because of the other requests.

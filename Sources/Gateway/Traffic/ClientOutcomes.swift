@@ -1,5 +1,4 @@
 internal import Authentication
-package import Diagnosis
 internal import Observability
 
 /// Counts the outcomes of the clients' requests in both APIs, as evidence for a diagnosis. A span lasts from one

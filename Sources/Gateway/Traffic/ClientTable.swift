@@ -1,5 +1,4 @@
 internal import Authentication
-internal import Diagnosis
 
 /// The clients of the last hour. It uses open addressing, because a `Dictionary` would hash each hash again.
 ///

@@ -1,3 +1,4 @@
+internal import Settings
 internal import Storage
 
 /// The routes about the cluster, answered from this node's own view of it. A single node is a cluster of one and

@@ -1,4 +1,3 @@
-internal import Diagnosis
 internal import Gateway
 internal import RESTAPI
 

@@ -1,3 +1,5 @@
+internal import Settings
+
 // The error answers to requests about changes of the members.
 extension Failure {
     static func changeRefused(_ change: MemberChange, _ refusal: ChangeRefusal) -> Failure {

@@ -1,4 +1,5 @@
 internal import DynamoAPI
+internal import Settings
 internal import Storage
 
 /// The internal routes: messages between nodes, and commands of an operator to one node.

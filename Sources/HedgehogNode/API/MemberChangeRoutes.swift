@@ -1,3 +1,5 @@
+internal import Settings
+
 /// The routes that change the members of the running cluster. Any member takes these requests. The answer says that the
 /// change has begun; the status of the cluster shows when it has ended.
 struct MemberChangeRoutes {

@@ -1,5 +1,6 @@
 internal import Base
 internal import Gateway
+internal import Settings
 
 /// The routes of `hedgehogctl settings`.
 struct SettingsRoutes {

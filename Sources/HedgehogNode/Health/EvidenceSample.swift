@@ -1,4 +1,3 @@
-internal import Diagnosis
 internal import Model
 internal import Observability
 

@@ -1,5 +1,4 @@
 internal import Cluster
-internal import Diagnosis
 internal import DynamoAPI
 internal import Gateway
 internal import Storage

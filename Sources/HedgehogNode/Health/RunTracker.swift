@@ -1,5 +1,4 @@
 internal import Base
-internal import Diagnosis
 internal import Reactor
 internal import Telemetry
 

@@ -1,8 +1,7 @@
+internal import Settings
 internal import Storage
 
 extension NodeConfiguration {
-    var quarantine: Quarantine { Quarantine(directory: dataDirectory) }
-
     /// Whether the node may replace a damaged store by an empty one. Its settings alone must then tell it its id and
     /// where the other nodes are. Waits for the disk, because it writes a file as a test.
     var mayReplaceStore: Bool { isNodeIDGiven && !cluster.seeds.isEmpty && quarantine.isPossible }

@@ -3,6 +3,7 @@ internal import Gateway
 internal import Observability
 internal import Reactor
 internal import Recording
+internal import Settings
 
 /// Takes the records of a node's history, and hands them to a thread that encodes them and one that writes them. Only
 /// `end` blocks. Loop thread only.

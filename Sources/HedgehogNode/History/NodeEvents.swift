@@ -1,5 +1,6 @@
 internal import Model
 internal import Recording
+internal import Settings
 internal import Telemetry
 
 /// Records the events that have no client. Those that all members see have the same sentence at each, so that the

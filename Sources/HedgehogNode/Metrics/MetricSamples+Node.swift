@@ -1,5 +1,6 @@
 internal import DynamoAPI
 internal import HTTPClient
+internal import Settings
 internal import Storage
 internal import TLS
 

@@ -1,3 +1,5 @@
+internal import Settings
+
 /// The metric registry of a node, and the metrics of HTTP, the event loop and the store, which exist before the node
 /// serves.
 struct NodeMetrics {

@@ -1,32 +1,31 @@
 internal import Base
 internal import Observability
-internal import Recording
 
 /// Spells one member's samples as lines of OpenMetrics, with the labels that monitoring/prometheus.yml adds.
-struct MetricLines {
+package struct MetricLines {
     private static let jobLabel: String = #"job="hedgehogdb""#
 
     private let nodeLabel: String
     /// The label values of the histograms that counted something, by name. Only these are written with buckets.
     private var usedHistograms: [String: Set<[String]>] = [:]
 
-    init(node: String) {
+    package init(node: String) {
         nodeLabel = String(decoding: TextFormat.labels(names: ["node_id"], values: [node]), as: UTF8.self)
     }
 
     /// Must be called for all samples before the first is written.
-    mutating func noteHistograms(of sample: RecordedSample) {
+    package mutating func noteHistograms(of sample: RecordedSample) {
         sample.forEachSeries { series, totals, _ in
             guard case .histogram = series.family.kind, totals.contains(where: { $0 != 0 }) else { return }
             usedHistograms[series.family.name, default: []].insert(series.labelValues)
         }
     }
 
-    func upLine(_ isUp: Bool, at milliseconds: UInt64) -> [UInt8] {
+    package func upLine(_ isUp: Bool, at milliseconds: UInt64) -> [UInt8] {
         Array("up{\(Self.jobLabel),\(nodeLabel)} \(isUp ? 1 : 0)".utf8) + Self.ending(at: milliseconds)
     }
 
-    func text(of sample: RecordedSample) -> [UInt8] {
+    package func text(of sample: RecordedSample) -> [UInt8] {
         let ending = Self.ending(at: sample.head.milliseconds)
         var text: [UInt8] = []
         sample.forEachSeries { series, totals, _ in

@@ -1,3 +1,4 @@
+internal import Base
 internal import Compression
 
 /// Writes the body of a chunk, which `ChunkInput` reads. Texts and lists are cut at their limits.

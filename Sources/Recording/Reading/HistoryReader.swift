@@ -1,3 +1,5 @@
+internal import Base
+
 /// Reads the history of one node from the bytes of its files, wherever those are. It holds one file at a time, and one
 /// thread at a time may use it.
 ///

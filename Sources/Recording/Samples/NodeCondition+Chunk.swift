@@ -1,4 +1,4 @@
-internal import Diagnosis
+internal import Observability
 
 extension NodeCondition {
     /// The optional texts are stored by name, so that versions can add some.

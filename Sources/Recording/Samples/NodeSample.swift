@@ -1,4 +1,3 @@
-package import Diagnosis
 package import Observability
 
 /// The state of a node at one moment, before it is encoded.

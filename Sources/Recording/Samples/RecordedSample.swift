@@ -1,5 +1,4 @@
-package import Diagnosis
-internal import Observability
+package import Observability
 
 /// A decoded sample. It shares the reader's state, which is copied for each sample that the caller keeps.
 package struct RecordedSample {

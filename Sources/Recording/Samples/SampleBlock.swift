@@ -1,4 +1,4 @@
-internal import Diagnosis
+internal import Observability
 
 /// The state that the samples of a block have built up so far. The first sample of a block builds on the empty state,
 /// so a reader can begin there. The content of a sample is:

@@ -1,4 +1,5 @@
-internal import Diagnosis
+internal import Base
+internal import Observability
 
 extension TrafficTally {
     static func read(from input: inout ChunkInput) throws(MalformedChunk) -> TrafficTally {

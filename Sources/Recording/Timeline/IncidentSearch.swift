@@ -1,3 +1,4 @@
+internal import Base
 internal import Diagnosis
 
 /// Chooses the moments at which the rules run, and extends their verdicts to the other moments.

@@ -1,3 +1,5 @@
+internal import Base
+
 /// Keeps the newest of any number of elements that arrive in any order, in room for twice the limit.
 struct Newest<Element> {
     private let limit: Int

@@ -1,5 +1,6 @@
 internal import Base
 internal import Diagnosis
+internal import Observability
 
 /// One member's evidence for some moments of the past.
 ///

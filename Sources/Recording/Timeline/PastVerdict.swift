@@ -1,5 +1,6 @@
 internal import Base
 internal import Diagnosis
+internal import Observability
 
 /// The verdict of the rules on one moment of the past.
 package struct PastVerdict {

@@ -1,5 +1,6 @@
 internal import Base
 package import Diagnosis
+internal import Observability
 
 /// The incidents, events and gaps of a cluster during a range of time.
 package struct Timeline: Sendable {

@@ -1,4 +1,3 @@
-internal import Diagnosis
 internal import Observability
 
 /// Follows the series of one metric from snapshot to snapshot, and turns them into the series that are recorded.

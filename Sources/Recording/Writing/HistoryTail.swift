@@ -1,3 +1,5 @@
+internal import Base
+
 /// The latest chunks of each stream, in memory. It is both the queue of the thread that writes them, and all that can
 /// be read while the disk hangs.
 package struct HistoryTail: Sendable {

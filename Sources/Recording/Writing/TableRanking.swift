@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Chooses the tables that have series of their own in the history.

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 // The machines, zones and folders of the nodes. Nothing here reads or writes a file.
 extension ClusterFolder.Plan {

@@ -1,5 +1,6 @@
 internal import Authentication
 internal import Base
+internal import Control
 
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct InitClusterCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

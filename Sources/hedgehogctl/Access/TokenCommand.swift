@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Authentication
+internal import Control
 #if canImport(Glibc)
 internal import Glibc
 #else

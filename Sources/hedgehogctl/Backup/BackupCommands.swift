@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Backups
 internal import Base
+internal import Control
 internal import Recording
 
 struct BackupCommand: ParsableCommand {
@@ -159,7 +160,7 @@ struct RestoreCommand: ParsableCommand {
     private func restore(
         _ saved: any SavedTables, _ session: Session, repeatedWith: [String]
     ) throws -> RestoreSummary {
-        let run = RestoreRun(session, saved, options, secret: try admin.secret())
+        let run = RestoreRun(session, saved, options.scope, secret: try admin.secret())
         try run.prepare()
         do {
             try run.run()

@@ -1,6 +1,7 @@
 internal import Authentication
 internal import Backups
 internal import Base
+internal import Control
 internal import Model
 #if canImport(Glibc)
 internal import Glibc
@@ -212,22 +213,19 @@ final class BackupRun {
             if Interruption.hasCome { throw ControlFailure.interrupted }
             // If the table was deleted and created again meanwhile, the rows so far no longer count.
             if page.table.generation != generation { (generation, first) = (page.table.generation, readRows) }
-            let items = page.rows.entries.filter { !$0.item.isTombstone }.map {
-                Page.Entry(key: $0.key, item: $0.item.listed(with: $0.item.value))
-            }
-            let options = page.table.options
-            if !options.isEmpty || items.contains(where: \.item.needsTableOptionsLevel) {
+            let items = page.rows.savedItems
+            if !page.table.options.isEmpty || items.needsTableOptionsLevel {
                 format = BackupManifest.formatWithOptions
             }
             func save(_ rows: [Page.Entry]) throws {
                 try writer.append(BackupPage(table: page.table.brief, rows: Page(entries: rows, next: nil)))
             }
             if let difference {
-                try difference.compare(Page(entries: items, next: page.rows.next), of: name, save: save)
+                try difference.compare(items, of: name, save: save)
             } else {
-                try save(items)
+                try save(items.entries)
             }
-            readRows += items.count
+            readRows += items.entries.count
             progress.show(readRows, share: expectedRows.map { Double(readRows) / Double(max($0, 1)) })
             guard let next = page.rows.next else {
                 return BackupManifest.Table(page.table, rows: readRows - first)

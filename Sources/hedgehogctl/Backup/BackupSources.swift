@@ -1,5 +1,6 @@
 internal import Authentication
 internal import Backups
+internal import Control
 internal import HTTPClient
 internal import Model
 

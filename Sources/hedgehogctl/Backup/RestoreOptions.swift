@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 internal import Model
 
 /// The options of `restore` that say which items go where.
@@ -14,6 +15,10 @@ struct RestoreOptions: ParsableArguments {
 
     var allowsItems: Bool { missing || overwrite || continues }
     var policy: RestorePolicy { overwrite ? .replace : continues && !missing ? .replaceOlder : .keep }
+
+    var scope: RestoreScope {
+        RestoreScope(tables: tables, newName: newName, prefix: prefix, policyForItems: allowsItems ? policy : nil)
+    }
 
     func validate() throws {
         if missing, overwrite { throw ValidationError("give either --missing or --overwrite") }

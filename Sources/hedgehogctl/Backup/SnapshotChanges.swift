@@ -1,5 +1,6 @@
 internal import Backups
 internal import Base
+internal import Control
 internal import Model
 
 /// Reads the changes in a snapshot from the node that serves it.

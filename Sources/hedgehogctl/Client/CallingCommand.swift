@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 /// A hedgehogctl command that sends at least one API request. The method `call` returns the first request; most
 /// commands send no other.

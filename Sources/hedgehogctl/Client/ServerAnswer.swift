@@ -1,8 +1,4 @@
-#if canImport(FoundationEssentials)
-internal import FoundationEssentials
-#else
-internal import Foundation
-#endif
+internal import Control
 
 /// A JSON response of the HTTP API that hedgehogctl can print as readable text.
 protocol ServerAnswer: Decodable {
@@ -17,33 +13,8 @@ extension ServerAnswer {
     static var list: String? { nil }
 }
 
-extension Decodable {
-    init(decodingJSON body: some Collection<UInt8>) throws(ControlFailure) {
-        let decoder = JSONDecoder()
-        decoder.keyDecodingStrategy = .convertFromSnakeCase
-        guard let answer = try? decoder.decode(Self.self, from: Data(body)) else {
-            throw .invalidAnswer(Self.beginning(of: body))
-        }
-        self = answer
-    }
-
-    private static func beginning(of body: some Collection<UInt8>) -> String {
-        let bytes = body.prefix(4 * ControlLimits.invalidAnswerCharacters)
-        let text = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline).joined(separator: " ")
-        return text.isEmpty ? "it is empty" : printable(String(text.prefix(ControlLimits.invalidAnswerCharacters)))
-    }
-}
-
-struct TableList: ServerAnswer {
-    struct Entry: Decodable {
-        let name: String
-        let createdAt: String
-        let itemCount: Int
-        let bytes: Int?
-    }
-
+extension TableList: ServerAnswer {
     static let list: String? = "tables"
-    let tables: [Entry]
 
     var text: String {
         // Scripts read the earlier columns by their positions.
@@ -318,11 +289,4 @@ struct ReplicaNodes: ServerAnswer {
         guard let version = versions?[node] else { return "unknown" }
         return version ?? "none"
     }
-}
-
-/// The metadata of a scan response: the number of items in this page, and the cursor of the next page.
-struct ScanEnvelope: Decodable {
-    let count: Int
-    let next: String?
-    let warnings: [String]?
 }

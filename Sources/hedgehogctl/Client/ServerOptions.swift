@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Authentication
 internal import Backups
+internal import Control
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else
@@ -49,7 +50,7 @@ struct ServerOptions: ParsableArguments {
             session.timeoutMilliseconds = timeout.map { $0 * 1_000 }
             let result = Result { try body(session) }
             if case .failure(ControlFailure.refused(let refusal)) = result, session.format != .table {
-                try session.output.write(jsonLines(of: refusal.body))
+                try session.output.write(jsonLines(of: refusal.body[...]))
             }
             try session.output.flush()
             try result.get()
@@ -73,3 +74,5 @@ struct ServerOptions: ParsableArguments {
         return String(decoding: line, as: UTF8.self)
     }
 }
+
+extension OutputFormat: ExpressibleByArgument {}

@@ -1,4 +1,5 @@
 internal import Authentication
+internal import Control
 internal import HTTPClient
 
 // The requests with which an operator's commands learn about the cluster. The cluster secret is enough for them.
@@ -7,10 +8,8 @@ extension Session {
         try ClusterStatus(decodingJSON: answer(to: Call.clusterStatus.signed(with: secret), at: node).body)
     }
 
-    /// A node counts the items of all tables for this list, so it gets as much time as for a change.
-    func tables(secret: ClusterSecret?, at node: ServerAddress? = nil) throws -> [TableList.Entry] {
-        var call = Call.listTables.signed(with: secret)
-        call.timeoutMilliseconds = ControlLimits.writeTimeoutMilliseconds
-        return try TableList(decodingJSON: answer(to: call, at: node).body).tables
+    /// Returns the address of a member of the cluster, with `http` or `https` as in the address that the user gave.
+    func address(of member: NodeList.Entry) throws(ControlFailure) -> ServerAddress {
+        try ServerAddress(parsing: address.scheme + "://" + member.addr)
     }
 }

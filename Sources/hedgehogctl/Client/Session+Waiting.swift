@@ -1,3 +1,4 @@
+internal import Control
 internal import Reactor
 
 #if canImport(Glibc)

@@ -1,11 +1,7 @@
 internal import ArgumentParser
+internal import Control
 
-/// The kinds of requests that a benchmark sends: only writes, only reads, or both.
-enum Workload: String, CaseIterable, ExpressibleByArgument {
-    case put, get
-    /// The benchmark sends reads and writes in random order, about nine reads for each write.
-    case mixed
-}
+extension Workload: ExpressibleByArgument {}
 
 struct BenchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 internal import Authentication
+internal import Control
 
 /// Follows a change of the members in the status of the cluster until it has ended.
 struct ChangeWatch {

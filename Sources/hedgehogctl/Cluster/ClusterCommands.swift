@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct StatusCommand: ShowingCommand {
     typealias Answer = HealthAnswer

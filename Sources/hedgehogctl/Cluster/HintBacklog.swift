@@ -1,3 +1,5 @@
+internal import Control
+
 /// The hints that one node holds for other members.
 struct HintBacklog: ServerAnswer {
     struct Account: Decodable {

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct PlanOptions: ParsableArguments {
     @Flag(help: "Only show what the change would do.") var plan = false

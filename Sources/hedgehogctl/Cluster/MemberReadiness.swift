@@ -1,4 +1,5 @@
 internal import Base
+internal import Control
 
 /// Whether each member of the cluster is ready for requests.
 struct MemberReadiness {

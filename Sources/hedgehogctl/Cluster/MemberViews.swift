@@ -1,4 +1,5 @@
 internal import Authentication
+internal import Control
 
 /// The cluster as all its members describe it. One node is not enough, because it may have been cut off while the
 /// members changed.

@@ -1,3 +1,5 @@
+internal import Control
+
 /// The answer of a node to the question what a change of the members would do.
 struct PlanAnswer: ServerAnswer {
     struct Share: Decodable {

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct HintsCommand: CallingCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct SettingsCommand: CallingCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

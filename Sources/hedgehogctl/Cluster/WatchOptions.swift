@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 /// The option `--watch` of commands that show the state of nodes: the command then shows it again every 2 seconds.
 struct WatchOptions: ParsableArguments {

@@ -1,3 +1,4 @@
+internal import Control
 internal import Recording
 
 /// The verdict on a cluster. Its texts show each cause in full, and below it one line for each of its symptoms.

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 struct DoctorCommand: CallingCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

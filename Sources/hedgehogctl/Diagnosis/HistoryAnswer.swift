@@ -1,3 +1,4 @@
+internal import Control
 internal import Recording
 
 /// The history of a cluster. Its text has one line for each entry, below a heading with the date and the zone.

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 internal import Recording
 
 struct TopCommand: CallingCommand {

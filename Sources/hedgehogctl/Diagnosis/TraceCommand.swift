@@ -1,26 +1,8 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 internal import Document
 internal import HTTPClient
-
-/// The trace or the client request whose spans are shown. 32 lowercase hexadecimal digits are a trace id; any other
-/// text is a request id.
-enum TraceSubject: Equatable, CustomStringConvertible {
-    case trace(String)
-    case request(String)
-
-    init(_ text: String) {
-        let isTrace = text.utf8.count == 32 && text.utf8.allSatisfy("0123456789abcdef".utf8.contains)
-        self = isTrace ? .trace(text) : .request(text)
-    }
-
-    var description: String {
-        switch self {
-        case .trace(let id): "trace \(id)"
-        case .request(let id): "request \(id)"
-        }
-    }
-}
 
 struct TraceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

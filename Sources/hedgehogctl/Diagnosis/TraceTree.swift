@@ -1,3 +1,5 @@
+internal import Control
+
 // Prints the spans of several nodes, one tree per trace. Times are relative to the start of the trace's first span and
 // come from the clocks of the nodes, so a span may seem to start before its parent by as much as two clocks differ.
 extension TraceSurvey {

@@ -1,19 +1,9 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 internal import Model
 
-/// The value of `--ttl`: seconds, a number with a unit, or `none`.
-struct TTLOption: ExpressibleByArgument {
-    private static let units: [Character: UInt64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
-
-    let seconds: UInt32?
-
-    init?(argument: String) {
-        let unit = argument.last.flatMap { Self.units[$0] }
-        seconds = UInt32(argument.dropLast(unit == nil ? 0 : 1)).flatMap { UInt32(exactly: UInt64($0) * (unit ?? 1)) }
-        guard argument == "none" || seconds.map(Lifetime.allowedSeconds.contains) == true else { return nil }
-    }
-}
+extension TTLOption: ExpressibleByArgument {}
 
 struct LifetimeOptions: ParsableArguments {
     @Option(help: "Let items expire after this time, such as 90, 30m, 12h or 7d; none for never.") var ttl: TTLOption?
@@ -29,14 +19,6 @@ struct TableDefaults: ParsableArguments {
         if let ttl { json.member("ttl", Int(ttl.seconds ?? 0)) }
         if let consistency { json.member("consistency", consistency.rawValue) }
         feed.write(to: &json)
-    }
-}
-
-extension Call {
-    func expiring(after ttl: TTLOption?) -> Call {
-        var call = self
-        call.addParameter("ttl", ttl.map { $0.seconds.map(String.init) ?? "none" })
-        return call
     }
 }
 

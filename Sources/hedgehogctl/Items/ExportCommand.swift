@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 
 struct ExportCommand: CallingCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 
 /// The options of a table's changes feed.
 struct FeedOptions: ParsableArguments {

@@ -1,3 +1,4 @@
+internal import Control
 internal import HTTPClient
 
 /// The nodes from which `watch` reads: those that the user named, then the members. It stays with one until that fails.

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Attributes
 internal import Base
+internal import Control
 internal import Importing
 
 struct ImportCommand: ParsableCommand {

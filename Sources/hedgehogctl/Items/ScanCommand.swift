@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 internal import Document
 
 struct ScanCommand: CallingCommand {
@@ -47,7 +48,13 @@ struct PageOptions: ParsableArguments {
     @Flag(help: "Print all pages.") var all = false
 
     var range: ScanRange {
-        ScanRange(limit: limit, after: after, reverse: reverse, keysOnly: keysOnly, filter: filter, fields: fields)
+        var range = ScanRange(after: after)
+        range.limit = limit
+        range.reverse = reverse
+        range.keysOnly = keysOnly
+        range.filter = filter
+        range.fields = fields
+        return range
     }
 
     func print(_ range: ScanRange, _ call: (ScanRange) -> Call, _ session: Session) throws {
@@ -58,51 +65,5 @@ struct PageOptions: ParsableArguments {
             }
             try range.advance(to: next)
         }
-    }
-}
-
-/// Prints one page of a scan while it arrives.
-private final class ScanPage {
-    private let session: Session
-    private var answer = ScanAnswer()
-
-    init(session: Session) {
-        self.session = session
-    }
-
-    func print(_ call: Call) throws -> ScanEnvelope {
-        try session.stream(call) { [self] bytes in
-            if session.format == .json { try session.output.write(bytes) }
-            try answer.take(bytes) { entry in
-                switch session.format {
-                case .table: try session.output.write(ScanLine(entry: entry).bytes)
-                case .json: break
-                case .jsonl: try session.output.write(jsonLines(of: entry))
-                }
-            }
-        }
-        guard answer.isComplete else { throw ControlFailure.invalidAnswer("it is not a complete page of items") }
-        let envelope = try ScanEnvelope(decodingJSON: answer.envelope)
-        session.report(warnings: envelope.warnings)
-        return envelope
-    }
-}
-
-/// One line of a scan's output: the key, then a tab and the item unless only keys were requested.
-struct ScanLine {
-    let bytes: [UInt8]
-
-    /// Formats one scan result, `{"key":...,"item":...}`, as an output line: the key, a tab and the item. If only keys
-    /// were requested, the line has only the key.
-    init(entry: ArraySlice<UInt8>) throws(ControlFailure) {
-        let members = JSONMembers(entry)
-        guard let key = members["key"] else { throw .invalidAnswer("an entry has no \"key\"") }
-        var line = Array(printableKey(try String(decodingJSON: key)).utf8)
-        if let item = members["item"] {
-            line.append(UInt8(ascii: "\t"))
-            line.append(contentsOf: printableJSON(item))
-        }
-        line.append(UInt8(ascii: "\n"))
-        bytes = line
     }
 }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Attributes
+internal import Control
 internal import HTTPClient
 
 extension ArgumentHelp {

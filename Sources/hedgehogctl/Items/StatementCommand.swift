@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 internal import Document
 internal import Importing
 

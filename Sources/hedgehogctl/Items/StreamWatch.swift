@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Attributes
+internal import Control
 
 /// Follows the stream of a DynamoDB table for `watch`. Its token is the stream's label and the number of the next
 /// record in each of its four logs, joined by commas. The numbers go on from a shard to its child, so the token names

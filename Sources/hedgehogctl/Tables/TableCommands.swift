@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Base
+internal import Control
 
 struct CreateTableCommand: ShowingCommand {
     typealias Answer = Confirmation
@@ -9,7 +10,7 @@ struct CreateTableCommand: ShowingCommand {
     @OptionGroup var defaults: TableDefaults
     @OptionGroup var server: ServerOptions
 
-    func call() -> Call { .createTable(name, defaults) }
+    func call() -> Call { .createTable(name, options: defaults.write) }
 }
 
 struct ListTablesCommand: ShowingCommand {
@@ -55,7 +56,11 @@ struct CountCommand: ShowingCommand {
     @Option(help: "strong or eventual; the items are then counted one by one.") var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
-    private var range: ScanRange { ScanRange(prefix: prefix, filter: filter, consistency: consistency) }
+    private var range: ScanRange {
+        var range = ScanRange(prefix: prefix, consistency: consistency)
+        range.filter = filter
+        return range
+    }
 
     func call() -> Call { .count(place.table, range) }
 

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Control
 
 /// The option `--yes` of commands that delete data or move a node's items away. Without it, such a command asks the
 /// user for a confirmation if its input is a terminal.

@@ -1,6 +1,7 @@
 internal import Authentication
 internal import Backups
 internal import Base
+internal import Control
 internal import Model
 internal import Reactor
 internal import Recording

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Backups
 internal import Base
+internal import Control
 internal import Recording
 
 struct ArchiveCommand: ParsableCommand {

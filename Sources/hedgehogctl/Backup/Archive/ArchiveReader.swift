@@ -1,4 +1,5 @@
 internal import Backups
+internal import Control
 internal import Recording
 
 #if canImport(Glibc)

@@ -1,5 +1,6 @@
 internal import Backups
 internal import Base
+internal import Control
 internal import Reactor
 
 /// Uploads, thins and checks the archive on a thread of its own, so that a slow remote delays no point.

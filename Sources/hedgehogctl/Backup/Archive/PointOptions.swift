@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Backups
+internal import Control
 
 /// The options of `restore` and `verify` that choose a point of an archive.
 struct PointOptions: ParsableArguments {

@@ -1,4 +1,5 @@
 internal import Backups
+internal import Control
 
 #if canImport(Glibc)
 internal import Glibc

@@ -1,4 +1,5 @@
 internal import Compression
+internal import Control
 internal import Recording
 
 /// A bundle that is open for reading. Its files of history are loaded one at a time.

@@ -1,4 +1,5 @@
 internal import Base
+internal import Control
 internal import Recording
 
 /// Tells what a new bundle holds and lacks. It is made by reading the bundle back.

@@ -1,5 +1,6 @@
 internal import Base
 internal import Compression
+internal import Control
 internal import Recording
 
 #if canImport(Glibc)

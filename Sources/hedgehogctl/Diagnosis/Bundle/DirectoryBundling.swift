@@ -1,4 +1,5 @@
 internal import Base
+internal import Control
 internal import Observability
 internal import Recording
 

@@ -1,4 +1,4 @@
-internal import Diagnosis
+internal import Control
 internal import Recording
 
 /// Writes the samples of a bundle for `promtool tsdb create-blocks-from openmetrics`. They are ordered by member and

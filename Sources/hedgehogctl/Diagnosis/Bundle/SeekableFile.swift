@@ -1,3 +1,5 @@
+internal import Control
+
 #if canImport(Glibc)
 internal import Glibc
 #else

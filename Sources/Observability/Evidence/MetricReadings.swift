@@ -1,5 +1,3 @@
-package import Observability
-
 /// A node's metrics during a span, without those that have the label `table`. Times are in seconds.
 ///
 /// Both dictionaries lead from the name of a metric, through its label values joined by commas, to a number.

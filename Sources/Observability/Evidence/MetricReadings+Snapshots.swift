@@ -1,5 +1,3 @@
-package import Observability
-
 extension MetricReadings {
     /// The counters that the disk or the system keeps, and that may be above 0 when a node first sees them. Every other
     /// series begins at 0.

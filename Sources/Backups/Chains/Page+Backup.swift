@@ -1,0 +1,14 @@
+package import Model
+
+extension Page {
+    /// The page as a backup holds it: without tombstones, and without the lineages and outboxes of its items.
+    package var savedItems: Page {
+        let items = entries.filter { !$0.item.isTombstone }.map {
+            Entry(key: $0.key, item: $0.item.listed(with: $0.item.value))
+        }
+        return Page(entries: items, next: next)
+    }
+
+    /// Whether a program below the feature level `tableOptions` could not read one of the items.
+    package var needsTableOptionsLevel: Bool { entries.contains(where: \.item.needsTableOptionsLevel) }
+}
