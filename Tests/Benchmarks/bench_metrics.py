@@ -24,8 +24,7 @@ TARGET_NANOSECONDS = 40
 def build():
     """Builds the programs of the other libraries. Returns the path of each program by name."""
     os.makedirs(FOLDER, exist_ok=True)
-    folder = subprocess.run(["swift", "build", "-c", "release", "--show-bin-path"], cwd=ROOT, check=True,
-                            capture_output=True, text=True).stdout.strip()
+    folder = os.path.join(ROOT, ".build/release")
     programs = {"ours": os.path.join(folder, "bench-metrics"), "prometheus-cpp": os.path.join(FOLDER, "prometheus-cpp")}
     subprocess.run(["g++", "-O2", "-std=c++17", os.path.join(PEERS, "metrics.cpp"), "-o", programs["prometheus-cpp"],
                     "-lprometheus-cpp-core"], check=True)

@@ -143,7 +143,7 @@ def prepare(test):
             # If the environment variable CHECK_HISTORY names a program that checks recorded histories, the test uses it
             # and does not build its own.
             if not (product == "check-history" and os.environ.get("CHECK_HISTORY")):
-                call(["swift", "build", "-c", "release", "--static-swift-stdlib", "--product", product])
+                call([os.path.join(ROOT, "scripts/build"), product])
         os.environ[PREPARED] = "1"
     if test.needs_packages and os.path.realpath(sys.prefix) != os.path.realpath(VENV):
         os.execv(os.path.join(ROOT, "scripts/python"), ["python", *sys.argv])
