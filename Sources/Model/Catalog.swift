@@ -7,6 +7,7 @@ package struct Catalog: Sendable {
     /// The number of deleted tables whose deletion is so old that the catalog may forget it.
     package private(set) var oldDeletionCount = 0
 
+    @export(interface)
     package init(_ states: [TableState] = [], limits: CatalogLimits = CatalogLimits()) {
         self.limits = limits
         for state in states { merge(state) }
@@ -33,6 +34,7 @@ package struct Catalog: Sendable {
     /// Returns the metadata for a new table `name`, without changing the catalog. The caller stores the metadata
     /// durably and then adds it to the catalog. `reported` is the newest metadata that other members have for a table
     /// of that name, which may be a deleted one; nil if they have none.
+    @export(interface)
     package func creating(
         _ name: TableName, after reported: TableState? = nil, maximumNames: Int = .max, nowMilliseconds: UInt64
     ) throws(CreateError) -> TableState {
@@ -63,6 +65,7 @@ package struct Catalog: Sendable {
     /// Stores the creation or deletion of a table in the catalog of tables, unless the catalog already has it or a
     /// later one for that table name. Returns whether the catalog changed.
     @discardableResult
+    @export(interface)
     package mutating func merge(_ state: TableState) -> Bool {
         var state = state
         if let known = states[state.name] {
@@ -91,6 +94,7 @@ package struct Catalog: Sendable {
     /// Returns the result that merging a table's creation or deletion, `state`, into the catalog would have, without
     /// merging it. Either `state` is newer than the catalog, or it adds nothing, or its id collides with that of
     /// another table.
+    @export(interface)
     package func mergeResult(of state: TableState) -> MergeResult {
         if let known = states[state.name] {
             if !state.supersedes(known) { return .known }
@@ -237,6 +241,7 @@ extension Catalog {
 
     /// Removes the given deleted tables from the table catalog. Skips a table whose state has changed meanwhile, for
     /// example because it was created again.
+    @export(interface)
     package mutating func forget(_ deletions: [TableState]) {
         for state in deletions where state.isDeleted && states[state.name] == state {
             states[state.name] = nil

@@ -11,6 +11,7 @@ extension Expiry {
     }
 
     /// Parses a time of RFC 3339. Digits beyond the millisecond are dropped.
+    @export(interface)
     package init?(timestamp: ArraySlice<UInt8>) {
         var rest = timestamp
         func number(_ digits: Int, below limit: UInt64, after signs: String = "") -> UInt64? {

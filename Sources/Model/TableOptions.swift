@@ -112,10 +112,12 @@ package struct TableOptions: Hashable, Sendable {
     package init() { contents = nil }
 
     /// Requires: the names differ.
+    @export(interface)
     package init(_ options: [TableOption], version: Version) {
         self.init(sorted: options.map { Entry(option: $0, version: version) }.sorted(by: Self.precedes))
     }
 
+    @export(interface)
     init(sorted entries: [Entry]) { contents = entries.isEmpty ? nil : Contents(entries) }
 
     static func precedes(_ one: Entry, _ other: Entry) -> Bool {
@@ -172,6 +174,7 @@ package struct TableOptions: Hashable, Sendable {
 
     package func index(_ id: IndexID) -> IndexDefinition? { indexes.first { $0.id == id } }
 
+    @export(interface)
     package func merged(with other: TableOptions) -> TableOptions {
         if other.isEmpty || self == other { return self }
         if PlantedFault.optionsReplacedWhole.isPlanted {

@@ -30,6 +30,7 @@ extension BackupPage {
         }
     }
 
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .backup)
         table = try TableState(reading: &reader)

@@ -18,6 +18,7 @@ package struct PartitionRankings {
     package var isComplete: Bool { rankings.count == record.partitions }
 
     /// Ranks the members for the next partitions.
+    @export(interface)
     package mutating func advance() {
         let end = min(rankings.count + Self.hashesPerStep / names.count, record.partitions)
         for index in rankings.count..<end {

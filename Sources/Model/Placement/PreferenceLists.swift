@@ -20,6 +20,7 @@ package struct PreferenceLists: Sendable {
     /// Computes the preference list of every partition over the nodes in `set`: either the current members, or the
     /// members after a pending membership change. `ranked` saves most of the work; it must be complete, and of the
     /// same record.
+    @export(interface)
     package init(record: ClusterRecord, on set: ClusterRecord.MemberSet, ranked: PartitionRankings? = nil) {
         let isInSet = record.members.indices.map { set.members.contains(MemberIndex($0)) }
         let names = record.members.map { Array($0.nodeID.utf8) }

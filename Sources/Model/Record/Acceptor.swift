@@ -102,6 +102,7 @@ extension Acceptor {
 
     /// Decodes a member's stored Paxos state for the agreement on the next cluster configuration; nil if this program
     /// version cannot read it.
+    @export(interface)
     package init?(decoding bytes: [UInt8]) {
         guard bytes.first == Self.format else {
             guard let record = ClusterRecord(decoding: bytes) else { return nil }

@@ -20,6 +20,7 @@ extension ClusterRecord {
 
     /// Returns the first record of a new cluster of the given members of this one. Each survivor gets a new store id,
     /// so that it counts as intact even if it was recovering or its disk was rolled back.
+    @export(interface)
     package func rescuing(
         _ survivors: [NodeID], using random: inout some RandomNumberGenerator
     ) throws(RescueRefusal) -> ClusterRecord {
@@ -58,6 +59,7 @@ extension ClusterRecord {
     /// Throws unless `node`, whose data directory has this record, may replace it by the record of a rescue. While a
     /// rescue has not ended, another rescue of the same cluster may replace it, so that an operator can correct the
     /// list of survivors.
+    @export(interface)
     package func requireReplaceable(by rescue: ClusterRecord, on node: NodeID) throws(RescueRefusal) {
         let isRepeated = isRescue && previousHash == rescue.previousHash
         // The record may come from a survivor on which an earlier rescue has ended, and whose cluster id this directory
@@ -86,6 +88,7 @@ extension ClusterRecord {
     }
 
     /// Returns how many partitions have none of their current replicas among `survivors`.
+    @export(interface)
     package func partitionsLost(keeping survivors: [NodeID]) -> Int {
         let lists = PreferenceLists(record: self)
         return partitionIDs.count { partition in

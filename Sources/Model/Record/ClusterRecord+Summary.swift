@@ -2,6 +2,7 @@ extension ClusterRecord {
     /// Describes for operators what this record changes, for example "node-4 has joined, node-3 has left". `previous`
     /// is the record that the node had before. If the node has missed a record in between, the text only names the
     /// running change or the members.
+    @export(interface)
     package func summary(after previous: ClusterRecord?) -> String {
         let ended = previous.flatMap { $0.hash == previousHash && $0.change != change ? $0 : nil }
         var parts: [String] = []

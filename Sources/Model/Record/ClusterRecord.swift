@@ -119,6 +119,7 @@ package struct ClusterRecord: Equatable, Sendable {
 
     /// Returns a sentence for operators if the node was started with another zone than this record lists for it. A node
     /// that was started without a zone contradicts none.
+    @export(interface)
     package func zoneContradiction(of node: NodeDescription) -> String? {
         guard let given = node.zone, let listed = member(node.nodeID), listed.zone != given else { return nil }
         let zone = listed.zone.map { "in zone \($0)" } ?? "without a zone"

@@ -79,6 +79,7 @@ extension ClusterRecord {
     }
 
     /// Returns nil for an unknown format or level, and for impossible values.
+    @export(interface)
     package init?(decoding bytes: [UInt8]) {
         let hasLevel = bytes.first == Self.formatWithLevel
         self.init(decodingWithoutLevel: hasLevel ? Array(bytes.dropFirst(3)) : bytes)

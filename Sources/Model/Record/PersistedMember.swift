@@ -35,6 +35,7 @@ extension PersistedMember {
 
     /// Decodes what the store holds about a member. Nil for bytes that this program version cannot read; this node then
     /// learns of the member from gossip again.
+    @export(interface)
     package init?(decoding bytes: [UInt8]) {
         var reader = WireReader(bytes, end: bytes.count)
         do throws(WireError) {

@@ -17,6 +17,7 @@ package enum StoredRecord: Equatable, Sendable {
 
     /// Decodes the cluster configuration (members and shared settings) that this node has stored on its disk. Returns
     /// nil for bytes that this program version cannot read.
+    @export(interface)
     package init?(decoding bytes: [UInt8]?) {
         guard let bytes, let format = bytes.first else {
             self = .none

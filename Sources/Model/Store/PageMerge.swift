@@ -17,6 +17,7 @@ package enum PageMerge {
     }
 
     /// Returns the newest row of each key, tombstones included, up to the first key at which one of the pages ends.
+    @export(interface)
     package static func newestRows(of pages: [Page], _ order: WalkOrder) -> (rows: [Page.Entry], next: ItemKey?) {
         let fence = pages.compactMap(\.next).min(by: order.precedes)
         var rows = allEntries(pages, order)

@@ -59,6 +59,7 @@ package struct OutboxList: Equatable, Sendable {
     package func count(in shard: Shard) -> Int { shards[shard]?.count ?? 0 }
 
     /// Returns the first marks of a shard, each as the value of its key.
+    @export(interface)
     package func page(of shard: Shard, limit: Int) -> Page {
         let first = (shards[shard] ?? [:]).sorted { $0.value < $1.value }.prefix(limit)
         let entries = first.map { key, mark in

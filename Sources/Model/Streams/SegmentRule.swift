@@ -30,6 +30,7 @@ package struct SegmentRule: Sendable {
     }
 
     /// Returns the head in which the open segment has a child; nil if it stays open.
+    @export(interface)
     package func applied(to head: ShardHead) -> ShardHead? {
         let passed: Expiry? = nowMilliseconds.map { Expiry(milliseconds: $0) }
         let chain: [Segment] = head.segments(of: stream, passed: passed)

@@ -85,6 +85,7 @@ package struct ShardHead: Equatable, Sendable {
 
     /// No batch expires before its predecessor, so no record is missing among those that remain. The records get
     /// numbers from `lowest` on.
+    @export(interface)
     package func following(
         with records: [StreamRecord], numberedFrom lowest: UInt64, until expiry: Expiry, closingBelow: Version
     ) -> ShardHead {

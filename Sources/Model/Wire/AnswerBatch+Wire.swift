@@ -44,6 +44,7 @@ extension AnswerBatch {
         return (fitting, weight)
     }
 
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .answers)
         let envelope = try Envelope(reading: &reader)

@@ -11,6 +11,7 @@ extension CallBatch {
 
     /// Decodes a message with a batch of requests from another node. One malformed request makes the whole message
     /// invalid.
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .calls)
         let envelope = try Envelope(reading: &reader)

@@ -193,6 +193,7 @@ extension [UInt8] {
 
     /// Appends a cluster configuration (members and replication settings): its length in 4 bytes, then the same
     /// encoding as on disk. For nil, only the length 0 is appended.
+    @export(interface)
     mutating func appendRecord(_ record: ClusterRecord?) {
         let record = record?.encoded ?? []
         precondition(record.count <= WireLimits.recordBytes, "a cluster record is larger than the wire format allows")

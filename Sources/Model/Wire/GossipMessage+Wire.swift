@@ -26,6 +26,7 @@ extension GossipMessage {
         }
     }
 
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .gossip)
         let sender = try NodeDescription(reading: &reader)

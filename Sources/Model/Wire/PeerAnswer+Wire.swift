@@ -119,6 +119,7 @@ extension PeerAnswer {
         }
     }
 
+    @export(interface)
     func append(to bytes: inout [UInt8], tables: inout BatchTables) {
         bytes.append(code.rawValue)
         switch self {

@@ -56,6 +56,7 @@ extension PeerCall {
         trace.append(to: &bytes)
     }
 
+    @export(interface)
     func append(to bytes: inout [UInt8], remainingMilliseconds: UInt32, tables: inout BatchTables) {
         Self.appendHead(operation.code, remainingMilliseconds, trace, to: &bytes)
         if let table = operation.table { bytes.appendBigEndian(tables.index(of: table)) }

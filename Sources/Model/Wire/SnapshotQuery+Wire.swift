@@ -83,6 +83,7 @@ extension PlaceList {
     /// The form in which `hedgehogctl` gets the list.
     package var encoded: [UInt8] { WireFormat.message(.backup, reserving: wireBytes) { append(to: &$0) } }
 
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .backup)
         try self.init(reading: &reader)
@@ -107,6 +108,7 @@ extension ComparedPage {
         }
     }
 
+    @export(interface)
     package init(decoding bytes: [UInt8]) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .backup)
         let table = try TableState(reading: &reader)

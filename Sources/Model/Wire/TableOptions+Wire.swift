@@ -27,6 +27,7 @@ extension TableOptions {
         self.init(sorted: entries)
     }
 
+    @export(interface)
     package init?(decoding bytes: [UInt8]) {
         var reader = WireReader(bytes, end: bytes.count)
         guard let options = bytes.isEmpty ? TableOptions() : try? TableOptions(reading: &reader),

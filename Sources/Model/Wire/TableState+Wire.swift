@@ -21,6 +21,7 @@ extension TableState {
         return bytes
     }
 
+    @export(interface)
     package init?(decoding bytes: [UInt8]) {
         var reader = WireReader(bytes, end: bytes.count)
         try? self.init(reading: &reader)
