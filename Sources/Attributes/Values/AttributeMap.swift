@@ -16,8 +16,10 @@ package struct AttributeMap: Equatable, Sendable {
             entries = given
             return
         }
+        var sorted: [Entry] = given
+        sorted.sort { $0.name.lexicographicallyPrecedes($1.name) }
         entries.reserveCapacity(given.count)
-        for entry in given.sorted(by: { $0.name.lexicographicallyPrecedes($1.name) }) {
+        for entry in sorted {
             if entries.last?.name == entry.name { entries.removeLast() }
             entries.append(entry)
         }

@@ -340,7 +340,9 @@ extension Coordinator {
         var groups: [[MemberIndex]: [Int]] = [:]
         for (index, item) in items.enumerated() {
             let replicas = replicas(of: item.key, in: table)
-            groups[replicas.members.sorted() + replicas.learners, default: []].append(index)
+            var members: [MemberIndex] = replicas.members
+            members.sort()
+            groups[members + replicas.learners, default: []].append(index)
         }
         return groups.values.sorted { $0[0] < $1[0] }
     }
