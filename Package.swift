@@ -211,22 +211,27 @@ let package = Package(
             path: "Tests/Simulation/CheckHistory", swiftSettings: compositionSettings),
 
         // Unit tests. Some targets cover several modules: ClusterTests, for example, also tests Replication.
+        .target(name: "TestRounds", path: "Tests/TestRounds", swiftSettings: compositionSettings),
         .testTarget(name: "BaseTests", dependencies: ["Base"], swiftSettings: compositionSettings),
         .testTarget(name: "DocumentTests", dependencies: ["Document"], swiftSettings: compositionSettings),
         .testTarget(
             name: "ImportingTests", dependencies: ["Importing", "Simulation"], swiftSettings: compositionSettings),
         .testTarget(
             name: "DynamoAPITests", dependencies: ["DynamoAPI", "Simulation"], swiftSettings: compositionSettings),
-        .testTarget(name: "BackupsTests", dependencies: ["Backups", "Simulation"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "BackupsTests", dependencies: ["Backups", "Simulation", "TestRounds"],
+            swiftSettings: compositionSettings),
         .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
-        .testTarget(name: "ClusterTests", dependencies: ["Simulation"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "ClusterTests", dependencies: ["Simulation", "TestRounds"], swiftSettings: compositionSettings),
         .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),
-        .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "DiagnosisTests", dependencies: ["Diagnosis", "TestRounds"], swiftSettings: compositionSettings),
         .testTarget(
             name: "RecordingTests", dependencies: ["Recording"], exclude: ["Version1"],
             swiftSettings: compositionSettings),
         .testTarget(name: "ReactorTests", dependencies: ["Reactor"], swiftSettings: compositionSettings),
-        .testTarget(name: "StorageTests", dependencies: ["Storage"], swiftSettings: compositionSettings),
+        .testTarget(name: "StorageTests", dependencies: ["Storage", "TestRounds"], swiftSettings: compositionSettings),
         .testTarget(
             name: "AuthenticationTests", dependencies: ["Authentication"], swiftSettings: compositionSettings),
         .testTarget(name: "GatewayTests", dependencies: ["Gateway"], swiftSettings: compositionSettings),
@@ -239,13 +244,14 @@ let package = Package(
             name: "HedgehogctlTests", dependencies: ["Model", "hedgehogctl", argumentParser],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "HedgehogNodeTests", dependencies: ["HedgehogNode", "Simulation", "CZlib"],
+            name: "HedgehogNodeTests", dependencies: ["HedgehogNode", "Simulation", "CZlib", "TestRounds"],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "HistoryCheckerTests", dependencies: ["HistoryChecker", "check-history"],
+            name: "HistoryCheckerTests", dependencies: ["HistoryChecker", "check-history", "TestRounds"],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "SimulationTests", dependencies: ["Cluster", "Simulation"], swiftSettings: compositionSettings),
+            name: "SimulationTests", dependencies: ["Cluster", "Simulation", "TestRounds"],
+            swiftSettings: compositionSettings),
     ] + fuzzers,
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx20

@@ -1,4 +1,5 @@
 import Model
+import TestRounds
 import Testing
 
 @testable import Backups
@@ -33,8 +34,10 @@ import Testing
         var random = SeededRandom(seed: 1)
         var moments: [UInt64] = []
         // Few points keep the test short. The last hours have one each minute.
-        let pauses: [UInt64] = Array(repeating: 480, count: 96) + Array(repeating: 29, count: 395)
-        for (count, minutes) in (pauses + Array(repeating: 1, count: 70)).enumerated() {
+        let stretches: [(minutes: UInt64, points: Int)] = Rounds.choose(
+            few: [(720, 64), (300, 20), (29, 20), (300, 15), (1, 10)], all: [(480, 96), (29, 395), (1, 70)])
+        let pauses: [UInt64] = stretches.flatMap { Array(repeating: $0.minutes, count: $0.points) }
+        for (count, minutes) in pauses.enumerated() {
             for _ in 0..<3 { change(agent.cluster, &random) }
             moments.append(try agent.makePoint(afterMinutes: minutes).link.momentMilliseconds)
             if count % 25 == 0 { try agent.store() }

@@ -127,9 +127,12 @@ import Testing
         #expect(group.compare(0, with: 1)?.differing == 0)
     }
 
+    /// To find them takes four million hashes, so all cases share them.
+    private static let keysOfOneLeaf = keys(ofLeaf: 3, count: 1_030).sorted()
+
     @Test("A differing row next to a page boundary is found", arguments: [0, 1, 510, 511, 512, 513, 1_023, 1_024])
     func borders(index: Int) throws {
-        let all = keys(ofLeaf: 3, count: 1_030).sorted()
+        let all = Self.keysOfOneLeaf
         for key in all { group.plant("a", key, clock: 5, on: [0, 1]) }
         group.plant("b", all[index], clock: 6, on: [1])
         #expect(group.compare(0, with: 1)?.pulled == 1)

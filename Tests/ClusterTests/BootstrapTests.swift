@@ -2,6 +2,7 @@
 @testable import Maintenance
 @testable import Model
 @testable import Replication
+import TestRounds
 import Testing
 
 @Suite struct BootstrapTests {
@@ -227,7 +228,9 @@ import Testing
         #expect(frozen.member?.members.map(\.state) == [.alive, .alive, .alive])
     }
 
-    @Test("With lost messages at most one cluster forms, and exactly one afterwards", arguments: 0..<60)
+    @Test(
+        "With lost messages at most one cluster forms, and exactly one afterwards",
+        arguments: 0..<Rounds.choose(few: 6, all: 60))
     func cuts(seed: UInt64) throws {
         let group = MemberGroup()
         group.addCluster(3 + Int(seed % 3))

@@ -2,6 +2,7 @@
 @testable import Maintenance
 @testable import Model
 @testable import Replication
+import TestRounds
 import Testing
 
 /// A table with random contents, for testing how a scan merges the rows of several members. Each key has one or more
@@ -102,7 +103,7 @@ private func keys(_ entries: [Page.Entry]) -> [String] {
 
     @Test("With concurrent changes a paged scan returns no key twice and misses no key that exists throughout")
     func changingData() {
-        for seed in 1...60 as ClosedRange<UInt64> {
+        for seed in 1...Rounds.choose(few: 8, all: 60) as ClosedRange<UInt64> {
             var table = SpreadTable(seed: seed)
             let lasting = (0..<20).map { ItemKey(stored: Array("a/lasting-\($0)".utf8)) }
             for key in lasting { table.write(live: true, key) }

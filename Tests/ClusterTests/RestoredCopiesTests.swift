@@ -1,3 +1,4 @@
+import TestRounds
 import Testing
 
 @testable import Cluster
@@ -9,6 +10,7 @@ import Testing
 /// was stopped and the other nodes ran.
 @Suite struct RestoredCopiesTests {
     private static let orders = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]]
+    private static let starts = Rounds.choose(few: [orders[3]], all: orders)
 
     /// Simulates restoring a cluster from disk copies that were made at different times, and returns the new cluster.
     /// `copied` is the order in which the nodes' disks are copied. `started` is the order in which the restored nodes
@@ -35,7 +37,7 @@ import Testing
         return group
     }
 
-    @Test("Copies taken while nothing was written differ in nothing: all members recover", arguments: orders, orders)
+    @Test("Copies taken while nothing was written differ in nothing: all members recover", arguments: orders, starts)
     func withoutWrites(copied: [Int], started: [Int]) throws {
         let group = try restored(copied: copied, started: started, writesBetween: false)
         let took = group.run(until: { group.areReady }, atMost: 40_000)
@@ -80,7 +82,7 @@ import Testing
         #expect(group.recovering == [true, true, false])
     }
 
-    @Test("All members see each other alive, whatever the order of copies and starts", arguments: orders, orders)
+    @Test("All members see each other alive, whatever the order of copies and starts", arguments: orders, starts)
     func liveness(copied: [Int], started: [Int]) throws {
         let group = try restored(copied: copied, started: started, writesBetween: true)
         group.run(milliseconds: 20_000)

@@ -1,5 +1,6 @@
 import Diagnosis
 import Observability
+import TestRounds
 import Testing
 
 extension Scene {
@@ -21,7 +22,7 @@ extension Scene {
         }
         var quietCount = 0
         var codes: Set<String> = []
-        for _ in 0..<1_000 {
+        for _ in 0..<Rounds.choose(few: 500, all: 1_000) {
             let kind = pick(7)
             let scene = Scene { $0.everywhere { Self.disturb(&$0, kind: kind, amount: pick(7)) } }
             let warnings = scene.assessment.findings.filter { $0.severity != .notice }

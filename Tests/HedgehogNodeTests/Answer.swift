@@ -22,7 +22,10 @@ struct Answer {
     var text: String { String(decoding: body, as: UTF8.self) }
 
     subscript(name: String) -> String? {
-        fields.first { $0.name.lowercased() == name.lowercased() }?.value
+        // The client looks up the length of each answer. This search is compiled with optimization, unlike `fields`.
+        guard let start = head.range(of: "\r\n\(name):", options: .caseInsensitive)?.upperBound else { return nil }
+        let end = head.range(of: "\r\n", range: start..<head.endIndex)?.lowerBound ?? head.endIndex
+        return head[start..<end].trimmingCharacters(in: .whitespaces)
     }
 
     /// The body of the answer as a JSON object; empty if the body is not a JSON object.

@@ -1,8 +1,9 @@
+import TestRounds
 import Testing
 
 /// Tests of scans through the rows of many deleted items. Such rows cost time but do not appear in the answers.
 @Suite struct DeletedRowTests {
-    private static let count = 12_000
+    private static let count = Rounds.choose(few: 5_000, all: 12_000)
     private static let path = "/api/v1/tables/t/items"
 
     /// Creates a table whose keys are all deleted except the last one, so that a scan must pass many tombstones to find

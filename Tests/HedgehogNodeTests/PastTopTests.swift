@@ -33,7 +33,7 @@ struct PastTopTests {
     }
 
     @Test("A past top shows the recorded minute that contains the time") func minutes() throws {
-        let node: TestNode = try TestNode(in: directory)
+        let node: TestNode = try TestNode(in: directory, [.historySize: "16MiB"])
         let first: Answer = try top(of: node, at: end - 1_000)
         #expect(first.json["requests"] as? Int == 7)
         #expect(first.json["at"] as? String == WrittenTime.timestamp(end - 1_000))
@@ -55,7 +55,7 @@ struct PastTopTests {
         let tokens: TestDirectory = try TestDirectory.privateFile(
             clients.map { "\($0.name) \($0.role) \(Digest(of: Array($0.name.utf8)[...])) \($0.prefix)\n" }.joined())
         let node: TestNode = try TestNode(
-            in: directory, [.authTokenFile: tokens.path],
+            in: directory, [.authTokenFile: tokens.path, .historySize: "16MiB"],
             environment: ["OTEL_TRACES_EXPORTER": "none", "HEDGEHOG_TRACE_KEYS": "0"])
         let shown: String = try top(of: node, at: end, token: "reader").text
         #expect(shown.contains("carts") && !shown.contains("hot-key"))

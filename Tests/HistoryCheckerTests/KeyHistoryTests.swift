@@ -1,4 +1,5 @@
 import HistoryChecker
+import TestRounds
 import Testing
 
 /// A sample for the history checker: a history as text, one operation per line, and the kind of consistency violation
@@ -101,7 +102,9 @@ private let invalid: [HistorySample] = [
 @Suite struct OracleTests {
     private static let historiesPerSeed = 10_000
 
-    @Test("The search and the exhaustive oracle agree on thousands of small histories", arguments: 1...4)
+    @Test(
+        "The search and the exhaustive oracle agree on thousands of small histories",
+        arguments: 1...Rounds.choose(few: 1, all: 4))
     func agrees(seed: Int) {
         var random = RandomHistory(seed: UInt64(seed))
         var valid = 0

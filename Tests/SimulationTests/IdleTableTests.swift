@@ -1,3 +1,4 @@
+import TestRounds
 import Testing
 
 @testable import Cluster
@@ -65,7 +66,9 @@ import Testing
         return work
     }
 
-    @Test("Idle tables cause no calls and no reads, however many there are", arguments: [10, 200])
+    @Test(
+        "Idle tables cause no calls and no reads, however many there are",
+        arguments: Rounds.choose(few: [20], all: [10, 200]))
     func idleTables(count: Int) throws {
         let version: Version = Version(clock: HybridTimestamp(milliseconds: 1), writeID: 2)
         let tables: [TableState] = try (0..<count).map { try Self.table($0, version: version) }

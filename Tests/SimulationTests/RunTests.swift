@@ -1,3 +1,4 @@
+import TestRounds
 import Testing
 
 @testable import Simulation
@@ -37,12 +38,13 @@ import Testing
 
     @Test("The same seed gives the same run, with and without a transcript")
     func repeats() {
-        let first = Run(seed: 7, scenario: smallScenario()).execute()
-        let second = Run(seed: 7, scenario: smallScenario(), keepsTranscript: true).execute()
+        let scenario = smallScenario { $0.workMilliseconds = Rounds.choose(few: 700, all: 3_000) }
+        let first = Run(seed: 7, scenario: scenario).execute()
+        let second = Run(seed: 7, scenario: scenario, keepsTranscript: true).execute()
         #expect(first.transcriptHash == second.transcriptHash)
         #expect(first.events == second.events)
         #expect(second.transcript.count > 100)
-        #expect(Run(seed: 8, scenario: smallScenario()).execute().transcriptHash != first.transcriptHash)
+        #expect(Run(seed: 8, scenario: scenario).execute().transcriptHash != first.transcriptHash)
     }
 
     @Test("Without faults no request on an existing table fails")
@@ -50,6 +52,7 @@ import Testing
         let scenario = smallScenario {
             $0.faults.intervalMilliseconds = nil
             $0.memoryMissPercent = 0
+            $0.workMilliseconds = Rounds.choose(few: 1_000, all: 3_000)
         }
         let outcome = Run(seed: 3, scenario: scenario, keepsTranscript: true).execute()
         #expect(outcome.failure == nil)

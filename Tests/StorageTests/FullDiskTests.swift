@@ -1,5 +1,6 @@
 import Model
 import Foundation
+import TestRounds
 import Testing
 
 @testable import Storage
@@ -138,7 +139,7 @@ struct FullDiskTests {
     }
 
     @Test("Deletes and drops free the space of a disk that other files fill completely, also after a restart",
-        arguments: [24, 64], [false, true])
+        arguments: Rounds.choose(few: [24], all: [24, 64]), [false, true])
     func wayOut(mebibytes: Int, restarts: Bool) throws {
         let disk = try SmallDisk(mebibytes: mebibytes)
         var options = StoreFixture.smallOptions
