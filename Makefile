@@ -71,13 +71,14 @@ lint: ## check lengths, imports, words, names and documents, and test the rules 
 	@scripts/check-baseline
 	@python3 Tests/Lint/test_linting.py
 	@python3 Tests/Lint/test_ci.py
+	@python3 Tests/Lint/test_compile.py
 	@python3 Tests/Lint/test_diagnosis_coverage.py
 	@python3 Tests/System/test_arguments.py
 
-run-cluster: ## build and start the cluster (NODES=3 ZONES= BIND=127.0.0.1 DATA=.cluster TLS=1 TOKENS=1)
+run-cluster: ## build and start the cluster (NODES=3 ZONES= BIND=127.0.0.1 DATA=.cluster TLS=1 TOKENS=1 OPTIMIZE=0)
 	@scripts/cluster check
 	@scripts/setup --with cluster
-	@[ -n "$$HEDGEHOGDB" ] || scripts/build
+	@scripts/cluster build
 	@scripts/cluster run
 
 add-node: ## start one more node and add it to the running cluster
@@ -134,8 +135,8 @@ fuzz: ### fuzz the parser, percent coding, records and import readers under Addr
 	@scripts/fuzz $(RUN_SECONDS)
 
 race-build: setup ### build hedgehogdb with ThreadSanitizer, into .build/tsan (OPTIMIZE=0 compiles faster)
-	swift build -c release --sanitize=thread --scratch-path .build/tsan --product hedgehogdb \
-		$(if $(filter 0,$(OPTIMIZE)),-Xswiftc -Onone)
+	@ONLY_TARGETS=hedgehogdb scripts/compile .build/tsan release --sanitize=thread \
+		$(if $(filter 0,$(OPTIMIZE)),-Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo)
 
 metrics-document: ### generate docs/reference/metrics.md from the catalogue
 	@WRITE_METRICS_DOCUMENT=1 FILTER=MetricsDocumentTests scripts/test
@@ -153,7 +154,7 @@ test-rocksdb: ### the storage tests against conda-forge's newest RocksDB (VERSIO
 	@scripts/test-rocksdb $(VERSION)
 
 package: build ## build a Debian package and a tarball with checksums, into .build/packages
-	@scripts/setup --with package
+	@scripts/setup --with package --with checks
 	@packaging/build
 
 package-check: ### check the files for Compose and Kubernetes with their parser and schemas

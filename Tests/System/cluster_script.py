@@ -1,10 +1,12 @@
 """Uses the targets for a local cluster behind a proxy, with other addresses, without rights, and interrupted."""
 
 import os
+import shutil
 import signal
 from pathlib import Path
 
 from harness.checks import wait_until
+from harness.node import BINARY, ROOT
 from harness.shell import Shell
 from manual import free_ports
 
@@ -82,6 +84,39 @@ def zones(shell, port):
                   '"zone":"b"')
 
 
+def first_look(test, shell, port):
+    """In a copy of the scripts, both builds are links to the program under test, so nothing is compiled."""
+    clone = Path(test.folder, "clone")
+    shutil.copytree(Path(ROOT, "scripts"), clone / "scripts")
+    for build in clone / ".build/release", clone / ".build-tests/debug":
+        build.parent.mkdir()
+        build.symlink_to(Path(BINARY).resolve().parent)
+
+    def require(command, *words):
+        return shell.require(f"cd {clone}; unset HEDGEHOGDB; {command}", *words)
+
+    def builds():
+        commands = [Path(f"/proc/{int(pid.read_text())}/cmdline").read_text()
+                    for pid in Path(shell.data).glob("node-*/pid")]
+        return [Path(command.split("\0")[0]).parent.name for command in commands]
+
+    require("scripts/cluster reset")
+    require(f"OPTIMIZE=0 NODES=2 FIRST_PORT={port} scripts/cluster run", "not optimized",
+            " .build-tests/debug/hedgehogctl trace")
+    require(f"hedgehogctl create-table kept --url 127.0.0.1:{port}")
+    require("NODE=2 scripts/cluster kill")
+    wait_until(lambda: "node-2  down" in shell.run("make status")[1], "the killed node has ended")
+    require("NODE=2 scripts/cluster start; scripts/cluster add")
+    test.checks.expect(builds() == ["debug"] * 3, f"later commands start the same build: {builds()}")
+    require("DURATION=1 KEYS=100 scripts/wrk", "Requests/sec", "these figures mean nothing")
+
+    output = require("scripts/cluster run", "node-3 is restarted", " .build/release/hedgehogctl trace")
+    test.checks.expect(builds() == ["release"] * 3, f"a start without OPTIMIZE=0 replaces the nodes: {builds()}")
+    require(f"hedgehogctl list-tables --url 127.0.0.1:{port}", "kept")
+    output += require("DURATION=1 KEYS=100 scripts/wrk", "Requests/sec")
+    test.checks.expect("optimiz" not in output, "nothing warns of optimized nodes")
+
+
 def run(test):
     shell = Shell(test, HEDGEHOG_LOG_MAX_SIZE="1MiB", FLAGS="--partitions 16", OTEL_TRACES_EXPORTER="none")
     port = free_ports() * 10
@@ -93,3 +128,5 @@ def run(test):
         forgotten_member(shell, port)
     if test.wants("zones"):
         zones(shell, port)
+    if test.wants("first_look"):
+        first_look(test, shell, port)
