@@ -25,18 +25,12 @@ let releaseSettings: [SwiftSetting] = [
 /// Debug builds can enable a `PlantedFault`, so that a new one is tried without the long build of `make mutants`.
 let plantedFaults: [SwiftSetting] = [.define("PLANTED_FAULTS", .when(configuration: .debug))]
 
-/// The optimizers take three quarters of a module's build. These modules have no code that runs for each request, row
-/// or sample: they hold flags, texts, settings and the rules of `doctor`.
-let unoptimized: Set<String> = ["hedgehogdb", "hedgehogctl", "Settings", "Diagnosis", "simulate"]
-
-/// A manifest cannot set the flags of other packages. So `scripts/build` passes -Onone to all modules, and sets this
-/// variable. Our other modules then pass -O directly to the compiler's front end, where it takes precedence.
-let overridesOnone = Context.environment["UNOPTIMIZED_PACKAGES"] == "1"
-
-func optimization(of module: String) -> [String] {
-    if unoptimized.contains(module) { return ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"] }
-    return overridesOnone ? ["-Xfrontend", "-O"] : []
-}
+/// The optimizers take three quarters of a module's build. So release builds leave out the modules with flags, texts,
+/// settings and the rules of `doctor`, which do not work for each request or row. See docs/internals/builds.md.
+let notOptimized: [SwiftSetting] = [
+    .unsafeFlags(
+        ["-Onone", "-assert-config", "Release", "-no-emit-module-separately-wmo"], .when(configuration: .release))
+]
 
 /// Lets other modules inline and specialize all functions of a module, whose values each request uses many times. Each
 /// of these modules optimizes again all that it can reach, so large functions are kept out with `@export(interface)`.
@@ -145,7 +139,7 @@ let package = Package(
         .target(name: "Transactions", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
         .target(name: "Cluster", dependencies: ["Base", "Maintenance", "Transactions"], swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
-        .target(name: "Diagnosis", dependencies: ["Base", "Observability"], swiftSettings: pureSettings),
+        .target(name: "Diagnosis", dependencies: ["Base", "Observability"], swiftSettings: pureSettings + notOptimized),
         .target(name: "Compression", dependencies: ["CZlib"], swiftSettings: edgeSettings),
         .target(name: "Recording", dependencies: ["Compression", "Diagnosis"], swiftSettings: pureSettings),
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
@@ -173,13 +167,15 @@ let package = Package(
         .target(
             name: "RESTAPI", dependencies: ["Attributes", "Gateway", "Importing"], swiftSettings: compositionSettings),
         .target(name: "DynamoAPI", dependencies: ["Attributes", "Gateway"], swiftSettings: compositionSettings),
-        .target(name: "Settings", dependencies: ["Gateway", "Storage", "TLS"], swiftSettings: compositionSettings),
+        .target(
+            name: "Settings", dependencies: ["Gateway", "Storage", "TLS"],
+            swiftSettings: compositionSettings + notOptimized),
         .target(
             name: "HedgehogNode", dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Settings", "CConsole"],
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
-            swiftSettings: compositionSettings,
+            swiftSettings: compositionSettings + notOptimized,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
 
         // The command line client
@@ -189,7 +185,7 @@ let package = Package(
             swiftSettings: compositionSettings),
         .executableTarget(
             name: "hedgehogctl", dependencies: ["Control", "Recording", argumentParser],
-            swiftSettings: compositionSettings),
+            swiftSettings: compositionSettings + notOptimized),
 
         // The benchmark of `make bench-metrics`: the cost of counting a request
         .target(name: "AllocationCount", path: "Tests/Benchmarks/AllocationCount"),
@@ -257,14 +253,11 @@ let package = Package(
     cxxLanguageStandard: .cxx20
 )
 
-for target in package.targets {
-    target.swiftSettings?.append(.unsafeFlags(optimization(of: target.name), .when(configuration: .release)))
-    // Unoptimized code needs a static library with some specialized functions of Array, and Model exports them, too.
-    if target.type == .executable {
-        target.linkerSettings = (target.linkerSettings ?? []) + [
-            .unsafeFlags(["-Xlinker", "-zmuldefs"], .when(platforms: [.linux], configuration: .release))
-        ]
-    }
+// Unoptimized code needs a static library with some specialized functions of Array, and Model exports them, too.
+for target in package.targets where target.type == .executable {
+    let sharesFunctions: LinkerSetting =
+        .unsafeFlags(["-Xlinker", "-zmuldefs"], .when(platforms: [.linux], configuration: .release))
+    target.linkerSettings = (target.linkerSettings ?? []) + [sharesFunctions]
 }
 
 // A module is compiled again only when one that it names has changed, but it also uses the types that those export.
