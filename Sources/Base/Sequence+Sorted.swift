@@ -1,8 +1,8 @@
 // These two functions take the place of the standard library's in all modules, and give the same, stable order.
 //
 // The optimizer compiles the standard library's sort anew for each comparison, which takes a third of a second. Here
-// one sort of positions serves all of them. It costs two more allocations, and a call for each comparison, so code on
-// the path of a request uses `sort(by:)`, which remains the standard library's.
+// one sort of positions serves all of them. It costs two more allocations, and a call for each comparison, so code that
+// sorts for each item of a request uses `sort(by:)`, which remains the standard library's.
 
 extension Sequence {
     @inlinable

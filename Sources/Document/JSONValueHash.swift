@@ -69,7 +69,11 @@ package struct JSONValueHash: Sendable {
     }
 
     /// `elements` are the hashes of the elements, in any order.
-    package static func hash(ofSet elements: [UInt64]) -> UInt64 { combine(.set, elements.sorted()) }
+    package static func hash(ofSet elements: [UInt64]) -> UInt64 {
+        var sorted: [UInt64] = elements
+        sorted.sort()
+        return combine(.set, sorted)
+    }
 
     private static func combine(_ kind: Kind, _ parts: [UInt64]) -> UInt64 {
         var bytes: [UInt8] = []

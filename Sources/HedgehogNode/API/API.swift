@@ -70,7 +70,9 @@ final class API: RequestHandler {
             isOwnMachine: configuration.isOwnMachine, metrics: node.recorder.replication)
         internals = InternalRoutes(
             configuration: configuration, member: member, store: node.store, senders: senders, recorder: node.recorder,
-            events: events, clusterSpans: node.clusterSpans, streamReaders: node.streamReaders)
+            events: events, clusterSpans: node.clusterSpans, streamReaders: node.streamReaders,
+            excludesPeers: configuration.excludesPeers,
+            requiresPeerCertificate: configuration.tls?.requiresPeerCertificate == true)
         relay = MemberRelay(member, node.transport)
         past = PastRoutes(node: node, relay: relay, showsKeys: spans.showsKeys)
         diagnosis = DiagnosisRoutes(node: node, relay: relay, collector: collector, past: past)

@@ -12,16 +12,19 @@ struct InternalRoutes {
     let events: ClientEvents
     let clusterSpans: ClusterSpans
     let streamReaders: StreamReaders
+    /// These follow from the configuration. They are stored, because its module is not optimized.
+    let excludesPeers: Bool
+    let requiresPeerCertificate: Bool
 
     func receive(_ exchange: Exchange, over lane: PeerLane, isDraining: Bool) throws(Failure) {
-        guard !configuration.excludesPeers else { throw senders.counted(.peersExcluded) }
+        guard !excludesPeers else { throw senders.counted(.peersExcluded) }
         let message = try senders.verify(exchange)
         guard !isDraining else {
             recorder.replication.countRefused(.notReady)
             throw .shuttingDown
         }
         let (metrics, verifier) = (recorder.replication, senders.verifier)
-        let requiresCertificate = configuration.tls?.requiresPeerCertificate == true
+        let requiresCertificate = requiresPeerCertificate
         let isSender = { (id: NodeID) in !requiresCertificate || exchange.isPeer("\(id)") }
         let readers = lane == .gossip ? streamReaders : nil
         let answer = { (result: Result<[UInt8], PeerRejection>) in

@@ -213,36 +213,3 @@ private struct ListedSegment {
         last = SequenceNumber(JSONMembers(shard["SequenceNumberRange"] ?? []).text("EndingSequenceNumber"))?.record
     }
 }
-
-private struct WatchedRecord {
-    let json: ArraySlice<UInt8>
-    let key: String
-    let stored: ItemKey
-    let number: UInt64
-    private let image: ArraySlice<UInt8>?
-    private let operation: String
-
-    init(_ json: ArraySlice<UInt8>, _ schema: KeySchema) throws(ControlFailure) {
-        let record = JSONMembers(json)
-        let change = JSONMembers(record["dynamodb"] ?? [])
-        guard let keys = change["Keys"], JSONObject.isValue(keys), let attributes = try? AttributeMap(json: keys),
-            let stored = try? schema.key(attributes), let sequence = SequenceNumber(change.text("SequenceNumber"))
-        else { throw .invalidAnswer("it is no record of a stream") }
-        self.json = json
-        self.stored = stored
-        key = String(decoding: schema.text(ofKeyIn: attributes), as: UTF8.self)
-        number = sequence.record
-        image = change["NewImage"]
-        operation = record["userIdentity"] != nil ? "expire" : record.text("eventName") == "REMOVE" ? "delete" : "put"
-    }
-
-    func line(keysOnly: Bool) -> [UInt8] {
-        var line = Array("\(operation)\t\(printableKey(key))".utf8)
-        if let image, !keysOnly { line += Array("\t".utf8) + printableJSON(image) }
-        return line + "\n".utf8
-    }
-}
-
-extension JSONMembers {
-    fileprivate func text(_ name: String) -> String { self[name].flatMap(jsonString) ?? "" }
-}
