@@ -88,7 +88,7 @@ def first_look(test, shell, port):
     """In a copy of the scripts, both builds are links to the program under test, so nothing is compiled."""
     clone = Path(test.folder, "clone")
     shutil.copytree(Path(ROOT, "scripts"), clone / "scripts")
-    for build in clone / ".build/release", clone / ".build-tests/debug":
+    for build in clone / ".build/release", clone / "elsewhere/debug":
         build.parent.mkdir()
         build.symlink_to(Path(BINARY).resolve().parent)
 
@@ -101,8 +101,8 @@ def first_look(test, shell, port):
         return [Path(command.split("\0")[0]).parent.name for command in commands]
 
     require("scripts/cluster reset")
-    require(f"OPTIMIZE=0 NODES=2 FIRST_PORT={port} scripts/cluster run", "not optimized",
-            " .build-tests/debug/hedgehogctl trace")
+    require(f"OPTIMIZE=0 SWIFTPM_BUILD_DIR=elsewhere NODES=2 FIRST_PORT={port} scripts/cluster run", "not optimized",
+            " elsewhere/debug/hedgehogctl trace")
     require(f"hedgehogctl create-table kept --url 127.0.0.1:{port}")
     require("NODE=2 scripts/cluster kill")
     wait_until(lambda: "node-2  down" in shell.run("make status")[1], "the killed node has ended")

@@ -3,8 +3,8 @@
 # Usage: sourced by scripts/cluster
 #
 # The part of scripts/cluster that chooses the program of the nodes: HEDGEHOGDB, the release build, or the debug build
-# of `make test`. The file DATA/unoptimized exists from a `run` with OPTIMIZE=0 until one without, so that the other
-# commands start the same program.
+# of `make test`. From a `run` with a debug build until one without, DATA/unoptimized has the path of that program, so
+# that the other commands use it, too.
 set -euo pipefail
 
 unoptimized_mark=$data/unoptimized
@@ -17,7 +17,7 @@ choose_program() {
     binary=$release_program
     case $1 in
     build | run) [ "${OPTIMIZE:-1}" != 0 ] || binary=$debug_program ;;
-    *) [ ! -e "$unoptimized_mark" ] || binary=$debug_program ;;
+    *) [ ! -e "$unoptimized_mark" ] || binary=$(cat "$unoptimized_mark") ;;
     esac
     binary=${HEDGEHOGDB:-$binary}
 }
@@ -32,30 +32,28 @@ build_program() {
     scripts/build
 }
 
+is_debug_build() { [[ $binary == */debug/hedgehogdb ]]; }
+
+runs_debug_build() { [[ $(command_of "$(pid_of "$1")") == */debug/hedgehogdb\ * ]]; }
+
 need_build() {
     [ ! -x "$binary" ] || return 0
-    [ "$binary" != "$debug_program" ] || fail "there is no executable $binary; run make run-cluster OPTIMIZE=0."
+    if is_debug_build; then fail "there is no executable $binary; run make run-cluster, with or without OPTIMIZE=0."; fi
     fail "there is no executable $binary; run make build."
 }
 
 remember_program() {
-    if [ "$binary" = "$debug_program" ]; then : >"$unoptimized_mark"; else rm -f "$unoptimized_mark"; fi
+    if is_debug_build; then printf '%s\n' "$binary" >"$unoptimized_mark"; else rm -f "$unoptimized_mark"; fi
 }
 
-# Prints the one of our two builds that a running node is to leave for the other; nothing if it is to stay.
-replaced_program() {
-    [ -z "${HEDGEHOGDB:-}" ] || return 0
-    local program
-    for program in "$release_program" "$debug_program"; do
-        if [[ $program != "$binary" && $(command_of "$(pid_of "$1")") == "$program "* ]]; then echo "$program"; fi
-    done
-}
+# Succeeds if a running node is optimized and is not to be, or the reverse.
+runs_other_build() { if runs_debug_build "$1"; then ! is_debug_build; else is_debug_build; fi; }
 
 # Prints the names of the running nodes whose program is a debug build.
 unoptimized_nodes() {
     local number
     for number in $(running_nodes); do
-        if [[ $(command_of "$(pid_of "$number")") == */debug/hedgehogdb\ * ]]; then echo "node-$number"; fi
+        if runs_debug_build "$number"; then echo "node-$number"; fi
     done
 }
 
