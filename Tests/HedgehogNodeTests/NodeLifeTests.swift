@@ -76,17 +76,18 @@ import Testing
         client.awaitBytes()
     }
 
-    @Test("A node that has stopped leaves no object in memory")
-    func release() throws {
+    @Test("A node that has stopped leaves no object in memory", arguments: [false, true])
+    func release(afterBootstrap: Bool) throws {
         let directory = TestDirectory()
         let configuration = try configuration(in: directory)
         var parts: [Weak] = []
         do {
             let node = try Node(configuration)
-            node.onServing = { [unowned node] _ in
+            let stop = { [unowned node] in
                 parts = objects(in: node)
                 node.stopping.signal()
             }
+            if afterBootstrap { node.onBootstrapped = stop } else { node.onServing = { _ in stop() } }
             try node.run()
         }
         #expect(parts.count > 10)

@@ -57,7 +57,10 @@ package final class ClusterNode {
             observer.memberChanged($0, to: $1)
             if $1 == .alive { self.active?.didRecover($0) }
         }
-        membership.onPersist = { dependencies.store.saveInBackground(.member($0.description.nodeID), $0.encoded) }
+        // Only the store is captured, because other dependencies come to hold the membership.
+        membership.onPersist = { [store = dependencies.store] in
+            store.saveInBackground(.member($0.description.nodeID), $0.encoded)
+        }
         gossip.onContradiction = { [unowned self] in self.replaceStore(contradictedBy: $0) }
         gossip.onRoundTrip = { [unowned self] in
             self.active?.link(to: $0)?.countHeartbeat(sentAtNanoseconds: $1, isAnswered: $2)
