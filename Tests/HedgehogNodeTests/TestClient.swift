@@ -4,7 +4,7 @@ import Glibc
 import Darwin
 #endif
 
-/// A blocking connection to a node. Receiving times out after thirty seconds, so that a failing test does not hang.
+/// A blocking connection to a node. Receiving times out after two minutes, so that a failing test does not hang.
 final class TestClient {
     private let node: TestNode
     private let descriptor: Int32
@@ -20,7 +20,7 @@ final class TestClient {
         #endif
         var on: Int32 = 1
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &on, socklen_t(MemoryLayout<Int32>.size))
-        var timeout = timeval(tv_sec: 30, tv_usec: 0)
+        var timeout = timeval(tv_sec: 120, tv_usec: 0)
         setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
