@@ -47,7 +47,13 @@ remember_program() {
 }
 
 # Succeeds if a running node is optimized and is not to be, or the reverse.
-runs_other_build() { if runs_debug_build "$1"; then ! is_debug_build; else is_debug_build; fi; }
+runs_other_build() {
+    if is_debug_build; then
+        if runs_debug_build "$1"; then return 1; fi
+    else
+        runs_debug_build "$1"
+    fi
+}
 
 # Prints the names of the running nodes whose program is a debug build.
 unoptimized_nodes() {
