@@ -40,6 +40,15 @@ struct ChangeLogTests {
         #expect(try entries(after: end) == [] && entries(after: end + 1) == nil && entries(after: start - 1) == nil)
     }
 
+    @Test("Positions follow the clock; behind the log, the first one since the store was opened skips some")
+    func positions() {
+        func position(now: UInt64, isFirst: Bool) -> UInt64 {
+            LogEntry.position(after: 100, now: now, isFirstSinceOpening: isFirst) { 7 }
+        }
+        #expect(position(now: 150, isFirst: true) == 150 && position(now: 150, isFirst: false) == 150)
+        #expect(position(now: 50, isFirst: true) == 108 && position(now: 50, isFirst: false) == 101)
+    }
+
     @Test("A bulk copy and an adopted purge leave gaps, a dropped item an entry, and a release nothing")
     func gaps() throws {
         let (start, place, item) = (end, partition("a"), put(state.id, "a", 5).item)

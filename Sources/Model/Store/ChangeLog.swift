@@ -9,12 +9,22 @@ package struct LogEntry: Equatable, Sendable {
         case row(RowPlace)
     }
 
-    /// The microseconds of the node's wall clock, or one more than the previous entry has. So a store that has lost the
-    /// end of its log does not give the same positions to other entries.
+    /// A store that has lost the end of its log does not give the same positions to other entries.
     package let position: UInt64
     package let content: Content
 
     package init(_ content: Content, at position: UInt64) { (self.position, self.content) = (position, content) }
+
+    /// Returns the position of a new entry: the microseconds of the wall clock, or one more than the log's end. A store
+    /// that finds its log ahead of the clock when it opens skips a random number of positions, up to 71 minutes.
+    /// [Otherwise: a node returns to a copy of its directory, and counts through the same positions again.]
+    package static func position(
+        after end: UInt64, now: UInt64, isFirstSinceOpening: Bool, random: () -> UInt32
+    ) -> UInt64 {
+        if now > end { return now }
+        guard isFirstSinceOpening, !PlantedFault.logPositionsReused.isPlanted else { return end + 1 }
+        return end + 1 + UInt64(random())
+    }
 }
 
 /// Asks a member for the next entries of its log.

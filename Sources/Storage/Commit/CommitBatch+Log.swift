@@ -19,7 +19,10 @@ extension CommitBatch {
         indexKey.removeAll(keepingCapacity: true)
         content.append(to: &indexKey)
         let bytes = LogRow.keyBytes + 8 + indexKey.count
-        bounds.end.position = max(bounds.end.position + 1, wallMicroseconds())
+        bounds.end.position = LogEntry.position(
+            after: bounds.end.position, now: wallMicroseconds(), isFirstSinceOpening: bounds.isAsOpened,
+            random: { UInt32.random(in: 0 ... .max) })
+        bounds.isAsOpened = false
         bounds.end.bytes += UInt64(bytes)
         record.removeAll(keepingCapacity: true)
         record.appendBigEndian(bounds.end.bytes)

@@ -32,6 +32,8 @@ struct LogBounds: Equatable, Sendable {
 
     var start: Point
     var end: Point
+    /// Whether the log has got no entry since the store was opened. This is not stored.
+    var isAsOpened: Bool = false
 
     /// Begins a log at a position that no earlier one of this store has had.
     init() {

@@ -63,6 +63,8 @@ extension MetaSnapshot {
 extension LogBounds {
     /// A log whose bounds cannot be read begins anew, so readers notice that it has a gap.
     fileprivate init(of table: TableID, in database: Database) {
-        self = (try? ChangeLogScan(table, in: database))?.bounds ?? LogBounds()
+        let stored: LogBounds? = (try? ChangeLogScan(table, in: database))?.bounds
+        self = stored ?? LogBounds()
+        isAsOpened = stored != nil
     }
 }

@@ -79,6 +79,8 @@ final class SimulatedDisk {
     /// Gives the store a new id, as a real one does if it finds at its start that acknowledged writes are missing.
     func replaceStoreID(by new: StoreID) { storeID = new }
 
+    func openLogs() { for table in logs.keys { logs[table]?.isAsOpened = true } }
+
     init(copying other: SimulatedDisk) {
         (storeID, bootCounter, uptimeMilliseconds) = (other.storeID, other.bootCounter, other.uptimeMilliseconds)
         (items, tables, dropped, rows) = (other.items, other.tables, other.dropped, other.rows)

@@ -6,13 +6,20 @@ struct SimulatedLog {
 
     private var start: UInt64
     private var entries: [LogEntry] = []
+    /// Whether the log has got no entry since its store was opened.
+    var isAsOpened: Bool = false
 
     init(at microseconds: UInt64) { start = microseconds }
 
     var end: UInt64 { entries.last?.position ?? start }
 
     mutating func append(_ content: LogEntry.Content, at microseconds: UInt64, keeping retention: LogRetention) {
-        entries.append(LogEntry(content, at: max(end + 1, microseconds)))
+        // The time stands in for chance, so that a seed repeats its run.
+        let position = LogEntry.position(after: end, now: microseconds, isFirstSinceOpening: isAsOpened) {
+            UInt32(truncatingIfNeeded: (microseconds &* 0x9E37_79B9_7F4A_7C15) >> 32)
+        }
+        isAsOpened = false
+        entries.append(LogEntry(content, at: position))
         while entries.count > retention.bytes / Self.entryBytes { start = entries.removeFirst().position }
     }
 

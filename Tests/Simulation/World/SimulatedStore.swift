@@ -81,6 +81,7 @@ final class SimulatedStore: ReplicaStore {
         openedAt = clock.monotonicMilliseconds
         uptimeAtOpening = disk.uptimeMilliseconds
         highestClock = disk.marks.values.reduce(disk.highestClock) { max($0, $1.promised) }
+        disk.openLogs()
     }
 
     var durableSequence: UInt64 { disk.sequence }
