@@ -51,6 +51,9 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case expiryBehind = "expiry_behind"
     case archiveLate = "archive_late"
     case archiveDamaged = "archive_damaged"
+    case archiveMissedChanges = "archive_missed_changes"
+    case archiveNotThinned = "archive_not_thinned"
+    case archiveLocal = "archive_local"
 
     // Mostly notices
     case membersChanging = "members_changing"

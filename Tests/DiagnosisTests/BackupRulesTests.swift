@@ -29,4 +29,19 @@ struct BackupRulesTests {
     @Test("A damaged file is a warning") func damage() {
         #expect(scene(ages: [1, 1, 1], damagedFiles: 1).lines == ["warning archive_damaged"])
     }
+
+    @Test(
+        "Each problem that the agent reports has its finding",
+        arguments: [
+            ("local_remote", FindingCode.archiveLocal, Finding.Severity.notice),
+            ("remote_without_colon", .archiveLocal, .warning), ("uploads_refused", .archiveNotThinned, .warning),
+            ("reads_refused", .archiveNotThinned, .warning), ("deletes_refused", .archiveNotThinned, .warning),
+            ("retention_ambiguous", .archiveNotThinned, .warning), ("retention_unknown", .archiveNotThinned, .notice),
+            ("changes_missed", .archiveMissedChanges, .warning),
+        ])
+    func problems(problem: String, code: FindingCode, severity: Finding.Severity) {
+        var scene = scene(ages: [1, 1, 1])
+        for number in 1...3 { scene[number].set(.archiveProblem, problem, to: 1) }
+        #expect(scene.assessment.findings.filter { $0.code == code.rawValue }.map(\.severity) == [severity])
+    }
 }

@@ -705,6 +705,17 @@ groups:
             Some earlier points cannot be restored from it. hedgehogctl archive list marks them.
           findings: archive_damaged
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogarchivedamaged"
+      - alert: HedgehogArchiveProblem
+        # For the other two, doctor shows only a notice.
+        expr: max by (job, problem) (hedgehog_archive_problem{problem!~"local_remote|retention_unknown"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The agent of the archive reports {{ $labels.problem }}"
+          description: >-
+            The archive is not thinned or not off site, or earlier points lack changes. hedgehogctl doctor explains it.
+          findings: archive_not_thinned, archive_local, archive_missed_changes
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogarchiveproblem"
       - alert: HedgehogStreamBehind
         expr: hedgehog_stream_delay_seconds > 60
         for: 5m

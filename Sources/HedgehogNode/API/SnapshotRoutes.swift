@@ -34,6 +34,8 @@ final class SnapshotRoutes {
         let position: UInt64?
         /// An `ArchiveStatus` in hexadecimal.
         let status: String?
+        /// The names of the status' problems. Those of a later version are left out.
+        let problems: [String]?
         /// The cluster of the archive's earlier points. No other registers the archive.
         let cluster: String?
     }
@@ -59,7 +61,9 @@ final class SnapshotRoutes {
     func handle(_ exchange: Exchange, authorizeStop: () throws(Failure) -> Void) throws(Failure) {
         let command = try Command(
             jsonBody: exchange.body,
-            .only(["action", "snapshot", "table", "after", "keys", "node", "position", "status", "cluster"]),
+            .only([
+                "action", "snapshot", "table", "after", "keys", "node", "position", "status", "problems", "cluster",
+            ]),
             required: #""action" that is begin, page, end, note, transactions, point, report, log, intents or compare"#)
         // The stores have ended these by themselves.
         let oldest = services.clock.monotonicMilliseconds.subtractingToZero(SnapshotLimits.idleMilliseconds)
@@ -200,9 +204,11 @@ extension SnapshotRoutes {
             var status = ArchiveStatus(decoding: bytes)
         else { throw .missingInBody(#""status" of an archive"#) }
         status.sinceMilliseconds = services.time.milliseconds
+        status.problems = Set((command.problems ?? []).compactMap(ArchiveProblem.init))
         guard var known = member.catalog.archiveStatus, known.location == status.location else { return status }
         status.sinceMilliseconds = known.sinceMilliseconds
         known.intervalMilliseconds = status.intervalMilliseconds
+        known.problems = status.problems
         return status.moments.isEmpty ? known : status
     }
 

@@ -15,5 +15,8 @@ extension MetricSamples {
         gauge(.archiveBytes, value: Int64(clamping: status?.bytes ?? 0))
         counter(.archiveComparisons, value: status?.comparisons ?? 0)
         gauge(.archiveDamagedFiles, value: Int64(clamping: status?.damagedFiles ?? 0))
+        for problem in ArchiveProblem.allCases {
+            gauge(.archiveProblem, problem.rawValue, value: status?.problems.contains(problem) == true ? 1 : 0)
+        }
     }
 }

@@ -17,6 +17,8 @@ package struct ArchiveStatus: Equatable, Sendable {
     package var damagedFiles: UInt64 = 0
     /// The folder or remote that `hedgehogctl restore` takes.
     package var location: String = ""
+    /// Not a part of `encoded`, to which version 0.4.0 allows no addition. The catalog has them in a note of their own.
+    package var problems: Set<ArchiveProblem> = []
 
     package init(sinceMilliseconds: UInt64, intervalMilliseconds: UInt64) {
         self.sinceMilliseconds = sinceMilliseconds

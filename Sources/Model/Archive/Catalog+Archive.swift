@@ -7,18 +7,32 @@ extension TableState {
 
 extension Catalog {
     private static let statusNote: String = "status"
+    /// The names of the problems, with commas between them.
+    private static let problemsNote: String = "problems"
 
     private var archiveOptions: TableOptions { live(TableState.archive.id)?.options ?? TableOptions() }
 
     /// Nil if the cluster has no archive. The status outlasts a registration that has lapsed.
-    package var archiveStatus: ArchiveStatus? { archiveOptions.note(Self.statusNote).flatMap(ArchiveStatus.init) }
+    @export(interface)
+    package var archiveStatus: ArchiveStatus? {
+        guard var status = archiveOptions.note(Self.statusNote).flatMap(ArchiveStatus.init) else { return nil }
+        let names = (archiveOptions.note(Self.problemsNote) ?? []).split(separator: UInt8(ascii: ","))
+        status.problems = Set(names.compactMap { ArchiveProblem(rawValue: String(decoding: $0, as: UTF8.self)) })
+        return status
+    }
 
     /// Whether the stores log their changes for an archive.
     package var logsForArchive: Bool { archiveOptions.hasFeed }
 
     /// Returns the state that registers an archive with this status; without a status, it ends the registration.
+    @export(interface)
     package func registering(_ status: ArchiveStatus?, nowMilliseconds: UInt64, writeID: UInt64) -> TableState {
-        archive(with: [.feed(status != nil), .note(Self.statusNote, status?.encoded)], nowMilliseconds, writeID)
+        let names = (status?.problems ?? []).map(\.rawValue).sorted().joined(separator: ",")
+        let options: [TableOption] = [
+            .feed(status != nil), .note(Self.problemsNote, names.isEmpty ? nil : Array(names.utf8)),
+            .note(Self.statusNote, status?.encoded),
+        ]
+        return archive(with: options, nowMilliseconds, writeID)
     }
 
     /// Returns the state that ends the logs, if the agent has been away for longer than they last.

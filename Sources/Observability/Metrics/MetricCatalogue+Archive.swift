@@ -3,6 +3,7 @@
 extension MetricFamily {
     static let archive: [MetricFamily] = [
         archiveInterval, archiveAge, archiveDuration, archiveBytes, archiveComparisons, archiveDamagedFiles,
+        archiveProblem,
     ]
 
     package static let archiveInterval: MetricFamily = gauge(
@@ -22,4 +23,8 @@ extension MetricFamily {
         "Restore points that have read all items, because the logs of the members did not suffice.")
     package static let archiveDamagedFiles: MetricFamily = gauge(
         "hedgehog_archive_damaged_files", "Files in the agent's folder that were found damaged.")
+    package static let archiveProblem: MetricFamily = gauge(
+        "hedgehog_archive_problem",
+        "1 while the agent reports the problem: local_remote, remote_without_colon, uploads_refused, reads_refused, "
+            + "deletes_refused, retention_unknown, retention_ambiguous or changes_missed.", labels: ["problem"])
 }

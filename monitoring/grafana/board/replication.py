@@ -262,11 +262,12 @@ def archive(board):
         ),
         series(
             "Full comparisons and damaged files",
-            "Points that have read all items; the agent's output says why. Damaged files in its folder.",
+            "Points that have read all items; the agent's output says why. Damaged files, and reported problems.",
             "short",
             [
                 per("job", comparisons, "full comparisons", "max"),
                 per("job", "hedgehog_archive_damaged_files{@}", "damaged files", "max"),
+                per("job", "sum without (problem) (hedgehog_archive_problem{@})", "problems", "max"),
             ],
         ),
     )

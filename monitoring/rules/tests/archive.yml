@@ -61,3 +61,21 @@ tests:
       - expr: count(ALERTS{alertname="HedgehogArchiveDamaged",alertstate="firing"})
         eval_time: 14m
         exp_samples: []
+  # HedgehogArchiveProblem fires.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_archive_problem{job="hedgehogdb",node_id="node-1",problem="deletes_refused"}'
+        values: '0x5 1x10'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HedgehogArchiveProblem",alertstate="firing"})
+        eval_time: 14m
+        exp_samples: [{labels: '{}', value: 1}]
+  # HedgehogArchiveProblem stays quiet for a remote that is meant to be a local folder.
+  - interval: 1m
+    input_series:
+      - series: 'hedgehog_archive_problem{job="hedgehogdb",node_id="node-1",problem="local_remote"}'
+        values: '1x15'
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HedgehogArchiveProblem",alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
