@@ -10,7 +10,7 @@ import Testing
     private static let day: UInt64 = 24 * hour
 
     private func makeAgent(bucket: MemoryFolder? = nil) throws -> PlainAgent {
-        let agent = PlainAgent(PlainCluster(), bucket: bucket)
+        let agent = try PlainAgent(PlainCluster(), bucket: bucket)
         for name in ["a", "b"] { agent.cluster.create(name) }
         try agent.start()
         return agent
@@ -82,14 +82,14 @@ import Testing
         for steps in 0...40 {
             let bucket = MemoryFolder()
             let agent = try makeAgent(bucket: bucket)
-            agent.retention.allMilliseconds = Self.hour
+            agent.spans.allMilliseconds = Self.hour
             var random = SeededRandom(seed: 2)
             for _ in 0..<8 {
                 for _ in 0..<4 { change(agent.cluster, &random) }
                 try agent.makePoint(afterMinutes: 25)
             }
             try agent.keeper.upload()
-            let kept = agent.retention.keptPoints(of: agent.index, nowMilliseconds: agent.cluster.nowMilliseconds)
+            let kept = agent.maker.state.retention.keptPoints(of: agent.index, by: agent.maker.state.clock)
             if atRemote { agent.remote?.filesLeft = steps } else { agent.folder.changesLeft = steps }
             try? agent.store()
             #expect(agent.problem(in: agent.folder) == nil)
@@ -118,6 +118,7 @@ import Testing
     @Test("Thinning pauses while the cluster's time is not confirmed")
     func unconfirmedTime() throws {
         let agent = try makeAgent()
+        agent.intervalMilliseconds = 40 * Self.day
         for _ in 0..<3 { try agent.makePoint(afterMinutes: 60 * 24 * 40) }
         agent.cluster.isTimeConfirmed = false
         try agent.store()
@@ -183,7 +184,7 @@ import Testing
         }
         try old.store()
         for steps in 0...6 {
-            let new = PlainAgent(old.cluster, bucket: bucket)
+            let new = try PlainAgent(old.cluster, bucket: bucket)
             new.remote?.filesLeft = steps
             #expect(throws: BackupFailure.self) { try new.keeper.open() }
             try new.start()

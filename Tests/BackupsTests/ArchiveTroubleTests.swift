@@ -10,8 +10,8 @@ import Testing
 
     /// Each point writes another item.
     private func makeAgent(points: Int, minutes: UInt64 = 1, hasRemote: Bool = true) throws -> PlainAgent {
-        let agent = PlainAgent(PlainCluster(), bucket: hasRemote ? bucket : nil)
-        agent.retention.allMilliseconds = Self.hour
+        let agent = try PlainAgent(PlainCluster(), bucket: hasRemote ? bucket : nil)
+        agent.spans.allMilliseconds = Self.hour
         agent.cluster.create("a")
         try agent.start()
         for key in 0..<points {
@@ -26,10 +26,10 @@ import Testing
         let batch = ArchiveKeeper.linksPerBatch
         let agent = try makeAgent(points: 2 * batch + 5)
         var reported = 0
-        agent.keeper.onStored = { reported = $0.points.count }
+        agent.keeper.onStored = { reported = Int($0.newest?.number ?? 0) }
         for expected in [batch, 2 * batch, 2 * batch + 5] {
             agent.remote?.filesLeft = 2 * batch + 4
-            try? agent.keeper.upload()
+            _ = try? agent.keeper.upload()
             let theirs = ArchiveIndex(bucket.files())
             #expect(theirs.points.count(where: theirs.isRestorable) == expected && reported == expected)
         }
@@ -41,16 +41,16 @@ import Testing
         let remote = try #require(agent.remote)
         try agent.keeper.upload()
         var newest: ArchiveLink?
-        var isNew = false
-        agent.keeper.takeNewPoint = {
-            defer { isNew = false }
-            return isNew
+        var new: [ArchiveLink] = []
+        agent.keeper.takeNewPoints = {
+            defer { new = [] }
+            return new
         }
         remote.onFile = { file in
             guard let link = ArchiveLink(file: file), link.number <= 9 else { return }
             if let newest { #expect(bucket.contents[newest.manifestFile] != nil) }
-            newest = try agent.makePoint(afterMinutes: 0).link
-            isNew = true
+            new.append(try agent.makePoint(afterMinutes: 0).link)
+            newest = new.last
         }
         try agent.store()
         #expect(newest != nil && agent.index.points[0].number > 1 && bucket.files() == agent.folder.files())
@@ -84,9 +84,9 @@ import Testing
         try agent.keeper.upload()
         agent.folder.contents[lost.manifestFile] = nil
         agent.remote?.onFile = { if $0 == lost.rowsFile { throw BackupFailure.remote("remote:", reason: "timeout") } }
-        agent.retention.hourlyMilliseconds = 1
-        agent.retention.dailyMilliseconds = 1
-        agent.retention.allMilliseconds = 30 * 60_000
+        agent.spans.hourlyMilliseconds = 1
+        agent.spans.dailyMilliseconds = 1
+        agent.spans.allMilliseconds = 30 * 60_000
         try agent.store()
         #expect(bucket.contents[lost.manifestFile] != nil && agent.problem(in: bucket) == nil)
         #expect(agent.warnings.contains { $0.contains("cannot get the copy") })
@@ -100,8 +100,8 @@ import Testing
         try agent.start()
         try agent.keeper.check(everyMilliseconds: 1, monotonicMilliseconds: 1)
         #expect(agent.warnings.count == 1 && agent.warnings.allSatisfy { $0.hasSuffix("5 to 9 depend on it") })
-        agent.retention.hourlyMilliseconds = 1
-        agent.retention.dailyMilliseconds = 1
+        agent.spans.hourlyMilliseconds = 1
+        agent.spans.dailyMilliseconds = 1
         try agent.store()
         agent.folder.contents[name] = copy
         #expect(agent.problem(in: agent.folder) == nil)
@@ -130,7 +130,7 @@ import Testing
     @Test("Comparisons in a row, also failed ones, call for growing pauses, which end with a point of changes")
     func repeatedComparisons() throws {
         let agent = try makeAgent(points: 2, hasRemote: false)
-        let maker = PointMaker(agent.folder)
+        let maker = try PointMaker(agent.folder)
         var factors: [UInt64] = []
         for round in UInt64(2)...7 {
             agent.cluster.store = StoreID(high: round, low: round)
@@ -140,16 +140,5 @@ import Testing
         }
         _ = try maker.make(from: agent.cluster)
         #expect(factors == [0, 1, 2, 3, 4, 4] && maker.pauseFactor == 0)
-    }
-
-    @Test("A time over which the clocks have stepped back has two candidates")
-    func stepBack() {
-        let moments: [UInt64] = [10, 20, 30, 5, 15, 25, 35]
-        let links = zip(UInt64(1)..., moments).map {
-            ArchiveLink(number: $0, momentMilliseconds: $1, point: $0, parent: nil)
-        }
-        let index = ArchiveIndex(Dictionary(uniqueKeysWithValues: links.map { ($0.manifestFile, 1) }))
-        let cases: [UInt64: [UInt64]] = [4: [], 7: [4], 10: [1, 4], 22: [2, 5], 29: [2, 6], 30: [], 99: []]
-        for (time, numbers) in cases { #expect(index.ambiguousPoints(atMilliseconds: time).map(\.number) == numbers) }
     }
 }

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Backups
+import Base
 import Testing
 
 @testable import hedgehogctl
@@ -14,11 +16,58 @@ import Testing
     @Test(
         "Durations must be positive distances",
         arguments: [
-            ["--every", "0s"], ["--every", "60"], ["--every", "1d"], ["--keep-all", "03:15Z"], ["--remote", "x"],
+            ["--every", "0s"], ["--every", "60"], ["--keep-daily", "35"], ["--keep-all", "03:15Z"], ["--remote", "x"],
         ])
     func refused(options: [String]) throws {
-        _ = try ControlCommand.parseAsRoot(["archive", "x", "--every", "5s", "--keep-daily", "2w"])
+        _ = try ControlCommand.parseAsRoot(["archive", "x", "--every", "1d", "--keep-daily", "12mo"])
         #expect(throws: (any Error).self) { try ControlCommand.parseAsRoot(["archive", "x"] + options) }
+    }
+
+    @Test("A word that people take for a command starts no archive", arguments: ["status", "Status", "restore", "ls"])
+    func commandWord(word: String) throws {
+        let error = #expect(throws: (any Error).self) { try ControlCommand.parseAsRoot(["archive", word]) }
+        #expect(ControlCommand.message(for: try #require(error)).contains("./" + word))
+        _ = try ControlCommand.parseAsRoot(["archive", "./" + word])
+    }
+
+    @Test("The unit m stops thinning where it may mean months, and is stored as months")
+    func minutesOrMonths() {
+        let day: UInt64 = 86_400_000
+        let standard = ArchiveRetention.standard.spans
+        let daily = GivenRetention(daily: "12m").resolved(against: standard)
+        #expect(daily.ambiguity?.contains("12mo") == true && daily.spans.dailyMilliseconds == 372 * day)
+        for given in [GivenRetention(hourly: "3m"), GivenRetention(all: "3M"), GivenRetention(daily: "6 m")] {
+            #expect(given.resolved(against: standard).ambiguity != nil)
+        }
+        let plain = GivenRetention(all: "10m", hourly: "90m", daily: "12min").resolved(against: standard)
+        #expect(plain.ambiguity == nil && plain.spans.options == "--keep-all 10m --keep-hourly 90m --keep-daily 12m")
+        var long = standard
+        long.allMilliseconds = 90 * day
+        #expect(GivenRetention(all: "1m").resolved(against: long).spans.allMilliseconds == 90 * day)
+    }
+
+    @Test("Of rclone's errors, the first is shown with its further lines")
+    func firstError() {
+        let log = """
+            2027/01/01 10:00:00 ERROR : a.rows: Failed to copy: AccessDenied: no
+            \tstatus code: 403
+            2027/01/01 10:00:00 ERROR : Attempt 1/1 failed with 1 errors
+            """
+        #expect(Rclone.firstError(in: log) == "a.rows: Failed to copy: AccessDenied: no status code: 403")
+        #expect(Rclone.firstError(in: "") == nil)
+    }
+
+    @Test("rclone gets the variables of its remotes, but none that change its output or its work")
+    func variables() {
+        let withheld = ["RCLONE_VERBOSE", "RCLONE_LOG_LEVEL", "RCLONE_DRY_RUN", "RCLONE_PROGRESS", "RCLONE_EXCLUDE"]
+        let passed = ["RCLONE_CONFIG", "RCLONE_CONFIG_LOG_TYPE", "RCLONE_BWLIMIT", "RCLONE_S3_REGION", "VERBOSE"]
+        #expect((withheld + passed).filter(Rclone.isWithheld) == withheld)
+    }
+
+    @Test("The parents of a remote end at its top")
+    func parents() {
+        func parents(_ place: String) -> [String] { Array(sequence(first: place, next: RcloneRemote.parent)) }
+        #expect(parents("far:a/b/") == ["far:a/b/", "far:a", "far:"] && parents("far:/a") == ["far:/a", "far:/"])
     }
 
     @Test("The settings in the name of a remote are never shown")

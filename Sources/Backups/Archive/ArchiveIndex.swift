@@ -10,7 +10,7 @@ package struct ArchiveIndex: Sendable {
     private let restorable: Set<UInt64>
 
     package init(_ files: [String: Int]) {
-        let links = files.keys.compactMap { file in
+        let links = files.keys.filter { $0.hasSuffix(".json") }.compactMap { file in
             ArchiveLink(file: file).flatMap { $0.manifestFile == file ? $0 : nil }
         }
         .sorted()
@@ -21,7 +21,7 @@ package struct ArchiveIndex: Sendable {
         for link in links {
             let parent = link.parent.flatMap { chosen[$0] }.flatMap { $0.number < link.number ? $0 : nil }
             let hasParent = link.parent == nil || parent.map { restorable.contains($0.point) } == true
-            let isRestorable = hasParent && files[link.damageFile] == nil
+            let isRestorable = hasParent && !Self.isDamaged(link, among: files)
             let start = link.parent == nil ? 0 : parent?.number ?? .max
             // Among equally sound links, a merged one wins, because it begins earlier.
             let isBetter =
@@ -41,7 +41,30 @@ package struct ArchiveIndex: Sendable {
     /// Whether all links of the point's chain are there, and none is known to be damaged.
     package func isRestorable(_ link: ArchiveLink) -> Bool { restorable.contains(link.point) }
 
-    package func isDamaged(_ link: ArchiveLink) -> Bool { files[link.damageFile] != nil }
+    package func isDamaged(_ link: ArchiveLink) -> Bool { Self.isDamaged(link, among: files) }
+
+    private static func isDamaged(_ link: ArchiveLink, among files: [String: Int]) -> Bool {
+        files[link.damageFile] != nil || files[link.manifestFile] ?? 0 > SealedJSON.maximumBytes
+    }
+
+    package func isOversizedManifest(_ file: String) -> Bool {
+        file.hasSuffix(".json") && files[file] ?? 0 > SealedJSON.maximumBytes
+    }
+
+    /// Returns the index that these files would have if the links were marked as damaged.
+    package func marking(asDamaged links: [ArchiveLink]) -> ArchiveIndex {
+        links.isEmpty ? self : ArchiveIndex(files.merging(links.map { ($0.damageFile, 0) }) { $1 })
+    }
+
+    /// The links whose points have another link, too, because thinning has not finished.
+    package var rivals: Set<ArchiveLink> {
+        let shared = Set(links.filter { chosen[$0.point] != $0 }.map(\.point))
+        return Set(links.filter { shared.contains($0.point) })
+    }
+
+    /// How many points may pass before the files are listed again. So a listing costs each point as much as that of a
+    /// hundred links, whatever the size of the archive.
+    var pointsBetweenListings: Int { links.count / 100 }
 
     /// The links whose parent's point is missing.
     var orphans: [ArchiveLink] { points.filter { $0.parent != nil && parent(of: $0) == nil } }
@@ -82,16 +105,14 @@ package struct ArchiveIndex: Sendable {
             ? "the point \(last) depends on it" : "the points \(link.number) to \(last) depend on it"
     }
 
-    /// Returns the last point whose moment is not after a time.
-    package func point(atMilliseconds time: UInt64) -> ArchiveLink? { points.last { $0.momentMilliseconds <= time } }
-
-    /// Returns the points that a time may mean if the clocks have stepped back over it, and else none:
-    /// the last before the clocks first passed the time, if there is one, and the last that is not after the time.
-    package func ambiguousPoints(atMilliseconds time: UInt64) -> [ArchiveLink] {
-        guard let last = point(atMilliseconds: time),
-            let passed = points.firstIndex(where: { $0.momentMilliseconds > time }), points[passed].number < last.number
-        else { return [] }
-        return points[..<passed].suffix(1) + [last]
+    /// Returns whether a link is missing after a point, whose own point may not be later than a time.
+    package func lacksPoint(after link: ArchiveLink, untilMilliseconds time: UInt64) -> Bool {
+        guard let next = points.first(where: { $0.number > link.number }), next.parent != nil, parent(of: next) == nil
+        else { return false }
+        // The rows of the missing link may still be there, and show its moment.
+        let remains = files.keys.compactMap(ArchiveLink.init).first { $0.parent == link.point }
+        // A time from the list is rounded up to a second.
+        return time >= remains?.momentMilliseconds ?? link.momentMilliseconds + 1_000
     }
 
     package func bytes(of link: ArchiveLink) -> Int { (files[link.manifestFile] ?? 0) + (files[link.rowsFile] ?? 0) }

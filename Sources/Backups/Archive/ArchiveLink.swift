@@ -29,23 +29,45 @@ package struct ArchiveLink: Hashable, Comparable, Sendable {
             "\(padding)\(number)-\(momentMilliseconds)-\(point.hex)-\((parent ?? 0).hex)-\(UInt64(nonce).hex.suffix(8))"
     }
 
-    /// Returns nil unless the name of the file, up to its first dot, is that of a link.
+    /// Returns nil unless the name of the file, up to its first dot, is that of a link. Each listing calls this for
+    /// each file, so it works on bytes.
     package init?(file: String) {
-        let name = file.prefix { $0 != "." }
-        let fields = name.split(separator: "-", omittingEmptySubsequences: false)
-        guard fields.count == 5, let number = UInt64(fields[0]), number < 1 << 62, let moment = UInt64(fields[1]),
-            moment < 1 << 48, let point = UInt64(fields[2], radix: 16), let parent = UInt64(fields[3], radix: 16),
-            let nonce = UInt32(fields[4], radix: 16)
+        let name = Array(file.utf8.prefix { $0 != UInt8(ascii: ".") })
+        let fields = name.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
+        guard fields.count == 5, let number = Self.decimal(fields[0], width: 10), number < 1 << 62,
+            let moment = Self.decimal(fields[1], width: 1), moment < 1 << 48,
+            let point = Self.id(fields[2]), let parent = Self.id(fields[3]),
+            Array(lowercaseHex: fields[4])?.count == 4
         else { return nil }
-        self.init(
-            number: number, momentMilliseconds: moment, point: point, parent: parent == 0 ? nil : parent, nonce: nonce)
-        guard self.name == name else { return nil }
+        self.number = number
+        momentMilliseconds = moment
+        self.point = point
+        self.parent = parent == 0 ? nil : parent
+        self.name = String(decoding: name, as: UTF8.self)
+    }
+
+    private static func id(_ digits: ArraySlice<UInt8>) -> UInt64? { UInt64(lowercaseHex: digits.span) }
+
+    /// Reads a number that has leading zeros only as far as they fill the width.
+    private static func decimal(_ digits: ArraySlice<UInt8>, width: Int) -> UInt64? {
+        let zero = UInt8(ascii: "0")
+        guard (width...19).contains(digits.count), digits.count == width || digits.first != zero,
+            digits.allSatisfy({ $0 &- zero <= 9 })
+        else { return nil }
+        return digits.reduce(0) { $0 * 10 + UInt64($1 - zero) }
     }
 
     package var manifestFile: String { name + ".json" }
     package var rowsFile: String { name + ".rows" }
     /// An empty file that marks the link as damaged. It is not uploaded.
     package var damageFile: String { name + ".damaged" }
+
+    /// Whether the agent or rclone makes a file of this name for the link. An operator's copy has another ending.
+    func owns(_ file: String) -> Bool {
+        [manifestFile, rowsFile, damageFile].contains {
+            file == $0 || file == $0 + temporarySuffix || file.hasPrefix($0 + ".") && file.hasSuffix(".partial")
+        }
+    }
 
     package static func < (left: ArchiveLink, right: ArchiveLink) -> Bool {
         left.number == right.number ? left.name < right.name : left.number < right.number
@@ -63,4 +85,17 @@ extension ArchiveLink {
             return reason
         }
     }
+}
+
+// A link is stored as its name.
+extension ArchiveLink: Codable {
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        guard let link = ArchiveLink(file: try container.decode(String.self)) else {
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: "no name of a link")
+        }
+        self = link
+    }
+
+    package func encode(to encoder: any Encoder) throws { try name.encode(to: encoder) }
 }

@@ -9,7 +9,9 @@ package protocol ArchiveRemote: AnyObject {
     func upload(_ names: [String]) throws
     /// Copies files into the folder. It skips those that the remote lacks.
     func download(_ names: [String]) throws
-    /// Reads files back, and throws unless they equal those in the folder.
-    func compare(_ names: [String]) throws
+    /// Reads files back, and returns those that are missing, or differ from the folder's.
+    func differing(among names: [String]) throws -> [String]
+    /// Returns the content of a manifest.
+    func read(_ name: String) throws -> [UInt8]
     func remove(_ names: [String]) throws
 }

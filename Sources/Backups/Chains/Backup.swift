@@ -23,10 +23,11 @@ package struct Backup: SavedTables {
     package init(in folder: String) throws(BackupFailure) {
         let path = folder + "/" + BackupManifest.fileName
         guard access(path, F_OK) == 0 else {
+            if errno == EACCES { throw .unreadable(path, reason: String(cString: strerror(errno))) }
             throw .damaged("there is no \(path): this is not the folder of a backup, or the backup is incomplete")
         }
         self.folder = folder
-        // The manifest has the options of all tables, so no size is too large.
+        try DiskFolder(folder).requireManifestSize(of: BackupManifest.fileName)
         let text: Data
         do {
             text = try Data(contentsOf: URL(fileURLWithPath: path), options: .mappedIfSafe)

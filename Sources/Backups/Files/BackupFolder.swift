@@ -3,6 +3,8 @@ package protocol BackupFolder: AnyObject {
     var path: String { get }
     /// Returns the size of each file by its name, as of one instant.
     func files() throws(BackupFailure) -> [String: Int]
+    /// Returns nil if there is no such file.
+    func size(of name: String) throws(BackupFailure) -> Int?
     /// The file stays readable after its removal.
     func open(_ name: String) throws(BackupFailure) -> any ReadableFile
     func create(_ name: String) throws(BackupFailure) -> any WritableFile
@@ -38,6 +40,11 @@ extension BackupFolder {
             try? remove(temporary)
             throw error
         }
+    }
+
+    func requireManifestSize(of name: String) throws(BackupFailure) {
+        guard let bytes = try size(of: name), bytes > SealedJSON.maximumBytes else { return }
+        throw .damaged("\(name) is damaged: no manifest has \(bytes >> 20) MiB")
     }
 
     func read(_ name: String) throws(BackupFailure) -> [UInt8] {

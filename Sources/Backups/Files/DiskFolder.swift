@@ -31,9 +31,21 @@ package final class DiskFolder: BackupFolder, Sendable {
                 String(cString: UnsafeRawPointer($0).assumingMemoryBound(to: CChar.self))
             }
             var status = stat()
-            if name != ".", name != "..", stat(path + "/" + name, &status) == 0 { sizes[name] = Int(status.st_size) }
+            guard name != ".", name != ".." else { continue }
+            if fstatat(dirfd(folder), name, &status, 0) == 0 {
+                sizes[name] = Int(status.st_size)
+            } else if errno == EACCES {
+                return .failure(.unreadable(path + "/" + name, reason: lastError()))
+            }
         }
         return errno == 0 ? .success(sizes) : .failure(.unreadable(path, reason: lastError()))
+    }
+
+    package func size(of name: String) throws(BackupFailure) -> Int? {
+        var status = stat()
+        if stat(path + "/" + name, &status) == 0 { return Int(status.st_size) }
+        guard errno == ENOENT else { throw .unreadable(path + "/" + name, reason: lastError()) }
+        return nil
     }
 
     package func open(_ name: String) throws(BackupFailure) -> any ReadableFile {
@@ -43,8 +55,25 @@ package final class DiskFolder: BackupFolder, Sendable {
     }
 
     package func create(_ name: String) throws(BackupFailure) -> any WritableFile {
-        if let file = DiskFile(path + "/" + name, O_WRONLY | O_CREAT | O_TRUNC) { return file }
-        throw .unwritable(path + "/" + name, reason: lastError())
+        guard let file = DiskFile(path + "/" + name, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW) else {
+            throw .unwritable(path + "/" + name, reason: lastError())
+        }
+        giveToOwner([name])
+        return file
+    }
+
+    /// If root runs this program, the owner of the folder gets these files. [Otherwise: a service cannot read what an
+    /// operator has added by hand.] A file with further names is left alone, because it may belong elsewhere.
+    package func giveToOwner(_ names: [String]) {
+        var folder = stat()
+        guard geteuid() == 0, stat(path, &folder) == 0, folder.st_uid != 0 else { return }
+        for name in names {
+            guard let file = DiskFile(path + "/" + name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK) else { continue }
+            var status = stat()
+            guard fstat(file.descriptor, &status) == 0, status.st_uid == 0, status.st_nlink == 1 else { continue }
+            // A file system that maps root to another user refuses this, and then has chosen the owner itself.
+            _ = fchown(file.descriptor, folder.st_uid, folder.st_gid)
+        }
     }
 
     package func rename(_ name: String, to newName: String) throws(BackupFailure) {
@@ -64,7 +93,7 @@ package final class DiskFolder: BackupFolder, Sendable {
 
 private final class DiskFile: ReadableFile, WritableFile {
     private let path: String
-    private let descriptor: Int32
+    let descriptor: Int32
 
     /// Returns nil, with the reason in `errno`, if the file cannot be opened.
     init?(_ path: String, _ flags: Int32) {

@@ -8,6 +8,8 @@ internal import Foundation
 
 /// The form of all manifests: `{"checksum":"...","manifest":...}`, with the XXH3 hash of the second member's text.
 enum SealedJSON {
+    /// A larger manifest is refused unread. Real ones are far smaller, also with the options of all tables.
+    static let maximumBytes: Int = 1 << 30
     private static let tail: [UInt8] = Array("}\n".utf8)
 
     static func hash(_ bytes: Data) -> String { xxh3(bytes.span).hex }
@@ -27,10 +29,9 @@ enum SealedJSON {
 
     /// Returns nil if the text is damaged.
     static func decode<Value: Decodable>(_ type: Value.Type, from text: Data) -> Value? {
+        guard text.count <= maximumBytes, text.suffix(tail.count).elementsEqual(tail) else { return nil }
         let manifest = text.dropFirst(head(checksum: UInt64.zero.hex).count).dropLast(tail.count)
-        guard text.starts(with: head(checksum: hash(manifest))), text.suffix(tail.count).elementsEqual(tail) else {
-            return nil
-        }
+        guard text.starts(with: head(checksum: hash(manifest))) else { return nil }
         return try? JSONDecoder().decode(type, from: manifest)
     }
 

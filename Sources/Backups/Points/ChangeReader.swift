@@ -20,8 +20,11 @@ package final class ChangeReader {
     private var hasOmittedDisputes: Bool = false
     private var candidates: [TableID: Set<ItemKey>] = [:]
     private var candidateBytes: Int = 0
+    /// The candidates of a scheduled comparison, which reads all items although they are known; else nil.
+    private var expected: [TableID: Set<ItemKey>]?
 
-    package init(_ snapshot: any PointSnapshot, since cursor: PointCursor?) throws {
+    /// `isComparisonDue` causes a doubt, so that the comparison shows whether the candidates were complete.
+    package init(_ snapshot: any PointSnapshot, since cursor: PointCursor?, isComparisonDue: Bool = false) throws {
         self.snapshot = snapshot
         outline = snapshot.outline
         tableIDs = try outline.tables.map {
@@ -29,6 +32,10 @@ package final class ChangeReader {
             return TableID(name: name, generation: $0.generation)
         }
         doubt = try findCandidates(since: cursor)
+        if doubt == nil, isComparisonDue {
+            doubt = "the scheduled comparison was due"
+            expected = candidates
+        }
         guard doubt != nil else { return }
         // A member that is away now may have lost or gained rows, too, so its return causes another comparison.
         earlierLogs = []
@@ -89,6 +96,16 @@ package final class ChangeReader {
         for place in places where candidates[place.table, default: []].insert(place.key).inserted {
             candidateBytes += place.key.bytes.count + Self.overheadBytesPerKey
         }
+    }
+
+    /// Whether the only doubt is that a comparison was due.
+    var isScheduledComparison: Bool { expected != nil }
+
+    /// Returns how many of the rows that a scheduled comparison has found were no candidates.
+    func countUnexpected(_ rows: [Page.Entry], in table: Int) -> Int {
+        guard let expected else { return 0 }
+        let keys = expected[tableIDs[table]] ?? []
+        return rows.count { !keys.contains($0.key) }
     }
 
     package func hasCandidates(in table: Int) -> Bool { candidates[tableIDs[table]] != nil }

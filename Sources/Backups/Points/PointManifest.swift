@@ -19,6 +19,10 @@ package struct PointManifest: Codable, Equatable, Sendable {
     package internal(set) var comparisons: UInt64 = 0
     /// The members that were not in the point's snapshot.
     package internal(set) var missing: [String] = []
+    /// Nil if version 0.4.0 has made the point.
+    package internal(set) var state: ArchiveState?
+    /// A hash of the names, generations and options of all tables; nil if version 0.4.0 has made the point.
+    var tablesDigest: UInt64?
 
     init(cluster: String, delta: TableDelta, cursor: PointCursor) {
         self.cluster = cluster
@@ -27,10 +31,14 @@ package struct PointManifest: Codable, Equatable, Sendable {
     }
 
     package init(of link: ArchiveLink, in folder: any BackupFolder) throws(BackupFailure) {
+        try folder.requireManifestSize(of: link.manifestFile)
+        try self.init(of: link, text: folder.read(link.manifestFile))
+    }
+
+    init(of link: ArchiveLink, text: [UInt8]) throws(BackupFailure) {
         struct Heading: Decodable {
             let format: Int
         }
-        let text = try folder.read(link.manifestFile)
         guard let decoded = SealedJSON.decode(PointManifest.self, from: text), decoded.format == Self.currentFormat
         else {
             guard let heading = SealedJSON.decode(Heading.self, from: text), heading.format > Self.currentFormat else {

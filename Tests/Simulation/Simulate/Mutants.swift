@@ -152,6 +152,8 @@ struct Mutants {
         .mergeDropsDeletes: .pointsThinned, .thinnedByWrongClock: .pointsThinned,
         .replacementNotCompared: .pointsThinned, .manifestUploadedFirst: .pointsThinned,
         .foreignRemoteUsed: .pointsOfTwoAgents, .damagedChainContinued: .pointAfterDamage,
+        .retentionForgotten: .pointsAfterSlips, .gapAgesPoints: .pointsAfterSlips, .goodFileReplaced: .pointsAfterSlips,
+        .chainNeverCompared: .pointsAfterSlips, .logPositionsReused: .pointsAfterSlips,
         .refusedResolutionCounts: .transactionResolvedDirectly, .cutVersionAhead: .transactionHalfResolved,
         .resolvedAfterOtherEdit: .streamDequeueAfterPrepare, .resolvedWithOldTable: .streamEnabledBeforePrepare,
         .resolvedAfterDeadline: .streamEnabledBeforeResolution, .recordBesideFirstItem: .transactionsBesideTwoFailures,

@@ -11,20 +11,23 @@ final class ArchiveClient {
     private let world: World
     private let checker: InvariantChecker
     private let folder: MemoryFolder = MemoryFolder()
-    private var maker: PointMaker
+    /// Nil if the next point is the first of a new process.
+    private var maker: PointMaker?
     private var random: SeededRandom
+    private var comparisonMilliseconds: UInt64?
 
     init(_ world: World, _ checker: InvariantChecker) {
         self.world = world
         self.checker = checker
-        maker = PointMaker(folder)
         random = world.random.split()
     }
 
     /// Makes points at random nodes until a time, now and then as an agent that has just started.
     func run(until end: UInt64, at nodes: [SimulatedNode]) {
+        // Most points still rely on the logs.
+        comparisonMilliseconds = 5_000
         while checker.failure == nil, world.now < end {
-            if random.chance(20) { maker = PointMaker(folder) }
+            if random.chance(20) { maker = nil }
             let pause = makePoint(at: random.pick(nodes)) == nil ? 20_000 : random.skewed(1_000...600_000)
             world.run(until: min(end, world.now + UInt64(pause)))
         }
@@ -37,7 +40,15 @@ final class ArchiveClient {
         defer { snapshot.end() }
         afterCut()
         do {
-            let (link, manifest) = try maker.make(from: snapshot)
+            let maker = try self.maker ?? PointMaker(folder)
+            self.maker = maker
+            if let comparisonMilliseconds { maker.comparisonMilliseconds = comparisonMilliseconds }
+            let point = try maker.make(from: snapshot)
+            let link = point.link
+            let manifest = point.manifest
+            if let missed = point.missedItems, missed > 0, snapshot.fullBackup != nil {
+                checker.fail("point \(link.number) reports \(missed) missed items, although each point was complete")
+            }
             let content = try SavedContent(of: link, in: folder)
             world.note("POINT \(link.number) without \(manifest.missing), doubt: \(manifest.doubt ?? "none")")
             if let expected = snapshot.fullBackup, content != expected {

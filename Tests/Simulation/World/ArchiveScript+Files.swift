@@ -3,10 +3,10 @@ internal import Backups
 // These scripts aim at the agent's files, and so take their points from a `PlainCluster`.
 extension ArchiveScript {
     private func withAgent(bucket: MemoryFolder?, _ steps: (PlainAgent) throws -> Void) {
-        let agent = PlainAgent(PlainCluster(), bucket: bucket)
-        agent.retention.allMilliseconds = 3_600_000
-        agent.cluster.create("t")
         do {
+            let agent = try PlainAgent(PlainCluster(), bucket: bucket)
+            agent.spans.allMilliseconds = 3_600_000
+            agent.cluster.create("t")
             try agent.start()
             try steps(agent)
         } catch {
@@ -38,11 +38,8 @@ extension ArchiveScript {
             try makePoints(1..<15, by: agent)
             try agent.keeper.upload()
 
-            let now = agent.cluster.nowMilliseconds
-            agent.cluster.nowMilliseconds += 365 * 86_400_000
-            try agent.store(ownMilliseconds: now)
-            agent.cluster.nowMilliseconds = now
-            base.expect(agent.index.points.count == 15, otherwise: "a clock that has leapt has erased points")
+            try agent.store(ownMilliseconds: agent.cluster.nowMilliseconds - 86_400_000)
+            base.expect(agent.index.points.count == 15, otherwise: "a clock that is not trusted has erased points")
 
             var corrupted: Set<String> = []
             agent.remote?.corrupts = { corrupted.insert($0).inserted }
@@ -61,7 +58,7 @@ extension ArchiveScript {
         withAgent(bucket: bucket) { old in
             try makePoints(0..<3, by: old)
             try old.store()
-            let new = PlainAgent(old.cluster, bucket: bucket)
+            let new = try PlainAgent(old.cluster, bucket: bucket)
             new.expected = old.expected
             try new.start()
             old.cluster.set(9, to: 9, in: "t")
@@ -86,5 +83,83 @@ extension ArchiveScript {
             let newest = try agent.makePoint().link
             if let problem = agent.problem(in: agent.folder, among: { $0 == newest }) { base.run.checker.fail(problem) }
         }
+    }
+}
+
+// The slips of operators and clocks.
+extension ArchiveScript {
+    private static let dayMinutes: UInt64 = 24 * 60
+
+    private func forgetRetention() {
+        let bucket = MemoryFolder()
+        withAgent(bucket: bucket) { old in
+            old.intervalMilliseconds = 10 * Self.dayMinutes * 60_000
+            old.spans.dailyMilliseconds = 365 * Self.dayMinutes * 60_000
+            for _ in 0..<6 { try old.makePoint(afterMinutes: 10 * Self.dayMinutes) }
+            try old.store()
+            let new = try PlainAgent(old.cluster, bucket: bucket)
+            try new.start()
+            try new.makePoint(afterMinutes: 60)
+            try new.store()
+            base.expect(new.index.points.first?.number == 1, otherwise: "an agent without options has erased points")
+        }
+    }
+
+    private func pauseForWeeks() {
+        withAgent(bucket: nil) { agent in
+            try makePoints(0..<3, by: agent)
+            try agent.makePoint(afterMinutes: 37 * Self.dayMinutes)
+            try agent.store()
+            base.expect(agent.index.points.count == 4, otherwise: "one reading of the clock has erased points")
+        }
+    }
+
+    /// The clock was ahead, so the log counts its positions up from there, in both lives of the directory.
+    private func returnToCopy() {
+        withAgent(bucket: nil) { agent in
+            let cluster = agent.cluster
+            cluster.nowMilliseconds += 7_200_000
+            cluster.set(0, to: 0, in: "t")
+            cluster.nowMilliseconds -= 7_200_000
+            let copy = cluster.disk
+            for life in 1...2 {
+                cluster.restart(from: copy)
+                for key in 0..<3 * life { cluster.set(10 * life + key, to: key, in: "t") }
+                try agent.makePoint()
+            }
+            expectSound(agent.folder, of: agent)
+        }
+    }
+
+    private func missChange() {
+        withAgent(bucket: nil) { agent in
+            try makePoints(0..<2, by: agent)
+            agent.cluster.isLogging = false
+            agent.cluster.set(7, to: 7, in: "t")
+            agent.cluster.isLogging = true
+            agent.cluster.set(8, to: 8, in: "t")
+            let point = try agent.makePoint(afterMinutes: 7 * Self.dayMinutes)
+            base.expect(point.missedItems == 1, otherwise: "a change that no log has named is not reported")
+            expectSound(agent.folder, of: agent)
+        }
+    }
+
+    private func cutSecondUpload() {
+        let bucket = MemoryFolder()
+        withAgent(bucket: bucket) { agent in
+            try makePoints(0..<15, by: agent)
+            agent.remote?.refusesReads = true
+            agent.remote?.cuts = { bucket.contents[$0] != nil }
+            for _ in 0..<2 { try? agent.store() }
+            expectSound(bucket, of: agent)
+        }
+    }
+
+    func slip() {
+        forgetRetention()
+        pauseForWeeks()
+        returnToCopy()
+        missChange()
+        cutSecondUpload()
     }
 }

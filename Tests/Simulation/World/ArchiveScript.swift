@@ -28,6 +28,7 @@ struct ArchiveScript {
         case .pointsThinned: thin
         case .pointsOfTwoAgents: replaceAgent
         case .pointAfterDamage: damageFile
+        case .pointsAfterSlips: slip
         default: nil
         }
     }

@@ -27,6 +27,8 @@ final class MemoryFolder: BackupFolder {
     var changesLeft: Int?
     /// The size beyond which no file grows, as on a disk that is nearly full.
     var maximumFileBytes: Int?
+    /// The sum of the files in all listings so far.
+    private(set) var listedFiles: Int = 0
 
     private func change() throws(BackupFailure) {
         guard let left = changesLeft else { return }
@@ -34,7 +36,12 @@ final class MemoryFolder: BackupFolder {
         changesLeft = left - 1
     }
 
-    func files() -> [String: Int] { contents.mapValues(\.bytes.count) }
+    func files() -> [String: Int] {
+        listedFiles += contents.count
+        return contents.mapValues(\.bytes.count)
+    }
+
+    func size(of name: String) -> Int? { contents[name]?.bytes.count }
 
     func open(_ name: String) throws(BackupFailure) -> any ReadableFile {
         guard let file = contents[name] else { throw .damaged("\(name) cannot be read") }
@@ -68,6 +75,12 @@ final class MemoryRemote: ArchiveRemote {
     var filesLeft: Int?
     /// Decides whether a file arrives with a wrong byte.
     var corrupts: (String) -> Bool = { _ in false }
+    /// Decides whether the upload of a file is cut, and leaves half of it.
+    var cuts: (String) -> Bool = { _ in false }
+    var refusesReads: Bool = false
+    var refusesDeletes: Bool = false
+    /// The number of calls that were refused.
+    private(set) var refusals: Int = 0
     var whileWaiting: () throws -> Void = {}
     /// Receives the name of each file before a call handles it.
     var onFile: (String) throws -> Void = { _ in }
@@ -98,6 +111,10 @@ final class MemoryRemote: ArchiveRemote {
     func upload(_ names: [String]) throws {
         try each(names) { file in
             guard var bytes = folder.contents[file]?.bytes else { return }
+            if cuts(file) {
+                bucket.contents[file] = MemoryFolder.File(Array(bytes.prefix(bytes.count / 2)))
+                throw BackupFailure.remote(name, reason: "connection reset")
+            }
             if corrupts(file) { bytes[bytes.count / 2] ^= 1 }
             bucket.contents[file] = MemoryFolder.File(bytes)
             uploaded.append(file)
@@ -105,18 +122,31 @@ final class MemoryRemote: ArchiveRemote {
     }
 
     func download(_ names: [String]) throws {
+        try refuse(if: refusesReads && !names.isEmpty)
         try each(names) { file in
             if let bytes = bucket.contents[file]?.bytes { folder.contents[file] = MemoryFolder.File(bytes) }
         }
     }
 
-    func compare(_ names: [String]) throws {
-        try each(names) { file in
-            guard bucket.contents[file]?.bytes == folder.contents[file]?.bytes else {
-                throw BackupFailure.remote(name, reason: "\(file) differs")
-            }
-        }
+    func differing(among names: [String]) throws -> [String] {
+        try refuse(if: refusesReads && !names.isEmpty)
+        try each(names) { _ in }
+        return names.filter { bucket.contents[$0]?.bytes != folder.contents[$0]?.bytes }
     }
 
-    func remove(_ names: [String]) throws { try each(names) { bucket.contents[$0] = nil } }
+    func read(_ name: String) throws -> [UInt8] {
+        try refuse(if: refusesReads)
+        return bucket.contents[name]?.bytes ?? []
+    }
+
+    func remove(_ names: [String]) throws {
+        try refuse(if: refusesDeletes && !names.isEmpty)
+        try each(names) { bucket.contents[$0] = nil }
+    }
+
+    private func refuse(if isRefused: Bool) throws {
+        guard isRefused else { return }
+        refusals += 1
+        throw BackupFailure.remote(name, reason: "access denied")
+    }
 }

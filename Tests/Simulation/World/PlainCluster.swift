@@ -3,16 +3,31 @@ internal import Cluster
 
 /// Tables in memory that stand for a cluster of one, so that an archive gets weeks of points in seconds.
 final class PlainCluster: PointSnapshot {
+    /// A copy of this value stands for one of the node's directory.
+    struct Disk {
+        fileprivate var items: [TableID: [ItemKey: StoredItem]] = [:]
+        fileprivate var log: SimulatedLog = SimulatedLog(at: 1)
+    }
+
     var nowMilliseconds: UInt64 = 1_800_000_000_000
     var isTimeConfirmed: Bool = true
     var id: ClusterID = ClusterID(high: 1, low: 1)
     var store: StoreID = StoreID(high: 1, low: 1)
+    /// While this is false, the log misses all changes, and nothing shows that.
+    var isLogging: Bool = true
     /// The number of keys that points have asked for, or have got in pages.
     private(set) var readKeys: Int = 0
+    private(set) var disk: Disk = Disk()
     private var states: [TableState] = []
-    private var items: [TableID: [ItemKey: StoredItem]] = [:]
-    private var changes: [RowPlace] = []
+    private var writes: UInt64 = 0
     private var generation: UInt64 = 0
+
+    private var items: [TableID: [ItemKey: StoredItem]] { disk.items }
+
+    func restart(from directory: Disk) {
+        disk = directory
+        disk.log.isAsOpened = true
+    }
 
     /// Replaces a table of that name.
     func create(_ name: String) {
@@ -31,7 +46,7 @@ final class PlainCluster: PointSnapshot {
     }
 
     private var nextVersion: Version {
-        Version(clock: HybridTimestamp(rawValue: UInt64(changes.count + 1)), writeID: 2)
+        Version(clock: HybridTimestamp(rawValue: writes + 1), writeID: 2)
     }
 
     /// Deletes the item if `value` is nil. Does nothing if there is no such table.
@@ -39,8 +54,9 @@ final class PlainCluster: PointSnapshot {
         guard let table = states.first(where: { $0.name.description == name })?.id else { return }
         let place = RowPlace(table: table, key: ItemKey(stored: Array("k\(key)".utf8)))
         let item = value.map { StoredItem(version: nextVersion, isTombstone: false, value: Array("\($0)".utf8)) }
-        items[table, default: [:]][place.key] = item
-        changes.append(place)
+        disk.items[table, default: [:]][place.key] = item
+        writes += 1
+        if isLogging { disk.log.append(.row(place), at: nowMilliseconds * 1_000, keeping: TableOptions().retention) }
     }
 
     var content: SavedContent {
@@ -64,11 +80,13 @@ final class PlainCluster: PointSnapshot {
             of: record, lossMark: 0, momentMilliseconds: nowMilliseconds, isTimeConfirmed: isTimeConfirmed)
         outline.tables = states.map(SnapshotOutline.Table.init)
         outline.nodes = ["node"]
-        outline.logs = [SnapshotOutline.Log(of: "node", LogEnd(store: store, position: UInt64(changes.count)))]
+        outline.logs = [SnapshotOutline.Log(of: "node", LogEnd(store: store, position: disk.log.end))]
         return outline
     }
 
-    func log(of node: String, after position: UInt64) -> PlaceList { PlaceList(changes, from: position, log: nil) }
+    func log(of node: String, after position: UInt64) -> PlaceList {
+        PlaceList(disk.log.page(LogRequest(after: position, limit: LogRequest.maximumEntries)))
+    }
 
     func intents(from position: UInt64) -> PlaceList { PlaceList() }
 

@@ -470,4 +470,6 @@ package enum Situation: String, CaseIterable, Sendable {
     case pointsOfTwoAgents = "points-of-two-agents"
     /// A file in the middle of a chain is damaged.
     case pointAfterDamage = "point-after-damage"
+    /// An agent lacks its options, is off for weeks, meets reused log positions and a silent log, and cannot read back.
+    case pointsAfterSlips = "points-after-slips"
 }

@@ -18,7 +18,13 @@ final class ArchiveAgent {
     private let secret: ClusterSecret?
     private let settings: ArchiveSettings
     private let maker: PointMaker
-    private let shared: Locked<ArchiveUpkeep.Shared> = Locked(ArchiveUpkeep.Shared())
+    private let shared: Locked<ArchiveUpkeep.Shared>
+    /// Whether the options have changed the archive's retention.
+    let hasChangedRetention: Bool
+    /// Whether an option of the retention is in doubt, so that this process thins nothing.
+    private let isRetentionAmbiguous: Bool
+    /// Why the clocks have allowed no thinning at the last snapshot; nil if they have.
+    private var clockProblem: String?
     private var status: ArchiveStatus
     /// The node that has served the last point; nil before the first. Only its cluster gets reports.
     private var server: ServerAddress?
@@ -26,44 +32,51 @@ final class ArchiveAgent {
     /// The monotonic time before which no point begins, because the last ones have read all items.
     private var pauseEndMilliseconds: UInt64 = 0
 
-    init(_ session: Session, _ settings: ArchiveSettings, secret: ClusterSecret?) {
+    /// With `newest`, the first point builds on that one without a listing of the folder.
+    init(
+        _ session: Session, _ settings: ArchiveSettings, _ shared: Locked<ArchiveUpkeep.Shared>, secret: ClusterSecret?,
+        newest: ArchiveLink?
+    ) throws {
         self.session = session
         self.settings = settings
+        self.shared = shared
         self.secret = secret
-        maker = PointMaker(settings.folder)
+        maker = try PointMaker(settings.folder, newest: newest)
+        maker.intervalMilliseconds = settings.intervalMilliseconds
+        maker.comparisonMilliseconds = settings.comparisonMilliseconds
+        maker.onGap = Self.explainGap
         status = ArchiveStatus(sinceMilliseconds: 0, intervalMilliseconds: settings.intervalMilliseconds)
         status.location = settings.location
+        let stored = maker.state.retention
+        let resolution = settings.retention.resolved(against: stored.spans)
+        maker.changeRetention(by: resolution.spans)
+        hasChangedRetention = maker.state.retention != stored
+        isRetentionAmbiguous = resolution.ambiguity != nil
+        if let ambiguity = resolution.ambiguity {
+            Output.complain("nothing is thinned, because " + ambiguity)
+        } else if hasChangedRetention, maker.newestManifest != nil {
+            Output.complain("the archive's retention is now " + maker.state.retention.spans.options)
+        }
+        guard !maker.state.retention.isKnown else { return }
+        Output.complain(
+            "version 0.4.0 has not stored this archive's retention, so its points are all kept, and one of each later "
+                + "day; give --keep-all, --keep-hourly and --keep-daily once, whose defaults were 1d, 7d and 35d")
     }
 
-    /// Makes one point, and throws unless it is stored where the operator wants it.
-    func runOnce() throws {
-        Interruption.watch()
-        try settings.makeKeeper().open()
-        let upkeep = ArchiveUpkeep(settings, shared)
-        do {
-            try makePoint()
-        } catch BackupFailure.unwritable(let path, let reason) {
-            // Thinning may make room for the next run.
-            try? upkeep.store()
-            throw BackupFailure.unwritable(path, reason: reason)
-        }
-        defer { report() }
-        try upkeep.store()
-        let index = ArchiveIndex(try settings.folder.files())
-        shared.withLock { $0.damagedFiles = index.faultCount }
+    private static func explainGap(milliseconds gap: Int64) {
+        let hour = ArchiveRetention.hourMilliseconds
+        guard gap.magnitude >= hour else { return }
+        let hours = (gap.magnitude + hour / 2) / hour
+        let length = hours < 48 ? "\(hours) h" : "\((hours + 12) / 24) days"
+        Output.complain(
+            gap < 0
+                ? "the cluster's clocks have stepped back by \(length) since the last point"
+                : "the pause since the last point was unusually long, or the clocks have leapt; thinning catches up "
+                    + "with \(length) gradually. If that is your schedule, name it with --every")
     }
 
     /// Returns when the user ends the program. Throws only if going on cannot help, or could do harm.
     func run() throws {
-        Interruption.watch()
-        try settings.makeKeeper().open()
-        guard let thread = WorkerThread({ [settings, shared] in ArchiveUpkeep(settings, shared).runUntilEnd() }) else {
-            throw ControlFailure.notCarriedOut("no thread can be started")
-        }
-        defer {
-            shared.withLock { $0.isEnding = true }
-            thread.join()
-        }
         var due = monotonicMilliseconds()
         while !Interruption.hasCome {
             if let failure = shared.withLock({ $0.fatal }) { throw failure }
@@ -98,8 +111,9 @@ final class ArchiveAgent {
         }
     }
 
-    private func makePoint() throws {
+    func makePoint() throws {
         let began = monotonicMilliseconds()
+        if shared.withLock({ exchange(&$0.hasNewDamage, with: false) }) { maker.forgetListing() }
         let snapshot = try takeSnapshot()
         let progress = TransferProgress()
         defer { progress.end() }
@@ -107,33 +121,41 @@ final class ArchiveAgent {
             guard let changes = SnapshotChanges(snapshot) else {
                 throw ControlFailure.invalidAnswer("it has no outline")
             }
-            // Thinning must not wait for a point, which a full disk prevents.
-            if try maker.newestManifest()?.cluster == changes.outline.cluster {
-                let clocks = ArchiveKeeper.Clocks(changes.outline, ownMilliseconds: EventLoop.wallMilliseconds())
-                shared.withLock { $0.clocks = clocks }
-            }
+            let problem = ArchiveKeeper.clockProblem(of: changes.outline, ownMilliseconds: EventLoop.wallMilliseconds())
             changes.onProgress = { if monotonicMilliseconds() > began + 1_000 { progress.show($0, share: nil) } }
             defer {
                 let now = monotonicMilliseconds()
                 pauseEndMilliseconds = now + (now - began) * maker.pauseFactor
             }
-            let (link, manifest) = try maker.make(from: changes)
+            let point: PointMaker.Point
+            do {
+                // Thinning must not wait for a point, which a full disk prevents.
+                defer { allowThinning(unless: problem) }
+                point = try maker.make(from: changes)
+            }
             server = snapshot.node
             members = snapshot.addresses.compactMap { try? ServerAddress(parsing: snapshot.node.scheme + "://" + $0) }
             status.durationMilliseconds = monotonicMilliseconds() - began
-            status.comparisons = manifest.comparisons
-            shared.withLock { $0.hasNewPoint = true }
+            status.comparisons = point.manifest.comparisons
             progress.end()
-            try? show(link, manifest)
+            try? show(point)
+            shared.withLock { $0.newPoints.append(point.link) }
         } catch {
             _ = try? snapshot.end()
             throw error
         }
     }
 
+    private func allowThinning(unless problem: String?) {
+        if let problem, clockProblem == nil { Output.complain("thinning pauses, because \(problem)") }
+        clockProblem = problem
+        let state: ArchiveState? = problem == nil && !isRetentionAmbiguous ? maker.state : nil
+        shared.withLock { $0.state = state }
+    }
+
     /// Asks the node of the last point, then those that the user has named, and then the other members.
     private func takeSnapshot() throws -> BackupSnapshot {
-        let cluster = try maker.newestManifest()?.cluster
+        let cluster = maker.newestManifest?.cluster
         var asked: [ServerAddress] = []
         var reasons: [String] = []
         for node in [server].compactMap(\.self) + session.addresses + members where !asked.contains(node) {
@@ -157,7 +179,14 @@ final class ArchiveAgent {
         throw ControlFailure.notCarriedOut("no node takes a snapshot (\(reasons.joined(separator: "; ")))")
     }
 
-    private func show(_ link: ArchiveLink, _ manifest: PointManifest) throws {
+    private func show(_ point: PointMaker.Point) throws {
+        let link = point.link
+        let manifest = point.manifest
+        if let missed = point.missedItems, missed > 0 {
+            Output.complain(
+                "the chain had missed changes of \(missed) \(missed == 1 ? "item" : "items"), which no log has named; "
+                    + "point \(link.number) has them, but points since the comparison before it may lack them")
+        }
         let rows = manifest.part?.rows ?? 0
         let bytes = manifest.part?.bytes ?? 0
         let json = JSONWriter.line {
@@ -168,6 +197,7 @@ final class ArchiveAgent {
             $0.member("duration_ms", status.durationMilliseconds)
             $0.array("missing", manifest.missing) { $0.text($1) }
             if let doubt = manifest.doubt { $0.member("full_comparison", doubt) }
+            if let missed = point.missedItems { $0.member("missed", missed) }
         }
         try session.show(json) {
             var line = "point \(link.number) at \(link.momentText): \(rows) \(rows == 1 ? "row" : "rows"), "
@@ -179,28 +209,42 @@ final class ArchiveAgent {
         try session.output.flush()
     }
 
-    private func report() {
+    func report() {
         guard let server else { return }
         let state = shared.withLock { $0 }
         status.damagedFiles = UInt64(state.damagedFiles)
         if let stored = state.stored {
-            status.moments = stored.sampledMoments(atMost: ArchiveStatus.maximumMoments)
-            status.bytes = UInt64(stored.points.last(where: stored.isRestorable).map(stored.bytes) ?? 0)
+            status.moments = stored.moments
+            status.bytes = UInt64(stored.newestBytes)
         }
+        var problems = [settings.remoteProblem, state.setback?.problem].compactMap(\.self)
+        if isRetentionAmbiguous {
+            problems.append(.retentionAmbiguous)
+        } else if !maker.state.retention.isKnown {
+            problems.append(.retentionUnknown)
+        }
+        if maker.state.missedItems > 0 { problems.append(.changesMissed) }
         do {
-            _ = try session.answer(
-                to: .snapshot("report", secret: secret) { $0.member("status", status.hex) }, at: server)
+            try report(problems, to: server)
         } catch {
             Output.complain("the cluster has not noted the newest point: \(error)")
+        }
+    }
+
+    private func report(_ problems: [ArchiveProblem], to server: ServerAddress) throws {
+        let call = Call.snapshot("report", secret: secret) {
+            $0.member("status", status.hex)
+            if !problems.isEmpty { $0.array("problems", problems) { $0.text($1.rawValue) } }
+        }
+        do {
+            _ = try session.answer(to: call, at: server)
+        } catch ControlFailure.refused(let refusal) where refusal.status == 400 && !problems.isEmpty {
+            // Version 0.4.0 knows no problems.
+            try report([], to: server)
         }
     }
 }
 
 extension ArchiveStatus {
     fileprivate var hex: String { String(decoding: encoded.hexDigits, as: UTF8.self) }
-}
-
-extension ArchiveLink {
-    /// The moment in this machine's zone. It is rounded up, so that `--at` with this text chooses this point.
-    var momentText: String { LocalZone.system.text(momentMilliseconds + 999) }
 }

@@ -28,18 +28,26 @@ struct RunArchiveCommand: ParsableCommand {
         discussion: """
             The first point is a full backup, and each later one reads only the keys that have changed. Like a backup, \
             a point has the cluster at one instant. An empty folder continues the archive at --remote. Nodes with \
-            tokens ask for one with the role backup or admin, or for the cluster secret. Write durations as 30s, 12h \
-            or 7d.
+            tokens ask for one with the role backup or admin, or for the cluster secret. Write durations as 30s, 12h, \
+            7d, 12mo or 1y. The archive stores its retention, so an absent --keep option changes nothing.
             """)
+
+    /// People take these words for subcommands. None of them becomes the name of a new folder by accident.
+    private static let commandWords: Set<String> = [
+        "check", "create", "delete", "describe", "disable", "enable", "help", "info", "init", "ls", "pause", "prune",
+        "remove", "restart", "restore", "resume", "rm", "show", "start", "stats", "status", "thin", "verify",
+    ]
 
     @Argument(help: "The folder of the archive. It is made if it does not exist.") var folder: String
     @Option(help: "Also keep the archive at this remote of rclone, such as s3:bucket/hedgehog.") var remote: String?
-    @Option(help: "The time between two points.") var every: String = "1m"
-    @Option(help: "How long all points are kept.") var keepAll: String = "1d"
-    @Option(help: "How long the last point of each hour is kept.") var keepHourly: String = "7d"
-    @Option(help: "How long the last point of each day is kept.") var keepDaily: String = "35d"
+    @Option(help: "The time between two points; with --once, between two runs.") var every: String = "1m"
+    @Option(help: "How long all points are kept; 1d in a new archive.") var keepAll: String?
+    @Option(help: "How long the last point of each hour is kept; 7d in a new archive.") var keepHourly: String?
+    @Option(help: "How long the last point of each day is kept; 35d in a new archive.") var keepDaily: String?
     @Option(help: "How often each file in the folder is read back.") var checkEvery: String = "1d"
-    @Flag(help: "Make one point, upload it, thin the archive, and end.") var once: Bool = false
+    @Option(help: "How often a point compares all items with the cluster.") var compareEvery: String = "7d"
+    @Flag(help: "Check the files that are due, make one point, upload it, thin the archive, and end.")
+    var once: Bool = false
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
@@ -48,6 +56,11 @@ struct RunArchiveCommand: ParsableCommand {
         if ArchiveCommand.subcommandNames.contains(folder) {
             throw ValidationError("write `archive \(folder)` before the options, or ./\(folder) for such a folder")
         }
+        if Self.commandWords.contains(folder.lowercased()), absolutePath(folder) == nil {
+            throw ValidationError(
+                "there is no command `archive \(folder)`; `archive list FOLDER` shows the points, `doctor` the state, "
+                    + "and `restore` and `verify` take an archive. For a new archive of this name, write ./\(folder)")
+        }
         if absolutePath(folder) == nil, RcloneRemote.isRemote(folder) {
             throw ValidationError("name a folder on this machine, and the remote with --remote")
         }
@@ -55,39 +68,32 @@ struct RunArchiveCommand: ParsableCommand {
         if let remote, remote == folder || absolutePath(remote).map({ $0 == absolutePath(folder) }) == true {
             throw ValidationError("--remote is the folder itself; name another place")
         }
-        _ = try retention()
-        _ = try Self.milliseconds(checkEvery, of: "--check-every")
-        guard try Self.milliseconds(every, of: "--every") < 86_400_000 else {
-            throw ValidationError("--every must be less than 1d, which is how long the members keep their logs")
-        }
+        if let keepAll { _ = try Self.duration(keepAll, of: "--keep-all") }
+        if let keepHourly { _ = try Self.duration(keepHourly, of: "--keep-hourly") }
+        if let keepDaily { _ = try Self.duration(keepDaily, of: "--keep-daily") }
+        _ = try Self.duration(every, of: "--every")
+        _ = try Self.duration(checkEvery, of: "--check-every")
+        _ = try Self.duration(compareEvery, of: "--compare-every")
     }
 
-    private static func milliseconds(_ text: String, of option: String) throws -> UInt64 {
-        let now: UInt64 = 1 << 47
-        guard let time = try? WrittenTime(text, now: now, zone: nil), time.isRelative, time.milliseconds < now else {
+    private static func duration(_ text: String, of option: String) throws -> WrittenDuration {
+        guard let duration = WrittenDuration(text), (1..<1 << 47).contains(duration.milliseconds) else {
             throw ValidationError("\(option): \"\(printable(text))\" is no duration; write one such as 30s, 12h or 7d")
         }
-        return now - time.milliseconds
-    }
-
-    private func retention() throws -> ArchiveRetention {
-        var retention = ArchiveRetention()
-        retention.allMilliseconds = try Self.milliseconds(keepAll, of: "--keep-all")
-        retention.hourlyMilliseconds = try Self.milliseconds(keepHourly, of: "--keep-hourly")
-        retention.dailyMilliseconds = try Self.milliseconds(keepDaily, of: "--keep-daily")
-        return retention
+        return duration
     }
 
     func run() throws {
         try server.run { session in
             let secret = try admin.secret()
-            let settings = ArchiveSettings(
-                folder: try ArchiveSettings.lockedFolder(folder),
-                remote: remote.map { RcloneRemote.isRemote($0) ? $0 : absolutePath($0) ?? $0 },
-                intervalMilliseconds: try Self.milliseconds(every, of: "--every"), retention: try retention(),
-                checkMilliseconds: try Self.milliseconds(checkEvery, of: "--check-every"))
-            let agent = ArchiveAgent(session, settings, secret: secret)
-            if once { try agent.runOnce() } else { try agent.run() }
+            let lock = try ArchiveLock(folder: folder)
+            var settings = ArchiveSettings(folder: lock.folder, remote: remote)
+            settings.intervalMilliseconds = try Self.duration(every, of: "--every").milliseconds
+            settings.checkMilliseconds = try Self.duration(checkEvery, of: "--check-every").milliseconds
+            settings.comparisonMilliseconds = try Self.duration(compareEvery, of: "--compare-every").milliseconds
+            settings.retention = GivenRetention(all: keepAll, hourly: keepHourly, daily: keepDaily)
+            var run = ArchiveRun(session, settings, lock, secret: secret)
+            if once { try run.runOnce() } else { try run.runUntilEnd() }
         }
     }
 }

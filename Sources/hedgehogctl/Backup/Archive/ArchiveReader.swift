@@ -1,37 +1,28 @@
 internal import Backups
 internal import Control
-internal import Recording
-
-#if canImport(Glibc)
-internal import Glibc
-#else
-internal import Darwin
-#endif
 
 /// Reads an archive in a folder or at a remote. It changes neither, and works beside their agent.
 final class ArchiveReader {
-    enum Choice {
-        /// The last point without known damage.
-        case newest
-        /// The last point that is not after this time.
-        case time(milliseconds: UInt64)
-        case number(UInt64)
-    }
-
     /// How often the files are listed while thinning replaces those that were to be read.
     private static let attempts: Int = 3
 
     private(set) var index: ArchiveIndex
     private let place: String
     private let isRemote: Bool
+    /// The links that this reader has found damaged.
+    private var unsound: [ArchiveLink] = []
 
     /// Returns nil if `place` is no remote, and no folder with an archive.
     init?(_ place: String) throws {
         self.place = place
         isRemote = absolutePath(place) == nil && RcloneRemote.isRemote(place)
         index = ArchiveIndex([:])
-        guard isRemote || absolutePath(place + "/" + BackupManifest.fileName) == nil else { return nil }
-        index = isRemote ? try list() : (try? list()) ?? index
+        if !isRemote {
+            try requireReachable(place)
+            let isFolder = (try? DiskFolder(place).size(of: ".")) != nil
+            guard isFolder, absolutePath(place + "/" + BackupManifest.fileName) == nil else { return nil }
+        }
+        index = try list()
         guard !index.links.isEmpty else {
             guard isRemote else { return nil }
             throw ControlFailure.notCarriedOut("there is no point of an archive at \(remote(into: "/").name)")
@@ -42,22 +33,40 @@ final class ArchiveReader {
 
     private func list() throws -> ArchiveIndex {
         ArchiveIndex(isRemote ? try remote(into: "/").files() : try DiskFolder(place).files())
+            .marking(asDamaged: unsound)
     }
 
-    func open(_ choice: Choice) throws -> (link: ArchiveLink, chain: PointChain) {
+    func open(_ choice: PointChoice) throws -> (link: ArchiveLink, chain: PointChain) {
         try repeating {
-            let link = try point(choice)
+            let link = try choice.point(in: index)
             let links = index.chain(to: link)
+            if let reason = links.compactMap(oversize).first { throw BackupFailure.damaged(reason) }
             return try reading(links) { folder, scratch in
                 let progress = TransferProgress()
                 defer { progress.end() }
-                let chain = try PointChain(links, in: folder, scratch: scratch) {
+                func interlude() throws {
                     if Interruption.hasCome { throw ControlFailure.interrupted }
                     if links.count > 100 { progress.show("merging the files of \(links.count) points") }
                 }
-                return (link, chain)
+                try requireSoundRivals(among: links, in: folder, interlude)
+                return (link, try PointChain(links, in: folder, scratch: scratch, interlude))
             }
         }
+    }
+
+    /// While thinning replaces links, a point has two chains, and the upload of the merged one may have been cut. A
+    /// link that fails here is marked in the index, so that the next attempt takes the other chain.
+    private func requireSoundRivals(
+        among links: [ArchiveLink], in folder: DiskFolder, _ interlude: () throws -> Void
+    ) throws {
+        let rivals = index.rivals
+        var reason: String?
+        for link in links where rivals.contains(link) && !index.isDamaged(link) {
+            guard let damage = try link.damage(in: folder, interlude) else { continue }
+            unsound.append(link)
+            reason = damage
+        }
+        if let reason { throw BackupFailure.damaged(reason) }
     }
 
     /// Reads all files, and returns a sentence about each that is damaged or missing.
@@ -76,10 +85,12 @@ final class ArchiveReader {
         var problems: [String] = []
         var bytes = 0
         for (count, link) in index.points.enumerated() {
-            let reason = try link.damage(in: folder) {
-                if Interruption.hasCome { throw ControlFailure.interrupted }
-                progress.show(count, share: Double(bytes) / total)
-            }
+            let reason =
+                try oversize(of: link)
+                ?? link.damage(in: folder) {
+                    if Interruption.hasCome { throw ControlFailure.interrupted }
+                    progress.show(count, share: Double(bytes) / total)
+                }
             bytes += index.bytes(of: link)
             let lacksParent = link.parent != nil && index.parent(of: link) == nil
             guard let reason = reason ?? (lacksParent ? "the link before \(link.manifestFile) is missing" : nil) else {
@@ -90,38 +101,8 @@ final class ArchiveReader {
         return problems
     }
 
-    private func point(atMilliseconds time: UInt64) throws -> ArchiveLink {
-        let candidates = index.ambiguousPoints(atMilliseconds: time).map { "--point \($0.number) (\($0.momentText))" }
-        guard candidates.isEmpty else {
-            throw ControlFailure.notCarriedOut(
-                "that time is ambiguous, because the cluster's clocks have stepped back over it, and a point from "
-                    + "after the step may have later writes; in place of --at, give "
-                    + candidates.joined(separator: " or "))
-        }
-        if let link = index.point(atMilliseconds: time) { return link }
-        let oldest = index.points.first.map { "; the oldest is of \($0.momentText)" } ?? ""
-        throw ControlFailure.notCarriedOut("the archive has no point at or before that time" + oldest)
-    }
-
-    private func point(numbered number: UInt64) throws -> ArchiveLink {
-        if let link = index.points.last(where: { $0.number == number }) { return link }
-        throw ControlFailure.notCarriedOut(
-            "the archive has no point \(number); `hedgehogctl archive list` shows its points")
-    }
-
-    private func point(_ choice: Choice) throws -> ArchiveLink {
-        let link: ArchiveLink
-        switch choice {
-        case .newest: link = try index.points.last(where: index.isRestorable) ?? point(atMilliseconds: .max)
-        case .time(let time): link = try point(atMilliseconds: time)
-        case .number(let number): link = try point(numbered: number)
-        }
-        guard index.chain(to: link).first?.parent == nil else {
-            throw ControlFailure.notCarriedOut(
-                "the point of \(link.momentText) cannot be restored, because files on which it builds are missing; "
-                    + "`hedgehogctl archive list` shows the others")
-        }
-        return link
+    private func oversize(of link: ArchiveLink) -> String? {
+        index.isOversizedManifest(link.manifestFile) ? "\(link.manifestFile) is damaged: it is far too large" : nil
     }
 
     /// Lists the files again, and returns whether any has gone.
@@ -133,11 +114,12 @@ final class ArchiveReader {
 
     private func repeating<Value>(_ work: () throws -> Value) throws -> Value {
         for _ in 1..<Self.attempts {
-            let listed = index.links
+            let listed = index.points
             do {
                 return try work()
             } catch BackupFailure.damaged(let reason) {
-                guard try index.links != listed || hasLostFiles() else { throw BackupFailure.damaged(reason) }
+                let hasChanged = try hasLostFiles() || index.points != listed
+                guard hasChanged else { throw BackupFailure.damaged(reason) }
             }
         }
         return try work()
@@ -149,16 +131,11 @@ final class ArchiveReader {
     ) throws -> Value {
         Interruption.watch()
         defer { Interruption.stopWatching() }
-        let parent = getenv("TMPDIR").map { String(cString: $0) }.flatMap(absolutePath) ?? "/tmp"
-        let scratch = DiskFolder("\(parent)/hedgehogctl-\(String(UInt64.random(in: 0 ... .max), radix: 16))")
-        try makePrivateFolder(scratch.path)
-        defer {
-            for name in ((try? scratch.files()) ?? [:]).keys { try? scratch.remove(name) }
-            rmdir(scratch.path)
-        }
-        guard isRemote else { return try work(DiskFolder(place), scratch) }
-        try download(links, into: scratch)
-        return try work(scratch, scratch)
+        let scratch = try ScratchFolder()
+        defer { scratch.remove() }
+        guard isRemote else { return try work(DiskFolder(place), scratch.folder) }
+        try download(links, into: scratch.folder)
+        return try work(scratch.folder, scratch.folder)
     }
 
     private func download(_ links: [ArchiveLink], into folder: DiskFolder) throws {
@@ -174,6 +151,7 @@ final class ArchiveReader {
             if Interruption.hasCome { throw ControlFailure.interrupted }
             progress.show(text())
         }
-        try remote.download(index.files(of: links))
+        // A manifest of an impossible size is not worth its download.
+        try remote.download(index.files(of: links).filter { !index.isOversizedManifest($0) })
     }
 }

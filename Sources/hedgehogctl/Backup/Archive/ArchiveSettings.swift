@@ -1,5 +1,6 @@
 internal import Backups
 internal import Control
+internal import Model
 
 #if canImport(Glibc)
 internal import Glibc
@@ -10,37 +11,34 @@ internal import Darwin
 /// The settings that both threads of the agent use.
 struct ArchiveSettings: Sendable {
     let folder: DiskFolder
-    let remote: String?
-    let intervalMilliseconds: UInt64
-    let retention: ArchiveRetention
-    let checkMilliseconds: UInt64
+    /// A remote of rclone, or an absolute path.
+    private(set) var remote: String?
+    /// Nil unless the remote is a folder of this machine.
+    private(set) var remoteProblem: ArchiveProblem?
+    var intervalMilliseconds: UInt64 = 0
+    var checkMilliseconds: UInt64 = 0
+    var comparisonMilliseconds: UInt64 = 0
+    var retention: GivenRetention = GivenRetention()
+
+    init(folder: DiskFolder, remote given: String?) {
+        self.folder = folder
+        remote = given
+        guard let given, !RcloneRemote.isRemote(given) else { return }
+        remote = absolutePath(given) ?? (given.hasPrefix("/") ? given : (absolutePath(".") ?? ".") + "/" + given)
+        remoteProblem = ["/", "./", "../"].contains(where: given.hasPrefix) ? .localRemote : .remoteWithoutColon
+    }
 
     /// The place that the cluster shows to those who want to restore.
     var location: String { remote.flatMap { RcloneRemote.hasParameters($0) ? nil : $0 } ?? folder.path }
+
+    /// The remote without its secrets.
+    var remoteName: String? { remote.map { RcloneRemote($0, folder: folder.path).name } }
 
     func makeKeeper() -> ArchiveKeeper {
         let keeper = ArchiveKeeper(folder, remote: remote.map { RcloneRemote($0, folder: folder.path) })
         keeper.interlude = { if Interruption.hasCome { throw ControlFailure.interrupted } }
         keeper.warn = { Output.complain(printable($0)) }
         return keeper
-    }
-
-    /// Makes the folder if it is absent, and locks it until this process ends.
-    static func lockedFolder(_ given: String) throws -> DiskFolder {
-        guard mkdir(given, 0o700) == 0 || errno == EEXIST, let path = absolutePath(given) else {
-            throw ControlFailure.unwritableFile(given, reason: String(cString: strerror(errno)))
-        }
-        let folder = DiskFolder(path)
-        try ArchiveKeeper.requireArchive(in: folder)
-        let lock = path + "/" + ArchiveKeeper.lockFile
-        let descriptor = open(lock, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
-        guard descriptor >= 0, flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
-            guard errno == EWOULDBLOCK else {
-                throw ControlFailure.unwritableFile(lock, reason: String(cString: strerror(errno)))
-            }
-            throw BackupFailure.foreign("another agent uses \(path); stop that one first, or leave it running")
-        }
-        return folder
     }
 }
 
@@ -49,4 +47,10 @@ func absolutePath(_ path: String) -> String? {
     guard let resolved = realpath(path, nil) else { return nil }
     defer { free(resolved) }
     return String(cString: resolved)
+}
+
+/// Throws if permissions hide a folder or its files.
+func requireReachable(_ path: String) throws(BackupFailure) {
+    guard access(path + "/.", F_OK) != 0, errno == EACCES else { return }
+    throw .unreadable(path, reason: String(cString: strerror(errno)))
 }

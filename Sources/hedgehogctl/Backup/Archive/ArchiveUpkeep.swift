@@ -7,24 +7,27 @@ internal import Reactor
 final class ArchiveUpkeep {
     /// The state that this work shares with the thread that makes the points.
     struct Shared: Sendable {
-        /// The times at the newest snapshot of this process.
-        var clocks: ArchiveKeeper.Clocks?
-        var hasNewPoint: Bool = false
+        /// The archive's state at the newest snapshot of this process; nil while nothing may be thinned.
+        var state: ArchiveState?
+        /// The points that were made since this work has last taken them.
+        var newPoints: [ArchiveLink] = []
         /// Whether the maker of points has met damage, so that all files are to be checked now.
         var suspectsDamage: Bool = false
         var isEnding: Bool = false
-        /// The archive as it was last seen where the operator wants it.
-        var stored: ArchiveIndex?
+        /// The points as they were last seen where the operator wants them.
+        var stored: StoredPoints?
         var damagedFiles: Int = 0
+        /// Whether the number of damaged files has changed since the maker of points has last looked.
+        var hasNewDamage: Bool = false
+        var setback: ThinningSetback?
         /// Whether the cluster is due a report.
         var hasChanged: Bool = false
         var fatal: BackupFailure?
     }
 
+    let keeper: ArchiveKeeper
     private let settings: ArchiveSettings
     private let shared: Locked<Shared>
-    private let keeper: ArchiveKeeper
-    private var clockProblem: String?
     /// The monotonic time at which long work gave way to new points; nil once it has gone on.
     private var gaveWayAtMilliseconds: UInt64?
     private var givesWayFromMilliseconds: UInt64 = 0
@@ -33,46 +36,59 @@ final class ArchiveUpkeep {
         self.settings = settings
         self.shared = shared
         keeper = settings.makeKeeper()
+        keeper.setback = shared.withLock { $0.setback }
         keeper.interlude = { [unowned self] in if isEnding { throw ControlFailure.interrupted } }
-        keeper.takeNewPoint = { [unowned self] in takeNewPoint() }
+        keeper.takeNewPoints = { [unowned self] in giveWay() }
+        keeper.onRemoved = { Output.complain(Self.text(ofRemoved: $0)) }
         keeper.onStored = { stored in
             shared.withLock {
-                if $0.stored?.points != stored.points { $0.hasChanged = true }
+                if $0.stored?.moments != stored.moments { $0.hasChanged = true }
                 $0.stored = stored
             }
         }
     }
 
+    private static func text(ofRemoved points: [ArchiveLink]) -> String {
+        guard let first = points.first, let last = points.last, first != last else {
+            return "thinning has removed " + points.map { "point \($0.number), of \($0.momentText)" }.joined()
+        }
+        return "thinning has removed \(points.count) points, from \(first.number) of \(first.momentText) to "
+            + "\(last.number) of \(last.momentText)"
+    }
+
     private var isEnding: Bool { Interruption.hasCome || shared.withLock { $0.isEnding } }
 
-    private var hasNewPoint: Bool { shared.withLock { $0.hasNewPoint } }
+    private var hasNewPoints: Bool { shared.withLock { !$0.newPoints.isEmpty } }
+
+    private func takeNewPoints() -> [ArchiveLink] { shared.withLock { exchange(&$0.newPoints, with: []) } }
 
     /// After new points have passed, long work gets as much time as they took. [Otherwise: an upload takes longer than
     /// an interval, and a merge advances by one page for each.]
-    private func takeNewPoint() -> Bool {
+    private func giveWay() -> [ArchiveLink] {
         let now = monotonicMilliseconds()
         if let began = exchange(&gaveWayAtMilliseconds, with: nil) {
             givesWayFromMilliseconds = now + (now - began)
         }
-        guard now >= givesWayFromMilliseconds, shared.withLock({ exchange(&$0.hasNewPoint, with: false) }) else {
-            return false
-        }
+        guard now >= givesWayFromMilliseconds, hasNewPoints else { return [] }
         gaveWayAtMilliseconds = now
-        return true
+        return takeNewPoints()
     }
 
     func runUntilEnd() {
+        var isCheckDue = true
         while !isEnding {
             let next = monotonicMilliseconds() + settings.intervalMilliseconds * 2
-            attempt(store)
-            var isCheckDue = true
+            // A failure makes the next upload list the files, too.
+            var hasListed = true
+            attempt { hasListed = try store() }
+            isCheckDue = isCheckDue || hasListed
             repeat {
-                if isCheckDue {
+                if isCheckDue || shared.withLock({ $0.suspectsDamage }) {
                     isCheckDue = false
                     attempt { isCheckDue = try check() }
                 }
                 Terminal.wait(milliseconds: 20)
-            } while !isEnding && !hasNewPoint && monotonicMilliseconds() < next
+            } while !isEnding && !hasNewPoints && monotonicMilliseconds() < next
         }
     }
 
@@ -90,13 +106,22 @@ final class ArchiveUpkeep {
         }
     }
 
-    /// Uploads the new points, and then thins the archive.
-    func store() throws {
-        try upload()
-        guard let clocks = shared.withLock({ $0.clocks }) else { return }
-        if let problem = clocks.problem, clockProblem == nil { Output.complain("thinning pauses, because \(problem)") }
-        clockProblem = clocks.problem
-        if try keeper.thin(to: settings.retention, clocks) > 0 { try upload() }
+    /// Uploads the new points. Now and then it lists all files for that, thins the archive, and returns true.
+    @discardableResult
+    func store() throws -> Bool {
+        defer {
+            let setback = keeper.setback
+            shared.withLock {
+                $0.setback = setback
+                // A report without new points still keeps the registration from lapsing.
+                $0.hasChanged = true
+            }
+        }
+        if try keeper.uploadWithoutListing(takeNewPoints()) { return false }
+        try keeper.upload()
+        guard let state = shared.withLock({ $0.state }) else { return true }
+        if try keeper.thin(by: state) > 0 { try keeper.upload() }
+        return true
     }
 
     /// Returns whether more files are due.
@@ -104,19 +129,28 @@ final class ArchiveUpkeep {
         if shared.withLock({ exchange(&$0.suspectsDamage, with: false) }) { keeper.forgetChecks() }
         let isMoreDue = try keeper.check(
             everyMilliseconds: settings.checkMilliseconds, monotonicMilliseconds: monotonicMilliseconds())
-        let damaged = ArchiveIndex(try settings.folder.files()).faultCount
-        shared.withLock {
-            if $0.damagedFiles != damaged { $0.hasChanged = true }
-            $0.damagedFiles = damaged
-        }
+        try countDamage()
         return isMoreDue
     }
 
-    private func upload() throws {
-        shared.withLock { $0.hasNewPoint = false }
-        // A report without new points still keeps the registration from lapsing.
-        defer { shared.withLock { $0.hasChanged = true } }
-        try keeper.upload()
+    /// Reads all files back, each once.
+    func checkAll() throws {
+        keeper.forgetChecks()
+        while try keeper.check(everyMilliseconds: 1, monotonicMilliseconds: 0) {}
+    }
+
+    /// Returns the folder as it is now.
+    @discardableResult
+    func countDamage() throws -> ArchiveIndex {
+        let index = ArchiveIndex(try settings.folder.files())
+        let damaged = index.faultCount
+        shared.withLock {
+            guard $0.damagedFiles != damaged else { return }
+            $0.damagedFiles = damaged
+            $0.hasNewDamage = true
+            $0.hasChanged = true
+        }
+        return index
     }
 }
 

@@ -24,7 +24,9 @@ struct ChildProcess {
 
     /// Runs a program from the PATH. `whileWaiting` is called often; if it throws, the program is killed. The three
     /// streams are files without names, so that neither side waits for the other.
-    init(running arguments: [String], input: String, whileWaiting: () throws -> Void) throws {
+    init(
+        running arguments: [String], environment: [String: String], input: String, whileWaiting: () throws -> Void
+    ) throws {
         var streams: [UnsafeMutablePointer<FILE>] = []
         defer { for stream in streams { fclose(stream) } }
         for _ in 0..<3 {
@@ -33,7 +35,7 @@ struct ChildProcess {
         }
         guard fputs(input, streams[0]) >= 0, fflush(streams[0]) == 0 else { throw StartFailure(code: errno) }
         rewind(streams[0])
-        let child = try Self.spawn(arguments, streams.map { fileno($0) })
+        let child = try Self.spawn(arguments, environment, streams.map { fileno($0) })
         var status: Int32 = 0
         while true {
             let ended = waitpid(child, &status, WNOHANG)
@@ -53,7 +55,12 @@ struct ChildProcess {
         errors = Self.text(of: streams[2])
     }
 
-    private static func spawn(_ arguments: [String], _ descriptors: [Int32]) throws(StartFailure) -> pid_t {
+    /// The variables of this process.
+    static var ownEnvironment: [String: String] { ProcessInfo.processInfo.environment }
+
+    private static func spawn(
+        _ arguments: [String], _ environment: [String: String], _ descriptors: [Int32]
+    ) throws(StartFailure) -> pid_t {
         #if canImport(Glibc)
         var actions = posix_spawn_file_actions_t()
         #else
@@ -65,9 +72,7 @@ struct ChildProcess {
             posix_spawn_file_actions_adddup2(&actions, descriptor, Int32(number))
         }
         let words: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) }
-        let variables: [UnsafeMutablePointer<CChar>?] = ProcessInfo.processInfo.environment.map {
-            strdup("\($0.key)=\($0.value)")
-        }
+        let variables: [UnsafeMutablePointer<CChar>?] = environment.map { strdup("\($0.key)=\($0.value)") }
         defer { for text in words + variables { free(text) } }
         var child: pid_t = 0
         let code = posix_spawnp(&child, arguments[0], &actions, nil, words + [nil], variables + [nil])

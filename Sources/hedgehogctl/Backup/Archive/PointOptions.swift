@@ -15,10 +15,11 @@ struct PointOptions: ParsableArguments {
     func validate() throws { _ = try choice() }
 
     /// Returns nil if no point is named.
-    func choice() throws -> ArchiveReader.Choice? {
+    func choice() throws -> PointChoice? {
         guard let at else { return point.map { .number($0) } }
         guard point == nil else { throw ValidationError("give either --at or --point") }
-        return .time(milliseconds: try pastTime(at, option: "--at"))
+        // Every point was made before now, whatever the clocks have shown.
+        return at.lowercased() == "now" ? .newest : .time(milliseconds: try pastTime(at, option: "--at"))
     }
 
     /// Returns nil if `place` is to be read as a single backup.
