@@ -86,8 +86,8 @@ def any_minute(db):
     refuses(db, db.command("restore", agent.folder, "--point", 1, "--at", "now"), "either", "two choices")
     # The name of a link with a higher number and a moment in 1970 stands for clocks that have stepped back.
     (agent.folder / f"{9999:010}-1000-{1:016}-{0:016}-{0:08}.json").touch()
-    refuses(db, db.command("restore", agent.folder, "--at", before["at"]), f"give --point {before['point']} (",
-            "a time that the cluster has had twice")
+    db.equal(restored(db, agent.folder, "carts", "--at", before["at"]) == ITEMS, True,
+             "a time that the cluster has had twice gets no later writes")
 
 
 def undo(db):

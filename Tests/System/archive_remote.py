@@ -2,17 +2,19 @@
 
 In each of ROUNDS, the victim dies while rclone runs one of the commands of an upload or of thinning. Afterwards the
 cluster and the folder are deleted, and a new cluster is restored from the bucket. The case `encrypted` does the same
-through rclone's crypt, and `two_agents` lets a replaced agent return.
+through rclone's crypt, `two_agents` lets a replaced agent return, and `refusing_bucket` lacks some rights.
 """
 
 import contextlib
 import itertools
+import json
 import random
 import shutil
 import time
 from pathlib import Path
 
 from harness.archive_agent import Agent, listed
+from harness.bucket_gate import BucketGate
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import control, delete_all, exported, put_all
@@ -148,7 +150,50 @@ def two_agents(test, _):
     site.cluster.end()
 
 
+def refusing_bucket(test, store):
+    """The credentials may never create a bucket."""
+    gate = BucketGate(test, store)
+    site = Site(test, "refusing")
+    site.cluster.make_table("t")
+    shortest = [word for option in ("--keep-all", "--keep-hourly", "--keep-daily") for word in (option, "1ms")]
+
+    def refuse(wanted, status, code):
+        gate.requests.clear()
+        gate.refusal = lambda method, path: (
+            (403, "AccessDenied") if (method, path) == ("PUT", "/bucket")
+            else (status, code) if method == wanted and path.endswith((".rows", ".json")) else None)
+
+    def once(agent):
+        site.change()
+        return agent.start().wait()
+
+    def is_warned():
+        return "archive_not_thinned" in [
+            each["code"] for each in json.loads(control(site.node, "doctor", "--json").out)["findings"]]
+
+    for method, code in ("DELETE", "AccessDenied"), ("GET", "InvalidObjectState"):
+        agent = site.agent(method, f"gated:bucket/{method}", "--once", *shortest)
+        refuse(method, 403, code)
+        test.checks.expect([once(agent) for _ in range(7)] == [0] * 7, f"points go on: {agent.errors[-2:]}")
+        full = [path for verb, path in gate.requests
+                if verb != "HEAD" and "-0000000000000000-" in path and path.endswith(".rows")]
+        sent = gate.requests.count(("PUT", full[-1]))
+        test.checks.expect(len(set(full)) == 2 and sent == 1, f"one merged full backup is sent, once: {gate.requests}")
+        attempts = [line for line in agent.errors if code in line]
+        test.checks.expect(len(attempts) == 4, f"the attempts become rarer, and name {code}: {agent.errors}")
+        wait_until(is_warned, "doctor warns")
+        refuse(None, 0, "")
+        wait_until(lambda agent=agent: once(agent) == 0 and len(listed(agent.folder)) == 1, "thinning goes on", 300)
+        wait_until(lambda: not is_warned(), "the warning ends")
+    refuse("PUT", 503, "SlowDown")
+    for _ in range(2):
+        test.checks.expect(once(agent) == 1 and "SlowDown" in agent.errors[-1], f"503 is named: {agent.errors[-1]}")
+    refuse(None, 0, "")
+    test.checks.expect(once(agent) == 0 and listed("gated:bucket/GET") == listed(agent.folder), "the backlog follows")
+    site.cluster.end()
+
+
 def run(test):
     store = ObjectStore(test)
     store.start()
-    test.run_cases(two_agents, plain, encrypted, given=(test, store))
+    test.run_cases(two_agents, refusing_bucket, plain, encrypted, given=(test, store))

@@ -64,5 +64,5 @@ def check_same_day(cluster, moments):
 
 def check_expired(cluster, moments):
     continue_archive(cluster, moments)
-    require([point["point"] for point in listed(os.path.join(cluster.folder, FOLDER))] == [3],
-            "thinning has merged the points that are past their retention")
+    require([point["point"] for point in listed(os.path.join(cluster.folder, FOLDER))] == [1, 2, 3],
+            "neither a guessed retention nor one reading of the clock has erased a point")

@@ -133,6 +133,7 @@ LANES: dict[str, list[Check]] = {
         Check("returns", (Area.REPAIR, Area.HTTP)),
         Check("transactions", (Area.TRANSACTIONS, Area.BACKUPS)),
         Check("archive-test", (Area.BACKUPS,)),
+        Check("archive-slips", (Area.BACKUPS,)),
         Check("archive-remote ROUNDS=4", (Area.BACKUPS,)),
         Check("streams", (Area.STREAMS,)),
         Check("stream-shards", (Area.STREAMS,)),

@@ -1,6 +1,6 @@
 """SeaweedFS as an S3 server on loopback, and remotes of rclone for it.
 
-Both programs come from the PATH, or else from conda-forge. rclone gets its settings from the environment alone.
+SeaweedFS comes from the PATH, or else from conda-forge. rclone gets its settings from the environment alone.
 """
 
 import json
@@ -19,18 +19,24 @@ SERVERS = "master", "volume", "filer", "s3"
 
 
 def install_tools():
-    if shutil.which("weed") and shutil.which("rclone"):
+    if shutil.which("weed"):
         return
     if not Path(TOOLS, "bin/weed").exists():
-        require(shutil.which("micromamba"), "weed and rclone are in the PATH, or micromamba can install them")
+        require(shutil.which("micromamba"), "weed is in the PATH, or micromamba can install it")
         subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", TOOLS, "--override-channels",
-                        "-c", "conda-forge", "seaweedfs", "rclone"], check=True)
+                        "-c", "conda-forge", "seaweedfs"], check=True)
     os.environ["PATH"] += f"{os.pathsep}{TOOLS}/bin"
 
 
 def rclone(*words):
     command = ["rclone", "--retries=1", "--low-level-retries=1", *map(str, words)]
     return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+
+
+def forget_remotes():
+    for name in [name for name in os.environ if name.startswith("RCLONE_")]:
+        del os.environ[name]
+    os.environ["RCLONE_CONFIG"] = os.devnull
 
 
 class ObjectStore:
@@ -49,9 +55,7 @@ class ObjectStore:
         test.at_end(self.kill)
 
     def _define_remotes(self):
-        for name in [name for name in os.environ if name.startswith("RCLONE_")]:
-            del os.environ[name]
-        os.environ["RCLONE_CONFIG"] = os.devnull
+        forget_remotes()
         settings = {
             "S3_TYPE": "s3", "S3_PROVIDER": "SeaweedFS", "S3_ENDPOINT": f"http://127.0.0.1:{self.ports['s3'][0]}",
             "S3_ACCESS_KEY_ID": dynamo.DUMMY.key_id, "S3_SECRET_ACCESS_KEY": dynamo.DUMMY.secret,
