@@ -155,6 +155,7 @@ def refusing_bucket(test, store):
     gate = BucketGate(test, store)
     site = Site(test, "refusing")
     site.cluster.make_table("t")
+    put_all(site.node, "t", {"kept": {}})
     shortest = [word for option in ("--keep-all", "--keep-hourly", "--keep-daily") for word in (option, "1ms")]
 
     def refuse(wanted, status, code):
