@@ -55,7 +55,8 @@ final class NodeServices {
     var address: SocketAddress { listeners[0].address }
 
     var settingsInForce: [ShownSetting] {
-        settings.all(in: member.record, historyBytes: history.archive.state.withLock { $0.limitBytes })
+        let (limit, inherited) = history.archive.state.withLock { ($0.limitBytes, $0.inheritedBytes) }
+        return settings.all(in: member.record, historyBytes: limit, isInherited: inherited != nil)
     }
 
     var itemMemory: ItemMemory { ItemMemory(items, lateWrites) }

@@ -2,6 +2,7 @@
 package enum RecordingLimits {
     package static let defaultBytes: UInt64 = 256 << 20
     package static let smallestBytes: Int = 256 << 10
+    package static let largestBytes: Int = 16 << 30
     static let keptHours: Int = 14 * 24
     static let files: UInt64 = 8_192
     /// The sizes from which a stream goes on in a new file, for the smallest and for large histories.

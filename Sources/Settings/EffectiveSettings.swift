@@ -30,11 +30,11 @@ package struct EffectiveSettings {
     }
 
     /// Returns all settings. `record` is nil while the node is no member of a cluster, and `historyBytes` until the
-    /// recorder has derived its limit from the size of the disk.
-    package func all(in record: ClusterRecord?, historyBytes: UInt64?) -> [ShownSetting] {
+    /// recorder has derived its limit from the size of the disk, or has inherited it from an earlier run.
+    package func all(in record: ClusterRecord?, historyBytes: UInt64?, isInherited: Bool) -> [ShownSetting] {
         var current = self
         if let historyBytes, started.historyBytes == nil {
-            current.set(.historySize, .size(bytes: Int(historyBytes)), from: .standard)
+            current.set(.historySize, .size(bytes: Int(historyBytes)), from: isInherited ? .dataDirectory : .standard)
         }
         if let record { current.take(record) }
         let variables = TelemetryVariables(started.tracing, used: started.usedVariables)

@@ -44,6 +44,18 @@ struct HistoryBoundsTests {
         #expect([60, 10].map { retention(free: $0).mayWrite(.events(kind: "a")) } == [true, false])
     }
 
+    @Test(
+        "A run without a size keeps the limit of earlier runs, or leaves room for their files",
+        arguments: [
+            (nil, 256, nil), (8, 8, nil), (2_048, 300, 2_048), (nil, 300, 600), (8, 300, 600),
+            (nil, 10_000, 16_384),
+        ] as [(UInt64?, UInt64, UInt64?)])
+    func inheritance(stored: UInt64?, used: UInt64, limit: UInt64?) {
+        let inherited = Retention.inheritedBytes(
+            storedBytes: stored.map { $0 * Self.mebibyte }, usedBytes: used * Self.mebibyte, totalBytes: 1 << 40)
+        #expect(inherited == limit.map { $0 * Self.mebibyte })
+    }
+
     @Test("Without a disk, memory keeps the latest blocks, and counts what it drops") func tail() throws {
         let run = RecordedRun()
         var tail = HistoryTail()

@@ -11,6 +11,8 @@ final class HistoryArchive: Sendable {
         /// The files in which readers have met damage.
         var damaged: Set<HistoryFile> = []
         var limitBytes: UInt64?
+        /// The limit of earlier runs, if `--history-size` is absent and its default is smaller.
+        var inheritedBytes: UInt64?
         var reserveBytes: UInt64 = 0
         var writtenBytes: UInt64 = 0
         var oversizedSamples: UInt64 = 0

@@ -16,6 +16,7 @@ struct HistoryFolder {
     let dataDirectory: String
 
     private var folder: String { dataDirectory + "/" + HistoryReader.folder }
+    private var limitPath: String { folder + "/limit" }
 
     private func path(_ file: HistoryFile) -> String { folder + "/" + file.text }
 
@@ -77,4 +78,25 @@ struct HistoryFolder {
     }
 
     func remove(_ file: HistoryFile) { unlink(path(file)) }
+
+    /// Returns the limit that an earlier run has stored; nil if there is none, or only a part of it.
+    func loadLimit() -> UInt64? {
+        let descriptor: Int32 = open(limitPath, O_RDONLY | Self.openFlags)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+        var bytes: [UInt8] = [UInt8](repeating: 0, count: 32)
+        let count: Int = read(descriptor, &bytes, bytes.count)
+        guard count > 0, bytes[count - 1] == UInt8(ascii: "\n") else { return nil }
+        return UInt64(String(decoding: bytes[..<(count - 1)], as: UTF8.self))
+    }
+
+    /// After a failure, the next run derives its limit from the size of the files.
+    func storeLimit(bytes: UInt64) {
+        mkdir(folder, 0o700)
+        let descriptor: Int32 = open(limitPath, O_WRONLY | O_CREAT | O_TRUNC | Self.openFlags, 0o600)
+        guard descriptor >= 0 else { return }
+        defer { close(descriptor) }
+        let text: String = "\(bytes)\n"
+        _ = write(descriptor, text, text.utf8.count)
+    }
 }

@@ -25,6 +25,8 @@ final class HistoryRecorder {
     /// Returns cluster time, once the node has one.
     var clock: () -> UInt64 = { EventLoop.wallMilliseconds() }
     private let loop: EventLoop
+    private let log: NodeLog
+    private var hasReportedLimit: Bool = false
     private let timeout: Timer
     private let records: Mailbox<PendingRecord> = Mailbox(capacity: PendingRecord.queueCapacity)
     /// The writer's thread closes it when it is done.
@@ -41,6 +43,7 @@ final class HistoryRecorder {
     /// Requires: this process holds the lock of the store. Must be followed by `end`.
     init(_ configuration: NodeConfiguration, reserveBytes: UInt64, loop: EventLoop, log: NodeLog) {
         self.loop = loop
+        self.log = log
         timeout = Timer(loop: loop)
         noteReserve(bytes: reserveBytes)
         if configuration.historyBytes != 0 {
@@ -116,7 +119,16 @@ final class HistoryRecorder {
         timeout.start(afterMilliseconds: Self.waitMilliseconds) { [weak self] in self?.giveUp() }
     }
 
+    private func reportInheritedLimit() {
+        guard !hasReportedLimit, let bytes = archive.state.withLock({ $0.inheritedBytes }) else { return }
+        hasReportedLimit = true
+        log.warn(
+            "--history-size is not given, and its default is too small for the history of earlier runs; "
+                + "the limit is \(bytes) bytes until the flag sets another")
+    }
+
     private func releaseSettled() {
+        reportInheritedLimit()
         let settled = archive.state.withLock { $0.settledEvents }
         let released = Array(waiters.prefix { $0.events <= settled })
         guard !released.isEmpty else { return }

@@ -43,12 +43,25 @@ struct HistoryWriter {
 
     private func list() {
         guard let sizes = folder.sizes() else { return }
+        if archive.state.withLock({ $0.firstNumber == nil }) { chooseLimit(for: sizes) }
         let next = (sizes.keys.map(\.number).max() ?? 0) &+ 1
         archive.state.withLock { state in
             state.sizes = sizes
             state.damaged.formIntersection(sizes.keys)
             if state.firstNumber == nil { state.firstNumber = next }
         }
+    }
+
+    /// [Otherwise: one start without `--history-size` cuts a large history down to the default.]
+    private func chooseLimit(for sizes: [HistoryFile: UInt64]) {
+        let stored: UInt64? = folder.loadLimit()
+        let chosen: UInt64? =
+            configuredBytes
+            ?? Retention.inheritedBytes(
+                storedBytes: stored, usedBytes: sizes.values.reduce(0) { $0.addingSaturated($1) },
+                totalBytes: folder.space?.totalBytes ?? .max)
+        if configuredBytes == nil { archive.state.withLock { $0.inheritedBytes = chosen } }
+        if let chosen, chosen != stored { folder.storeLimit(bytes: chosen) }
     }
 
     private func write(checksSpace: Bool) {
@@ -58,7 +71,7 @@ struct HistoryWriter {
         guard checksSpace || !batches.isEmpty else { return settle(state) }
         let space = folder.space
         let retention = Retention(
-            configuredBytes: configuredBytes, totalBytes: space?.totalBytes ?? .max,
+            configuredBytes: configuredBytes ?? state.inheritedBytes, totalBytes: space?.totalBytes ?? .max,
             freeBytes: space?.freeBytes ?? .max, reserveBytes: state.reserveBytes)
         archive.state.withLock { $0.limitBytes = retention.limitBytes }
         var failed: Set<HistoryFile.Stream> = []

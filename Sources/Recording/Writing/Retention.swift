@@ -13,9 +13,22 @@ package struct Retention: Sendable {
 
     /// `reserveBytes` is the free space below which the store refuses items.
     package init(configuredBytes: UInt64?, totalBytes: UInt64, freeBytes: UInt64, reserveBytes: UInt64) {
-        limitBytes = configuredBytes ?? min(RecordingLimits.defaultBytes, totalBytes / Self.shareOfDisk)
+        limitBytes = configuredBytes ?? Self.defaultBytes(totalBytes: totalBytes)
         self.freeBytes = freeBytes
         self.reserveBytes = reserveBytes
+    }
+
+    private static func defaultBytes(totalBytes: UInt64) -> UInt64 {
+        min(RecordingLimits.defaultBytes, totalBytes / shareOfDisk)
+    }
+
+    /// Returns the limit that a run without `--history-size` takes over from earlier runs; nil if the default is no
+    /// smaller. Files that exceed all known limits were kept under one that was not stored, so they get room to double.
+    package static func inheritedBytes(storedBytes: UInt64?, usedBytes: UInt64, totalBytes: UInt64) -> UInt64? {
+        let standard: UInt64 = defaultBytes(totalBytes: totalBytes)
+        let known: UInt64 = max(standard, storedBytes ?? 0)
+        let needed: UInt64 = usedBytes > known ? usedBytes.addingSaturated(usedBytes) : known
+        return needed > standard ? min(needed, UInt64(RecordingLimits.largestBytes)) : nil
     }
 
     /// True if the history must shrink for the store.
