@@ -21,6 +21,7 @@ package final class AttributeExpiry: BackgroundTask {
     private var turns: [PageRequest] = []
     private var isStepping: Bool = false
     private var resumesAt: UInt64 = 0
+    private var leaps: LeapWatch = LeapWatch()
     /// For each table with due items: since when it has had some, and the expiry of the first, in cluster time.
     private var backlogs: [TableID: (since: UInt64, first: UInt64)] = [:]
 
@@ -75,7 +76,7 @@ package final class AttributeExpiry: BackgroundTask {
         for table in replica.catalog.takeChangedTTLTables() where !PlantedFault.enabledTTLUnnoticed.isPlanted {
             firsts.note([], in: table)
         }
-        guard let now = dependencies.time.passedExpiry?.milliseconds else { return }
+        guard let now = leaps.passedExpiry(dependencies)?.milliseconds else { return }
         // While the time was years ahead, items may have been passed over as too old.
         if now < exchange(&lastPassMilliseconds, with: now) {
             for table in replica.catalog.catalog.liveIDs { firsts.note([], in: table) }

@@ -11,6 +11,7 @@ package final class ExpirySweep: BackgroundTask {
     /// The first expiry of the table that is being swept; nil between steps.
     private var sweeping: Expiry?
     private var resumesAt: UInt64 = 0
+    private var leaps: LeapWatch = LeapWatch()
 
     package init(replica: Replica, dependencies: MemberDependencies) {
         self.replica = replica
@@ -28,7 +29,7 @@ package final class ExpirySweep: BackgroundTask {
     package func tick() {
         let clock = dependencies.clock
         guard sweeping == nil, clock.monotonicMilliseconds >= resumesAt else { return }
-        guard let now = dependencies.time.passedExpiry, replica.policy.votes else {
+        guard let now = leaps.passedExpiry(dependencies), replica.policy.votes else {
             turns = []
             return
         }
