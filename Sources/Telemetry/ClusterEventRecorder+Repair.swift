@@ -46,6 +46,14 @@ extension ClusterEventRecorder {
         ])
     }
 
+    func misplaced(rows: Int) {
+        let message: String =
+            "this node has rows of partitions that belong to other members, so items may be missing; before you "
+            + "change the members, stop all nodes, run `hedgehogdb adopt-backup` on each directory, and start them "
+            + "with the node ids, --zone and --replication-n of the cluster from which they come"
+        writeLimited("misplaced", message, [LogField("rows", .integer(rows))])
+    }
+
     func changeWaits(_ why: String) {
         writeLimited("change waits", as: .info, "the change of the members is not finished", [
             LogField("reason", .text(why))

@@ -176,6 +176,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         case .readRepair(let succeeded): repair.countReadRepair(succeeded: succeeded)
         case .purged(let partition, let tombstones): purged(tombstones, of: partition)
         case .released(let partition, let rows): released(partition, rows: rows)
+        case .misplaced(let rows): misplaced(rows: rows)
         case .changeWaits(let why): changeWaits(why)
         case .purgeBlocked(let partition, let why): purgeBlocked(partition, why)
         case .storeReplaced(let why):

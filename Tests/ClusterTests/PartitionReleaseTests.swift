@@ -13,7 +13,7 @@ import Testing
     private let allEndMilliseconds: UInt64
 
     init() throws {
-        group = try ReplicaGroup(4, replicas: 3)
+        group = try ReplicaGroup(4, replicas: 3, hasFirstMembers: false)
         node = group.nodes[3]
         allEndMilliseconds = OperationTimeouts(node.calls, node.dependencies).allEndMilliseconds
         for key in keys(ofLeaf: 0, count: ChangeLimits.rowsReleasedAtOnce + 1) {

@@ -188,7 +188,7 @@ final class ReplicaGroup {
     init(
         _ count: Int = 3, replicas: Int? = nil, quorums: (read: Int, write: Int)? = nil, isPlaced: Bool = false,
         operationTimeoutMilliseconds: UInt64 = 5_000, writeLimits: WriteLimits = WriteLimits(),
-        level: FeatureLevel = .first
+        level: FeatureLevel = .first, hasFirstMembers: Bool = true
     ) throws {
         var record = ClusterRecord(
             clusterID: ClusterID(high: 1, low: 1), epoch: 1,
@@ -197,6 +197,7 @@ final class ReplicaGroup {
                 replicas: replicas ?? count, members: count, read: quorums?.read, write: quorums?.write),
             partitions: 16, gcGraceMilliseconds: 600_000, hintWindowMilliseconds: 300_000)
         record.level = level
+        record.hasFirstMembers = hasFirstMembers
         if isPlaced { placement = PreferenceLists(record: record) }
         nodes = (0..<count).map {
             Node(

@@ -10,8 +10,8 @@ package struct AdoptedBackup: CustomStringConvertible {
         HistoryFolder(dataDirectory: directory).recordCommand("adopt-backup")
         description = """
             \(directory) of \(adoption.nodeID) belongs to no cluster now and keeps \(adoption.liveTables) tables with \
-            their items. Run this command on the directory of every member, then start all of them with the flags of \
-            their first start.
+            their items. Run this command on the directory of every member, then start all of them with their number \
+            as --bootstrap-expect, and with the node ids, --zone and --replication-n that they had last.
             """
     }
 }

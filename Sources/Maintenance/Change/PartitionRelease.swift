@@ -4,6 +4,9 @@
 /// gives the partition back, and an old write is retried. The node acknowledges the write because it still has the row,
 /// and the pending removal then deletes that row.] The removal is repeated periodically, because a delayed write may
 /// store another such row. Nothing is removed during a membership change, which may give a partition back.
+///
+/// Nothing is removed before the first change either, because no other member has copied such rows. [Otherwise: an
+/// adopted directory is started with the flags of a larger cluster, and removes the only copy of some partitions.]
 package final class PartitionRelease: BackgroundTask {
     private let replica: Replica
     private unowned let calls: any PeerCalls
@@ -63,6 +66,7 @@ package final class PartitionRelease: BackgroundTask {
     private func advance() {
         let isStable = calls.roster.record.next == nil || PlantedFault.droppedBeforeStable.isPlanted
         guard isStable, replica.policy.votes else { return }
+        guard !calls.roster.record.hasFirstMembers else { return keepMisplacedRows() }
         guard let partition else {
             partition = formerPartition
             // Removes the partition's metadata before its rows. The metadata includes the time up to which tombstones
@@ -77,6 +81,12 @@ package final class PartitionRelease: BackgroundTask {
             return
         }
         removeRows(of: KeyPlace(partition: partition, leaf: UInt8(leaf)))
+    }
+
+    private func keepMisplacedRows() {
+        let rows: UInt64 = remainingRows
+        if rows > 0 { observer.noted(.misplaced(rows: Int(rows))) }
+        pause(ChangeLimits.releaseIntervalMilliseconds)
     }
 
     /// Never shortens a wait: the members may have changed while the store was working.

@@ -132,6 +132,8 @@ package enum ClusterEvent: Equatable, Sendable {
     case purged(partition: PartitionID, tombstones: Int)
     /// Reports that this node has removed the rows of a partition that it no longer holds.
     case released(partition: PartitionID, rows: Int)
+    /// Reports that this node has brought rows into a new cluster, which has given their partitions to other members.
+    case misplaced(rows: Int)
     /// Reports why the current addition or removal of a cluster member cannot finish yet.
     case changeWaits(String)
     /// Reports why the old tombstones of a partition cannot be purged. The event is not repeated while the reason stays

@@ -72,10 +72,11 @@ final class ScanOperation: Operation {
 
 extension Roster {
     /// Filters the scan results of one member: drops the rows of partitions that the member no longer holds, or is
-    /// still copying. Such rows exist only after a membership change. [Otherwise: a former replica still has an item.
-    /// The current replicas delete the item and purge its tombstone, and a scan lists the item again.]
+    /// still copying. Such rows exist only after a membership change or `adopt-backup`. [Otherwise: a former replica
+    /// still has an item. The current replicas delete the item and purge its tombstone, and a scan lists it again.]
     package func valid(_ page: Page, of member: MemberIndex) -> Page {
-        guard !record.hasFirstMembers, !PlantedFault.pageUnfiltered.isPlanted else { return page }
+        let holdsAll: Bool = record.hasFirstMembers && record.quorums.replicas == record.members.count
+        guard !holdsAll, !PlantedFault.pageUnfiltered.isPlanted else { return page }
         let entries = page.entries.filter { entry in
             let place = KeyPlace(key: entry.key, partitions: record.partitions)
             return preferenceList(partition: place.partition).contains(member)
