@@ -79,7 +79,11 @@ finish_change() {
     done
     for number in "$joining" "$leaving"; do
         if [ "$number" -eq 0 ] || lists "$status" "$number"; then continue; fi
-        if [ "${asked:-no} $outcome" = "yes made" ]; then discard "$number"; else set_aside "$number"; fi
+        if [ "${asked:-no} $outcome" = "yes made" ] && [ -n "${NODE:-}" ]; then
+            discard "$number"
+        else
+            set_aside "$number"
+        fi
     done
     known_nodes | wc -l >"$data/nodes"
     rm -f "$data/change"
@@ -89,8 +93,8 @@ finish_change() {
     echo "node-$joining is a member, at $(url_of "$joining")"
 }
 
-# Keeps the data of a node that is not listed, unless this run has removed it: the node that answered may have lost its
-# store, or run from an old copy.
+# Keeps the data of a node that is not listed, unless NODE names it and this run has removed it: the node that answered
+# may have lost its store, or run from an old copy.
 set_aside() {
     local place
     bring_down "$1"
@@ -150,6 +154,9 @@ change_members() {
     fi
     joining=$(($1 * ($(known_nodes | tail -n 1) + 1))) leaving=$2
     [ "$leaving" -eq 0 ] || check_node
+    if [ "$leaving" -ne 0 ] && [ -z "${NODE:-}" ]; then
+        echo "cluster: warning: NODE is not set, so node $leaving leaves; its data will be kept" >&2
+    fi
     urls=$(staying_urls)
     status=$(cluster_status "$urls")
     if [ "$joining" -ne 0 ]; then
