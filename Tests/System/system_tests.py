@@ -125,6 +125,8 @@ TESTS = [
          (count("TABLES", 1000, "idle tables", minimum=20),)),
     Test("restored-copies", "restored_copies", "directories copied one after another and all restored serve again",
          (Parameter("ORDERS", whole_number(1), 6, "orders of copying and of starting to try"),)),
+    Test("slips", "slips", "a forgotten flag, a wrong folder or a leap of all clocks erases nothing",
+         setup=("faults", "cluster")),
     Test("rescue", "rescue", "the survivors of too many lost members become a new cluster and keep their items", ()),
     Test("host-names", "host_names", "nodes with host names find a node again that moved to another address",
          (count("LIMIT", 10, "seconds within which the moved node must be found"),)),

@@ -98,6 +98,7 @@ LANES: dict[str, list[Check]] = {
         Check("rot ROUNDS=2 ITEMS=3000", (Area.STORAGE, Area.REPAIR)),
         Check("deletes COUNT=10000", (Area.REPAIR,)),
         Check("restored-copies ORDERS=1", (Area.MEMBERS,)),
+        Check("slips", (Area.HISTORY, Area.INDEXES, Area.MEMBERS, Area.PACKAGING)),
         Check("rescue", (Area.MEMBERS,)),
         Check("bad-moments", (Area.MEMBERS,)),
         Check("zone-loss", (Area.MEMBERS, Area.QUORUMS)),
