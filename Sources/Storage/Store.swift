@@ -185,6 +185,11 @@ package final class Store {
         post(.exclusive(.table(state)), completion)
     }
 
+    /// Stores a state that another member has stored already. It may use the reserve of a full disk.
+    package func submit(copy state: TableState, completion: @escaping (WriteResult) -> Void) {
+        post(.exclusive(.table(state, mayUseReserve: true)), completion)
+    }
+
     /// Removes the catalog entries of deleted tables. An entry stays if it no longer equals the one in `deletions`, for
     /// example because the table was created again. Without deletions, it only waits for the earlier writes.
     package func submit(forgetting deletions: [TableState], completion: @escaping (WriteResult) -> Void) {

@@ -203,7 +203,7 @@ import Testing
             node.store.submit(fence: Version(clock: future, writeID: 1), at: place) { _ in }
             node.store.settle()
         }
-        group.nodes[0].coordinator.settle(place) {}
+        group.nodes[0].coordinator.settle(place) { _ in }
         group.settle()
         #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
         #expect(group.values == ["a", "a", "a"])
@@ -220,7 +220,7 @@ import Testing
         group.advance(10_000)
         let place = RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)
         #expect(group.nodes[1].replica.fences.takeDue() == [place])
-        group.nodes[1].coordinator.settle(place) {}
+        group.nodes[1].coordinator.settle(place) { _ in }
         group.settle()
         #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
         #expect(group.values == ["a", "a", "a"])

@@ -3,7 +3,11 @@ import Cluster
 /// A replica that stores its rows in memory instead of on a disk. Its reads and writes complete when the test calls
 /// `settle`. To roll the simulated disk back, a test assigns an earlier copy of `state`.
 final class MemoryReplica: ReplicaStore {
-    // The simulation tests transactions and snapshots.
+    // The simulation tests full disks, transactions and snapshots.
+    var refusal: WriteRefusal? { nil }
+    func submit(copy state: TableState, completion: @escaping (WriteResult) -> Void) {
+        submit(state, completion: completion)
+    }
     var intents: [RowPlace: Version] { [:] }
     var outboxes: OutboxList { OutboxList() }
     func takeNewTTLPositions() -> LowestPositions { LowestPositions() }

@@ -47,6 +47,12 @@ import Testing
         #expect(try watch.state(in: ended) == .done)
     }
 
+    @Test("A disk that holds up the change is reported in place of the progress")
+    func obstacle() throws {
+        let change = #"{"joining":["d"],"leaving":["c"],"waiting_for":"b: full","blocked_by":"b: full"}"#
+        #expect(try state(epoch: 4, change: change) == .blocked("b: full"))
+    }
+
     @Test("The bar counts the partitions of all members, and the time is that of the slowest", arguments: [
         (false, "1 min 10 s left"), (true, "paused"),
     ])

@@ -416,7 +416,7 @@ extension Gossip {
         var hasLostWrites = message.sender.isRecovering
         if case .contradicted = applied, !PlantedFault.unawareSenderTrusted.isPlanted { hasLostWrites = true }
         for state in message.catalog where !(hasLostWrites && mayHaveBeenDeleted(state)) {
-            tables.adopt(state) { _ in }
+            tables.adopt(state, isCopy: true) { _ in }
         }
         return applied
     }

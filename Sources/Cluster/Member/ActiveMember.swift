@@ -201,6 +201,7 @@ extension ActiveMember: ChangeParticipant {
     }
 
     var unreadiness: String? { catchUp?.problem ?? coordinator.services.fenceSupport.missingReport }
+    var obstacle: String? { agreement.obstacle ?? catchUp?.obstacle }
     var isAcceptor: Bool { policy.recovery?.knowsCatalog ?? true }
     func adopt(_ pace: CopyPace) { paceGossip.merge(pace) }
     func candidate(_ nodeID: NodeID) -> NodeDescription? { gossip.candidate(nodeID) }
@@ -221,7 +222,15 @@ extension ActiveMember: ChangeParticipant {
     /// to hold it up.
     var changeProblem: String? {
         if paceGossip.pace.isPaused { return "an operator has paused the copying: `hedgehogctl resume-change`" }
-        return agreement.problem ?? catchUp?.problem
+        return obstacles ?? agreement.problem ?? catchUp?.problem
+    }
+
+    /// The members whose disks hold up the running change, each with the cause; nil if there are none.
+    var obstacles: String? {
+        guard var known = progressPoll?.obstacles, !PlantedFault.obstacleUnreported.isPlanted else { return nil }
+        if let own = roster.selfIndex { known[own] = obstacle }
+        let texts = known.sorted { $0.key < $1.key }.map { "\(roster.nodeID(of: $0.key)): \($0.value)" }
+        return texts.isEmpty ? nil : texts.joined(separator: "; ")
     }
 
     /// Sends a request for a membership change to the one member that coordinates such changes. `completion` receives

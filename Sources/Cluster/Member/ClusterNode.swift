@@ -369,12 +369,14 @@ extension ClusterNode {
         guard let record, let change = record.change, let active, let poll = active.progressPoll else { return nil }
         var progress = poll.known
         if let own = active.roster.selfIndex { progress[own] = active.copyProgress }
-        return ChangeStatus(
+        var status = ChangeStatus(
             change: change, isLearning: record.isLearning, ageMilliseconds: poll.ageMilliseconds,
             problem: active.changeProblem, ownProgress: active.copyProgress, isReady: active.isReadyForChange,
             copies: progress.filter { $0.value.partitions > 0 }.sorted { $0.key < $1.key }
                 .map { (record.members[$0.key].nodeID, $0.value) },
             pace: active.paceGossip.pace)
+        status.obstacle = active.obstacles
+        return status
     }
 
     /// Asks the cluster to add or remove a member, or to cancel such a change. The cluster must be bootstrapped.

@@ -242,6 +242,7 @@ extension JSONWriter {
             if let rate = status.pace.bytesPerSecond { $0.member("bytes_per_second", rate) }
             $0.array("copying", status.copies) { $0.progress($1.progress, of: $1.nodeID) }
             $0.member("waiting_for", status.problem ?? "")
+            if let obstacle = status.obstacle { $0.member("blocked_by", obstacle) }
         }
     }
 

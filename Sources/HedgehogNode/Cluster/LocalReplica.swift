@@ -17,6 +17,8 @@ final class LocalReplica: ReplicaStore {
 
     var highestClock: HybridTimestamp { store.highestClock }
 
+    var refusal: WriteRefusal? { if case .refusing(let refusal) = store.state { refusal } else { nil } }
+
     var isOverloaded: Bool { store.isOverloaded }
 
     var durableSequence: UInt64 { store.durableSequence }
@@ -41,6 +43,10 @@ final class LocalReplica: ReplicaStore {
 
     func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void) {
         store.submit(state, completion: completion)
+    }
+
+    func submit(copy state: TableState, completion: @escaping (WriteResult) -> Void) {
+        store.submit(copy: state, completion: completion)
     }
 
     func submit(forgetting deletions: [TableState], completion: @escaping (WriteResult) -> Void) {

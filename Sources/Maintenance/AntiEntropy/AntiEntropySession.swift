@@ -4,7 +4,8 @@
 /// items. (Merkle, "A Digital Signature Based on a Conventional Encryption Function", 1987; DeCandia et al., "Dynamo",
 /// 2007, section 4.7.)
 ///
-/// Afterwards both replicas hold the newest version of every row that either held. Sessions are idempotent.
+/// Afterwards both replicas hold the newest version of every row that either held. Sessions are idempotent. A session
+/// that takes all rows is the exception: it only pulls, and needs no write on the peer.
 final class AntiEntropySession {
     struct Outcome: Equatable {
         /// The number of rows that differed between the two replicas, and the age of the oldest such row in
@@ -33,6 +34,8 @@ final class AntiEntropySession {
         var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of a Merkle leaf, which stays unrepaired; nil if it listed all.
         var leafProblem: String?
+        /// Why this node's disk has refused a row. That ends a session that takes all rows.
+        var diskProblem: String?
         /// Whether the peer declined the anti-entropy session for now. It does so while hints, or creations and
         /// deletions of tables, are about to be delivered, because these will remove some differences between the
         /// replicas anyway.
@@ -144,11 +147,16 @@ final class AntiEntropySession {
             completion: completion)
     }
 
-    func start() {
+    func start() { compareRoots(peerCatalog: nil) }
+
+    /// `peerCatalog` is the digest of the peer's catalog, if that is known to differ from this node's.
+    private func compareRoots(peerCatalog: UInt64?) {
         let roots = replica.sharedRoots(with: peer)
-        let digest = TreeDigest(ofRoots: roots, catalog: replica.catalog.catalog.digest)
+        let digest = TreeDigest(ofRoots: roots, catalog: peerCatalog ?? replica.catalog.catalog.digest)
+        let mayDiffer = takesAll && peerCatalog == nil && !PlantedFault.pullNeedsEqualCatalogs.isPlanted
         call(.compare(digest)) { [self] answer in
             switch answer {
+            case .success(.catalogsDiffer) where mayDiffer: checkPeerCatalog()
             case .success(.roots(nil)): compare(roots, roots)
             case .success(.roots(let theirs?)): compare(roots, theirs)
             case .success(.refused(let why)):
@@ -156,6 +164,22 @@ final class AntiEntropySession {
                 finish(why)
             default: finish(answer.failureText)
             }
+        }
+    }
+
+    /// A pull needs all that the peer's catalog has, and nothing of this node's on the peer, which may be unable to
+    /// store it. [Otherwise: the rows of a table that this node lacks are skipped, and count as copied.] The peer
+    /// confirms by its digest that the states were complete.
+    private func checkPeerCatalog() {
+        call(.readCatalog) { [self] answer in
+            guard case .success(.catalog(let states)) = answer else { return finish(answer.failureText) }
+            let own = replica.catalog.catalog
+            guard states.allSatisfy({ own.mergeResult(of: $0) == .known }) || PlantedFault.pullWithoutTables.isPlanted
+            else {
+                outcome.isPostponed = true
+                return finish("its newest tables have not been stored here yet")
+            }
+            if completion != nil { compareRoots(peerCatalog: Catalog(states, limits: own.limits).digest) }
         }
     }
 
@@ -321,6 +345,10 @@ final class AntiEntropySession {
         if result.mayLackRows { outcome.mayLackRows = true }
         if result.hasSkippedOldRow { outcome.hasSkippedOldRow = true }
         outcome.leafProblem = result.problem ?? outcome.leafProblem
+        if takesAll, let problem = result.diskProblem {
+            outcome.diskProblem = problem
+            dropWaitingWork()
+        }
         if result.repaired > 0 { onRepaired(result) }
         let partition = leaf.place.partition
         guard var state = open[partition] else {
@@ -378,6 +406,10 @@ final class AntiEntropySession {
     /// Ends the anti-entropy session without reporting a result.
     func cancel() {
         completion = nil
+        dropWaitingWork()
+    }
+
+    private func dropWaitingWork() {
         leaves = []
         differing = []
         streams = []

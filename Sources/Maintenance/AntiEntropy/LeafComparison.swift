@@ -1,5 +1,5 @@
 /// Repairs one leaf of the Merkle tree between two replicas: merges both sorted row lists page by page, and copies each
-/// row that one side lacks, or holds in an older version, to that side.
+/// row that one side lacks, or holds in an older version, to that side. A session that takes all rows only pulls.
 final class LeafComparison {
     struct Outcome {
         var differing = 0
@@ -16,6 +16,8 @@ final class LeafComparison {
         var hasSkippedOldRow: Bool = false
         /// Why the peer did not list the rows of the Merkle leaf; nil if it did.
         var problem: String?
+        /// Why this node's disk has refused a row; nil if it has refused none.
+        var diskProblem: String?
 
         var repaired: Int { pulled + pushed + dropped }
     }
@@ -126,8 +128,9 @@ final class LeafComparison {
     }
 
     private func note(_ repair: Repair) {
-        // During a rescue the peer may not keep this partition. If it does, it fetches the row itself.
-        if case .push = repair, session.calls.roster.record.isRescue { return }
+        // A peer that needs the row fetches it itself. [Otherwise: the peer's disk is full, and refuses the row. No
+        // copy from that peer is ever complete.]
+        if case .push = repair, session.takesAll, !PlantedFault.pullWaitsForPush.isPlanted { return }
         let row = repair.row
         // A row below the peer's purge mark is never skipped as recently written, because this replica adopts that mark
         // after the comparison. [Otherwise: the filter of recent writes reports an old row by mistake. This replica
@@ -233,7 +236,9 @@ extension LeafComparison {
             case .fenced where session.takesAll && attempt < AntiEntropyLimits.attemptsPerFencedRow:
                 fetch(row, table, attempt: attempt + 1)
             // The row could not be stored now. A later anti-entropy session copies it.
-            case .expired, .fenced, .refused, .failed: settled(false)
+            case .expired, .fenced, .refused, .failed:
+                result.diskProblem = outcome.diskProblem ?? result.diskProblem
+                settled(false)
             }
         }
     }
@@ -248,9 +253,6 @@ extension LeafComparison {
                     record(.pushed, row)
                     settled(true)
                 case .success(.superseded), .success(.overtaken), .success(.tableDeleted): settled(true)
-                // The peer refused the row that this node sent, because a conditional write of the same item is under
-                // way. This is not a failure if anti-entropy is running only to copy the peer's rows to this node.
-                case .success(.fenced) where session.takesAll: settled(true)
                 case .success:
                     result.isComplete = false
                     settled(true)

@@ -53,7 +53,8 @@ final class PartitionStream {
                 table: $0.place.table, key: $0.place.key, item: $0.item, isRepair: true,
                 passesFence: session.passesFences, isBulkCopy: isNew)
         }
-        session.store.submit(writes) { results in
+        session.store.submit(writes) { [self] results in
+            if results.contains(where: { $0.diskProblem != nil }) { position = nil }
             completion(zip(rows, results).filter { $0.1 == .committed }.map(\.0))
         }
     }

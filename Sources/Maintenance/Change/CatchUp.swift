@@ -8,6 +8,8 @@
 /// that is being removed is skipped while it does not answer: every acknowledged strong write is on another replica,
 /// too.
 ///
+/// A disk that refuses rows may be spared the partitions that it holds already, as `sparesKeptReplicas` describes.
+///
 /// Under a learning record, the node only copies each of its new partitions from one replica. That proves nothing, but
 /// leaves little to copy under the joint record, which has a `CatchUp` of its own.
 package final class CatchUp: BackgroundTask {
@@ -52,6 +54,9 @@ package final class CatchUp: BackgroundTask {
     private var isAdoptingMarks = false
     private var isSettling = false
     private var isCancelled = false
+    private let unsettledCauses: UnsettledCauses
+    /// Why this node's disk has refused rows that the change needs on it.
+    private var diskProblem: String?
     private var nextAt: UInt64 = 0
     /// The reason why this node has not finished copying the partitions that it needs for the membership change; nil
     /// once it has finished.
@@ -69,6 +74,8 @@ package final class CatchUp: BackgroundTask {
         self.allHaveRecord = allHaveRecord
         clock = dependencies.clock
         bytesPerSecond = dependencies.settings.copiedBytesPerSecond
+        unsettledCauses = UnsettledCauses(
+            calls: calls, timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds)
         let roster = calls.roster
         epoch = roster.record.epoch
         isLearning = roster.record.isLearning
@@ -87,6 +94,12 @@ package final class CatchUp: BackgroundTask {
         if !isLearning, let own = roster.selfIndex, roster.record.members[own].storeID != roster.storeID(of: own) {
             nextAt = clock.monotonicMilliseconds + OperationTimeouts(roster, dependencies).allEndMilliseconds
         }
+    }
+
+    /// Why this node cannot finish its copying until an operator repairs its disk; nil if no such reason is known.
+    package var obstacle: String? {
+        guard problem != nil, replica.store.refusal != nil else { return nil }
+        return diskProblem.map { "it has to store copies for this change, but \($0)" }
     }
 
     /// Stops copying newly assigned partitions to this node. Called when the membership change has ended, or when this
@@ -154,7 +167,7 @@ package final class CatchUp: BackgroundTask {
             isSettling = false
             guard !isCancelled else { return }
             if answer == .success(.stored) { return compare(with: peer) }
-            problem = "\(calls.roster.record.members[peer].nodeID): \(answer.failureText)"
+            problem = unsettledCauses.explain(answer, of: peer)
         }
     }
 
@@ -181,6 +194,9 @@ package final class CatchUp: BackgroundTask {
         ) { [self] in ended($0, with: peer) }
         // A learner may have fences from an earlier joint record. They protect nothing now, and nobody settles them.
         session.passesFences = isLearning || fencesNeedFailedMember && !PlantedFault.copyWaitsForFailedMember.isPlanted
+        // A refused row ends the session, so it must not come from a partition that is not needed.
+        let needed = partitions.filter { compared[$0]?[peer] == nil }
+        session.skipped = Set(calls.roster.record.partitionIDs).subtracting(needed)
         session.heldBytes = { [weak self] in self?.initialBytes.removeValue(forKey: $0) }
         sessionStartNanoseconds = clock.monotonicNanoseconds
         self.session = session
@@ -210,14 +226,24 @@ package final class CatchUp: BackgroundTask {
                 epoch: epoch, source: peer, items: outcome.pulled, bytes: outcome.pulledBytes, failure: outcome.failure,
                 startNanoseconds: sessionStartNanoseconds))
         for (partition, mark) in outcome.inSync { compared[partition, default: [:]][peer] = mark }
+        if let why = outcome.diskProblem { diskProblem = spareKeptPartitions(of: peer) ? nil : why }
         let done = partitions.count { lackingSources(of: $0).isEmpty }
         let verb = earlier.copiedPartitions > 0 ? "compared again" : "copied"
         problem = "\(done) of \(partitions.count) partitions are \(verb)"
-        if let failure = outcome.failure {
+        if let failure = outcome.failure ?? outcome.leafProblem {
             problem? += "; \(calls.roster.record.members[peer].nodeID): \(failure)"
         } else if !outcome.isPartial {
             nextAt = 0
         }
+    }
+
+    /// Counts the partitions that this node holds already as compared with `peer`, if the change allows that. Returns
+    /// whether any was left. The peer's purge marks are not adopted, because this node may lack rows below them.
+    private func spareKeptPartitions(of peer: MemberIndex) -> Bool {
+        guard calls.roster.record.sparesKeptReplicas else { return false }
+        let kept = Set(partitions).subtracting(newPartitions).filter { lackingSources(of: $0).contains(peer) }
+        for partition in kept { compared[partition, default: [:]][peer] = HybridTimestamp(rawValue: 0) }
+        return !kept.isEmpty
     }
 
     /// Purges old tombstones from each partition that this node takes over, using the latest cutoff time of any current

@@ -41,6 +41,8 @@ package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
     private var proposals = ProposalHistory()
     /// Why the change of the members does not go on, as text for operators; nil if nothing is known to hold it up.
     package private(set) var problem: String?
+    /// Why the disk has refused the last write of `stored`; nil if it has taken it.
+    private var diskProblem: String?
     private unowned let participant: any ChangeParticipant
 
     package init(
@@ -138,8 +140,8 @@ package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
         case .request(let change): begin(change, at: nil, completion: completion)
         case .requestAsPlanned(let change, let epoch): begin(change, at: epoch, completion: completion)
         case .plan(let change): completion(plan(change))
-        case .prepare(let next): completion(readiness(for: next))
-        case .progress: completion(.progress(participant.copyProgress))
+        case .prepare(let next): testDisk { [self] in completion(readiness(for: next)) }
+        case .progress: completion(participant.obstacle.map { .refused($0) } ?? .progress(participant.copyProgress))
         case .pace(let pace):
             participant.adopt(pace)
             completion(.stored)
@@ -160,8 +162,24 @@ package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
 
 // Accepting.
 extension ChangeAgreement {
+    package var obstacle: String? {
+        guard let diskProblem, dependencies.store.refusal != nil else { return nil }
+        return "it cannot store the cluster record (\(diskProblem)). If that cannot be repaired, stop it, and remove "
+            + "or replace it as a dead member"
+    }
+
+    /// Writes the Paxos state again if the disk refuses items, because only a write shows whether its reserve has room.
+    /// [Otherwise: the proposer reports that the change has begun, and then waits for this acceptance for ever.]
+    private func testDisk(then proceed: @escaping () -> Void) {
+        guard dependencies.store.refusal != nil, !PlantedFault.refusingAcceptorUnnoticed.isPlanted else {
+            return proceed()
+        }
+        write(acceptor) { _ in proceed() }
+    }
+
     private func readiness(for next: ClusterRecord) -> PeerAnswer {
         guard next.previousHash == roster.recordHash else { return .refused("it works with another cluster record") }
+        if let obstacle { return .refused(obstacle) }
         if let pending { return pending == next ? .stored : .accepted(pending) }
         // Each member checks all others, so that it has their properties before it depends on them.
         if next.level > record.level, next.level > allowedLevel { return .refused("not all members allow this level") }
@@ -239,11 +257,16 @@ extension ChangeAgreement {
 
     private func store(_ next: Acceptor, completion: @escaping (PeerAnswer) -> Void) {
         guard next != acceptor else { return completion(.stored) }
+        write(next, completion: completion)
+    }
+
+    private func write(_ next: Acceptor, completion: @escaping (PeerAnswer) -> Void) {
         guard !isStoring else { return completion(.overloaded) }
         isStoring = true
         dependencies.store.submit(.nextRecord, next.encoded) { [self] result in
             isStoring = false
             if result == .committed { stored = next }
+            diskProblem = result.diskProblem
             completion(PeerAnswer(result))
         }
     }

@@ -3,6 +3,8 @@ package protocol ChangeParticipant: AnyObject {
     /// Returns the reason, as text, why the membership change still has to wait for this node; nil if this node has
     /// done its part.
     var unreadiness: String? { get }
+    /// Returns why this member's disk holds up the change until an operator repairs it; nil if it does not.
+    var obstacle: String? { get }
     /// Returns whether this member may promise and accept. It may not after the loss of its disk, until it has taken
     /// over the Paxos state of other members. [Otherwise: B and C have removed A, and C loses its disk. A has not
     /// learned of its removal, and removes B with the acceptance of the empty disk: two clusters.]

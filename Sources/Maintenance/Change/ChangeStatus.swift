@@ -7,6 +7,8 @@ package struct ChangeStatus: Sendable {
     package let ageMilliseconds: UInt64
     /// Why the membership change is not finished; nil if this node knows of nothing that holds it up.
     package let problem: String?
+    /// The problem, if it is a disk that an operator has to repair.
+    package var obstacle: String?
     /// How far this node has copied its new partitions, and whether it is ready for the membership change to end.
     package let ownProgress: CopyProgress
     package let isReady: Bool

@@ -33,6 +33,7 @@ package final class Recovery {
     private let settings: MemberSettings
     private let timeouts: OperationTimeouts
     private let fenceSupport: FenceSupport
+    private let unsettledCauses: UnsettledCauses
     private let onComplete: (Recovery) -> Void
     package private(set) var phase = Phase.catalog
     /// A message that tells operators what this node's recovery from a lost or rolled-back disk is waiting for.
@@ -80,6 +81,7 @@ package final class Recovery {
         settings = dependencies.settings
         timeouts = OperationTimeouts(calls.roster, dependencies)
         fenceSupport = FenceSupport(calls.roster, dependencies)
+        unsettledCauses = UnsettledCauses(calls: calls, timeoutMilliseconds: settings.replicaTimeoutMilliseconds)
         self.onComplete = onComplete
         ownPartitions = calls.roster.selfIndex.map(replica.policy.sharedPartitions) ?? []
     }
@@ -196,7 +198,10 @@ extension Recovery {
         var allStored = true
         let arrived = { [self] (answer: PeerAnswer) in
             missing -= 1
-            if answer != .stored { allStored = false }
+            if answer != .stored {
+                allStored = false
+                problem = "\(settings.nodeID) cannot store the table catalog: \(answer.explanation)"
+            }
             guard missing == 0 else { return }
             guard allStored else { return completion(false) }
             inheritPromises(of: member) { [self] isStored in
@@ -366,12 +371,10 @@ extension Recovery {
         }
         lastPeer = peer
         if PlantedFault.rowsBeforeFences.isPlanted { return compare(with: peer) }
-        passOnOldTables(to: peer) { [self] in
-            settleFences(of: peer) { [self] unsettled in
-                let skipped = PlantedFault.unsettledPartitionCounts.isPlanted ? [] : Set(unsettled)
-                let isBlocked = !skipped.isEmpty && lacking(from: peer).allSatisfy(skipped.contains)
-                if isBlocked { wait(for: unsettled, at: peer) } else { compare(with: peer, skipping: skipped) }
-            }
+        settleFences(of: peer) { [self] unsettled in
+            let skipped = PlantedFault.unsettledPartitionCounts.isPlanted ? [] : Set(unsettled)
+            let isBlocked = !skipped.isEmpty && lacking(from: peer).allSatisfy(skipped.contains)
+            if isBlocked { wait(for: unsettled, at: peer) } else { compare(with: peer, skipping: skipped) }
         }
     }
 
@@ -389,34 +392,8 @@ extension Recovery {
                 sources.contains($0) || compared[partition]?[$0] != nil
             }
         }
-        problem = "\(progressText); \(roster.record.members[peer].nodeID): "
-            + PeerAnswer.unsettled(unsettled).explanation
+        problem = "\(progressText); \(unsettledCauses.explain(.success(.unsettled(unsettled)), of: peer))"
         if isStuck { problem += "; \(Self.adviceBesideIntactMember(settings.nodeID))" }
-    }
-
-    /// Sends a peer the old tables that only this node may have, and calls `next` if the peer has stored them all. The
-    /// members take no old table from the heartbeats of a recovering node, because a rollback may have brought it back.
-    /// Step 1 has deleted such tables, so those that remain are real. [Otherwise: the creation of a table reaches only
-    /// this node, which is then cut off until the table is old. The catalogs differ for ever, and no peer syncs.]
-    private func passOnOldTables(to peer: MemberIndex, then next: @escaping () -> Void) {
-        guard !PlantedFault.oldTableNotPassedOn.isPlanted else { return next() }
-        let catalog = replica.catalog.catalog
-        let tables = catalog.liveTables.filter { catalog.isOld($0) && knownToPeers[$0.name] ?? 0 < $0.generation }
-        let stored = step(of: tables.count) { if $0 { next() } }
-        for table in tables {
-            calls.call(
-                peer, .writeTable(table), over: .bulk, trace: .none,
-                timeoutMilliseconds: settings.replicaTimeoutMilliseconds
-            ) { [self] answer in
-                if answer == .success(.stored) {
-                    knownToPeers[table.name] = table.generation
-                } else {
-                    problem = "\(calls.roster.record.members[peer].nodeID): \(answer.failureText)"
-                }
-                stored(answer == .success(.stored))
-            }
-        }
-        stored(true)
     }
 
     /// Asks a peer to resolve the conditional writes that are still unfinished from before this node's recovery, and
@@ -454,6 +431,7 @@ extension Recovery {
         let name = calls.roster.record.members[peer].nodeID
         if let failure = outcome.failure ?? outcome.leafProblem { problem += "; \(name): \(failure)" }
         if outcome.leafProblem != nil { problem += "; if that lasts, /readyz of \(name) names the way out" }
+        if let why = outcome.diskProblem { problem += "; \(settings.nodeID) cannot store its copies: \(why)" }
         if !outcome.isPartial { nextAt = 0 }
     }
 

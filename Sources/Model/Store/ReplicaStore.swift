@@ -177,6 +177,9 @@ package protocol ReplicaStore: AnyObject {
     /// version above this bound need not look up the key in its own store: nothing there can be newer.
     var highestClock: HybridTimestamp { get }
 
+    /// Why the disk takes no new items at present; nil if it does. A full disk may still take writes into its reserve.
+    var refusal: WriteRefusal? { get }
+
     /// Looks an item up in memory only. This takes a few microseconds, so the event loop can do it itself. If memory
     /// does not show whether the item exists, it must be read from disk.
     func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup
@@ -194,6 +197,9 @@ package protocol ReplicaStore: AnyObject {
     /// Creates or deletes a table in this store, by durably writing `state`, which tells whether the table exists, to
     /// the table catalog.
     func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void)
+
+    /// Stores a state that another member has stored already. It may use the reserve of a full disk.
+    func submit(copy state: TableState, completion: @escaping (WriteResult) -> Void)
 
     /// Removes the tombstones of tables that were deleted long ago from the table catalog on disk. A table is skipped
     /// if the catalog no longer holds the given tombstone, for example because the table was created again.

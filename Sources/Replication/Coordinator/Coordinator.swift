@@ -204,21 +204,21 @@ extension Coordinator {
 
     /// Begins to decide the conditional writes for which this node's replica has been waiting too long.
     package func settleDue(_ fences: StandingFences) {
-        for place in fences.takeDue() { settle(place) { fences.settleEnded(place) } }
+        for place in fences.takeDue() { settle(place) { fences.settleEnded(place, with: $0) } }
     }
 
     /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
     /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
-    /// `completion` is called when the attempt has succeeded or failed.
-    func settle(_ place: RowPlace, completion: @escaping () -> Void) {
+    /// `completion` receives the result of the attempt; nil if none could be made.
+    func settle(_ place: RowPlace, completion: @escaping (ChangeAnswer?) -> Void) {
         guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
             let table = services.tables.catalog.live(place.table)
-        else { return services.scheduler.enqueue(completion) }
+        else { return services.scheduler.enqueue { completion(nil) } }
         let replicas = replicas(of: place.key, in: table)
         services.scheduler.start(
             PendingChange(.settle, replicas, context(.none)) { [services] answer in
                 if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
-                services.scheduler.complete(completion)
+                services.scheduler.complete { completion(answer) }
             })
     }
 }

@@ -12,8 +12,12 @@ package final class PendingHints {
         self.store = store
     }
 
+    /// Hints on a disk that refuses writes do not count. [Otherwise: they are delivered again and again, because the
+    /// store cannot remove them, and their target never recovers.]
     package func exist(for target: MemberIndex) -> Bool {
-        (store.hintTotals[target]?.pending ?? 0) > 0 && failedPasses[target, default: 0] < HintLimits.failedPasses
+        guard store.refusal == nil || PlantedFault.pullWaitsForStuckHints.isPlanted else { return false }
+        let pending = store.hintTotals[target]?.pending ?? 0
+        return pending > 0 && failedPasses[target, default: 0] < HintLimits.failedPasses
     }
 
     /// Called when the member `target` is reachable again. Resets the count of failed attempts to deliver its hints.

@@ -43,7 +43,10 @@ package final class DurableCatalog {
 
     /// Durably stores the creation or deletion of a table in this node's table catalog, unless the catalog already has
     /// this change or a later one for the same table name.
-    package func adopt(_ state: TableState, completion: @escaping (PeerAnswer) -> Void) {
+    ///
+    /// `isCopy` means that another member has stored the state, which may then use the reserve of a full disk.
+    /// [Otherwise: the disk misses a new table, and grants no fence in it. A recovery waits for that fence for ever.]
+    package func adopt(_ state: TableState, isCopy: Bool = false, completion: @escaping (PeerAnswer) -> Void) {
         switch catalog.mergeResult(of: state) {
         case .known: return completion(.stored)
         case .collides(let other):
@@ -51,11 +54,16 @@ package final class DurableCatalog {
         case .newer: break
         }
         arriving[state.name] = arriving[state.name] ?? []
-        store.submit(state) { [self] result in
+        let submitted = { [self] (result: WriteResult) in
             let answer = PeerAnswer(result)
             if answer == .stored { merge(state) }
             for read in arriving.removeValue(forKey: state.name) ?? [] { read() }
             completion(answer)
+        }
+        if isCopy, !PlantedFault.catalogWithoutReserve.isPlanted {
+            store.submit(copy: state, completion: submitted)
+        } else {
+            store.submit(state, completion: submitted)
         }
     }
 
@@ -169,6 +177,16 @@ extension DurableCatalog {
     func isSealed(_ table: TableID) -> Bool {
         guard !seals.isEmpty, let end = seals[table], !PlantedFault.sealIgnored.isPlanted else { return false }
         return store.uptimeMilliseconds < end
+    }
+}
+
+extension WriteResult {
+    /// The reason why the disk has not taken the write, such as a lack of space; nil for all other results.
+    package var diskProblem: String? {
+        switch self {
+        case .refused(.diskFull), .refused(.inputOutput), .failed: PeerAnswer(self).explanation
+        case .committed, .superseded, .expired, .overtaken, .fenced, .tableDeleted, .refused: nil
+        }
     }
 }
 

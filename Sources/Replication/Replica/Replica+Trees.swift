@@ -32,6 +32,11 @@ package protocol ReplicaPolicy: AnyObject {
     func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64?
 }
 
+extension PeerAnswer {
+    /// Sessions recognise this refusal by its text, which therefore must not change.
+    package static let catalogsDiffer: PeerAnswer = .refused("the table catalogs differ")
+}
+
 extension Replica {
     /// Reports the Merkle tree leaf digests of `partitions` to a peer, for anti-entropy.
     ///
@@ -95,7 +100,7 @@ extension Replica {
     package func compare(_ digest: TreeDigest, with sender: MemberIndex) -> PeerAnswer {
         // No anti-entropy while the table catalogs differ: a table that only one of the replicas knows would make all
         // partitions differ. Heartbeats bring the missing table first.
-        guard digest.catalog == catalog.catalog.digest else { return .refused("the table catalogs differ") }
+        guard digest.catalog == catalog.catalog.digest else { return .catalogsDiffer }
         // No anti-entropy while this node has hints for the peer: they bring most rows that the peer misses, and the
         // session would transfer these rows a second time.
         if policy.hasPendingHints(for: sender) { return .refused("hints are pending for it") }

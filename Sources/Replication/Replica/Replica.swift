@@ -91,6 +91,7 @@ package final class Replica {
                     completion(answer)
                 }
             }
+        case .settleFences(StandingFences.ageThatAsksForCause): completion(.failed(fences.cause ?? ""))
         case .settleFences(let age): completion(settleFences(olderThanMilliseconds: UInt64(age), with: sender))
         }
     }
@@ -137,6 +138,11 @@ package final class Replica {
     ) {
         guard takes(write) else { return completion(.recovering) }
         guard !catalog.isSealed(table.id) else { return completion(.sealed) }
+        if fences.needsReserve(for: write) {
+            var write = write
+            write.mayUseReserve = true
+            return put(write, in: table, trace, completion: completion)
+        }
         // The usual case needs no closure on the heap.
         if catalog.isLive(table) { return submit(write, trace, completion: completion) }
         require(table, otherwise: completion) { [self] in submit(write, trace, completion: completion) }
@@ -173,7 +179,7 @@ package final class Replica {
             // The coordinator's request names a table that was created while this node was down. The coordinator has
             // learned of the table from a majority of the members, so this replica can safely add it to its own list of
             // tables.
-            catalog.adopt(table) { [self] answer in
+            catalog.adopt(table, isCopy: true) { [self] answer in
                 guard answer == .stored else { return fail(answer) }
                 require(table, otherwise: fail, body)
             }

@@ -5,7 +5,15 @@
 /// stays. This node then rewrites the key's newest item under a new version, so that the conditional write has either
 /// taken effect or never will. [Otherwise: the coordinator of a put-if-absent dies with its write on one disk. The item
 /// appears a year later, when another write of the key reads that disk.]
+///
+/// A full disk grants fences, but refuses the rows that would end them. Such a fence is *decided* once W other replicas
+/// have stored a row at or above it. It stays, but nobody waits for it. If they cannot, and a recovery or a change of
+/// the members waits, the row may use the reserve of the disk.
 package final class StandingFences {
+    /// A call to settle fences of this age asks only for `cause`. The answer is `failed` with that text, which earlier
+    /// programs never give.
+    package static let ageThatAsksForCause: UInt32 = .max
+
     private struct Fence {
         var version: Version
         /// Since when this replica has been waiting for a conditional write of the key, in milliseconds of the
@@ -16,6 +24,10 @@ package final class StandingFences {
         let isLoaded: Bool
         /// When this node next tries to decide the outcome of the conditional write, if that is still unfinished then.
         var settledAt: UInt64
+        /// The version of the last row with which this node has settled the key on W replicas.
+        var decidedUpTo: Version = .zero
+        /// Whether a recovery or a change of the members has waited for this fence.
+        var isAwaited: Bool = false
     }
 
     package let holdOff: FenceHoldOff
@@ -29,6 +41,8 @@ package final class StandingFences {
     /// The keys for which this node is deciding the outcome of a pending conditional write right now, each with the
     /// time at which the attempt began.
     private var settling: [RowPlace: UInt64] = [:]
+    /// The keys of awaited fences whose last attempt has failed, each with the answers of the replicas that failed.
+    private var stuck: [RowPlace: String] = [:]
 
     package init(store: any ReplicaStore, clock: any TimeSource, isHeld: @escaping (RowPlace) -> Bool = { _ in true }) {
         self.store = store
@@ -47,8 +61,13 @@ package final class StandingFences {
     func granted(_ request: FenceRequest, at place: RowPlace, holding held: Version?) {
         let (version, now) = (request.version, clock.monotonicMilliseconds)
         let settledAt = now + FenceLimits.settleMilliseconds
-        guard let earlier = known[place], held ?? .zero < earlier.version, !PlantedFault.fenceAgeReset.isPlanted else {
-            return known[place] = Fence(version: version, since: now, isLoaded: false, settledAt: settledAt)
+        guard let earlier = known[place], held ?? .zero < earlier.version, !isDecided(earlier.version, at: place),
+            !PlantedFault.fenceAgeReset.isPlanted
+        else {
+            let decided = known[place]?.decidedUpTo ?? .zero
+            known[place] = Fence(
+                version: version, since: now, isLoaded: false, settledAt: settledAt, decidedUpTo: decided)
+            return
         }
         guard version > earlier.version else { return }
         known[place]?.version = version
@@ -62,6 +81,7 @@ package final class StandingFences {
     /// already while the replica still reads the item for its answer to the coordinator.
     private func refresh(isLoading: Bool = false) {
         let standing = store.fences
+        if !stuck.isEmpty { stuck = stuck.filter { standing[$0.key] != nil } }
         if standing.isEmpty { return known.removeAll() }
         known = known.filter { standing[$0.key] != nil }
         let now = clock.monotonicMilliseconds
@@ -77,12 +97,35 @@ package final class StandingFences {
         return known.filter { isHeld($0.key) }
     }
 
+    /// A disk that takes writes has no decided fences: it settles them, and so ends them.
+    private func isDecided(_ version: Version, at place: RowPlace) -> Bool {
+        guard store.refusal != nil, !PlantedFault.decidedFenceAwaited.isPlanted else { return false }
+        return version <= known[place]?.decidedUpTo ?? .zero
+    }
+
+    private func undecidedFences() -> [RowPlace: Fence] {
+        let (held, standing) = (heldFences(), store.fences)
+        return held.filter { !isDecided(standing[$0.key] ?? $0.value.version, at: $0.key) }
+    }
+
+    /// Whether a write that has no right to the reserve of a full disk gets it, because it may end a stuck fence.
+    func needsReserve(for write: ReplicaWrite) -> Bool {
+        guard !stuck.isEmpty, !write.mayUseReserve, stuck[write.place] != nil else { return false }
+        return store.fences[write.place] != nil && !PlantedFault.awaitedFenceWithoutReserve.isPlanted
+    }
+
+    /// Why an awaited fence could not be settled; nil if no attempt has failed.
+    var cause: String? { stuck.min { $0.key < $1.key }?.value }
+
     /// Finds the pending conditional writes of the selected keys that were prepared on this replica at least `age`
     /// milliseconds ago, or before a restart. Makes this node decide their outcome at once, and returns their keys.
     func hasten(olderThanMilliseconds age: UInt64, _ isSelected: (RowPlace) -> Bool) -> [RowPlace] {
         let now = clock.monotonicMilliseconds
-        let old = heldFences().filter { ($0.value.isLoaded || $0.value.since + age <= now) && isSelected($0.key) }
-        for (place, fence) in old where fence.settledAt > now { known[place]?.settledAt = now }
+        let old = undecidedFences().filter { ($0.value.isLoaded || $0.value.since + age <= now) && isSelected($0.key) }
+        for (place, fence) in old {
+            known[place]?.settledAt = min(fence.settledAt, now)
+            known[place]?.isAwaited = true
+        }
         return Array(old.keys)
     }
 
@@ -93,7 +136,7 @@ package final class StandingFences {
     func takeDue() -> [RowPlace] {
         if known.isEmpty && store.fences.isEmpty || PlantedFault.settleNever.isPlanted { return [] }
         let now = clock.monotonicMilliseconds
-        let due = heldFences().filter { $0.value.settledAt <= now && settling[$0.key] == nil }
+        let due = undecidedFences().filter { $0.value.settledAt <= now && settling[$0.key] == nil }
         let room = FenceLimits.settledAtOnce - settling.count
         guard room > 0 else { return [] }
         let taken = due.sorted { ($0.value.settledAt, $0.key) < ($1.value.settledAt, $1.key) }.prefix(room).map(\.key)
@@ -103,12 +146,20 @@ package final class StandingFences {
 
     /// Records the end of an attempt to decide the pending conditional write of a key. If that write is still pending,
     /// the next attempt is due after a retry delay.
-    func settleEnded(_ place: RowPlace) {
-        guard let began = settling.removeValue(forKey: place), let fence = known[place], fence.since <= began else {
-            return
+    func settleEnded(_ place: RowPlace, with answer: Coordinator.ChangeAnswer?) {
+        guard let began = settling.removeValue(forKey: place), let fence = known[place] else { return }
+        stuck[place] = nil
+        if case .unchanged(let row?, _)? = answer {
+            known[place]?.decidedUpTo = row.version
+        } else if PlantedFault.failedSettlingDecides.isPlanted {
+            known[place]?.decidedUpTo = fence.version
+        } else if fence.isAwaited, case .unavailable(let why)? = answer, case .tooFewReplicas(let last?) = why.reason {
+            stuck[place] = last
         }
+        guard fence.since <= began else { return }
         known[place]?.settledAt = clock.monotonicMilliseconds + FenceLimits.againMilliseconds
     }
+
     /// For operators: the number of fences (promises to refuse older writes of a key) on this replica, and the age in
     /// milliseconds of the oldest one; 0 if there is none. No fence counts as older than the process.
     package var summary: (count: Int, oldestMilliseconds: UInt64) {

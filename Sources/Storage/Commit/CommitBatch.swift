@@ -97,7 +97,7 @@ struct CommitBatch {
     mutating func judge(_ command: CommitCommand.Exclusive, against state: CommitState, in database: Database) {
         judged += 1
         switch command {
-        case .table(let table): results.append(stage(table, against: state, in: database))
+        case .table(let table, _): results.append(stage(table, against: state, in: database))
         case .forget(let deletions): results.append(stage(forgetting: deletions, against: state, in: database))
         case .clusterRow(let row, let bytes): results.append(stage(row, bytes, in: database))
         case .storeID(let id): results.append(stage(id, in: database))

@@ -25,7 +25,7 @@ enum CommitCommand: Sendable {
     /// are accepted. For example, deleting a table makes later writes to that table fail. As an exception, several
     /// creations and deletions of tables may share a batch.
     enum Exclusive: Sendable {
-        case table(TableState)
+        case table(TableState, mayUseReserve: Bool = false)
         case forget([TableState])
         case clusterRow(ClusterRow, [UInt8])
         case storeID(StoreID)
@@ -112,7 +112,7 @@ extension CommitCommand.Exclusive {
             deletions.reduce(StorageLimits.operationOverheadBytes) { sum, table in
                 sum + table.name.description.utf8.count + StorageLimits.rowOverheadBytes
             }
-        case .table(let state): state.options.encodedBytes + StorageLimits.operationOverheadBytes
+        case .table(let state, _): state.options.encodedBytes + StorageLimits.operationOverheadBytes
         case .storeID, .hold: StorageLimits.operationOverheadBytes
         }
     }
@@ -120,13 +120,14 @@ extension CommitCommand.Exclusive {
     /// See `CommitCommand.reserveQuarters`.
     var reserveQuarters: UInt64 {
         switch self {
+        case .table(let state, mayUseReserve: true) where !state.isDeleted: 1
         // The removal of an index frees space, and so does a shorter log of changes.
-        case .table(let state) where state.options.all.contains { $0.value == nil }: 1
-        case .table(let state) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1
+        case .table(let state, _) where state.options.all.contains { $0.value == nil }: 1
+        case .table(let state, _) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1
         // A delete frees no space while a stream keeps its item.
-        case .table(let state) where state.options.streams.map({ $0.enabled == nil }) == true: 1
-        case .table(.transactions): 1
-        case .table(let state): state.isDeleted ? 0 : CommitCommand.allQuarters
+        case .table(let state, _) where state.options.streams.map({ $0.enabled == nil }) == true: 1
+        case .table(.transactions, _): 1
+        case .table(let state, _): state.isDeleted ? 0 : CommitCommand.allQuarters
         case .forget, .hold: 0
         case .clusterRow, .storeID, .restoration: 1
         }

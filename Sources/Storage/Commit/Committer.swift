@@ -134,7 +134,7 @@ extension Committer {
             switch commands[next] {
             case .shared:
                 next += commitTogether(commands[next...])
-            case .exclusive(.table(let table)) where table.isDeleted && health.isShortOfSpace:
+            case .exclusive(.table(let table, _)) where table.isDeleted && health.isShortOfSpace:
                 next += dropOnFullDisk(commands[next...])
             case .exclusive(.table):
                 next += commitTables(commands[next...])
@@ -200,7 +200,7 @@ extension Committer {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
         for command in commands {
-            guard case .exclusive(.table(let table)) = command,
+            guard case .exclusive(.table(let table, _)) = command,
                 batch.results.isEmpty || batch.mayStage(table, against: state), batch.reserve(command.weightBytes)
             else { break }
             if let refusal = health.refusal(reserveQuarters: command.reserveQuarters, bytes: batch.weightBytes) {

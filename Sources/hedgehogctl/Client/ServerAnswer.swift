@@ -178,6 +178,7 @@ struct ClusterStatus: ServerAnswer {
         let writeQuorum: Int?
         let copying: [CopyingMember]?
         let waitingFor: String
+        var blockedBy: String?
         let paused: Bool?
         /// The copy rate that an operator has set for this change; 0 for no limit.
         let bytesPerSecond: Int?

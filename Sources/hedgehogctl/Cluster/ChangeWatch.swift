@@ -6,6 +6,8 @@ struct ChangeWatch {
     enum State: Equatable {
         /// The change has not ended; the text is one short line that says how far it is.
         case running(String)
+        /// The change waits until an operator repairs a disk; the text names the member and the cause.
+        case blocked(String)
         case done
         /// The change has ended without the members, or the N, R and W, that it was to have.
         case undone
@@ -24,6 +26,7 @@ struct ChangeWatch {
             guard leaving.contains(status.nodeId) else { throw .noMember(status.nodeId) }
             return .done
         }
+        if let obstacle = status.change?.blockedBy { return .blocked(obstacle) }
         if let change = status.change { return .running(Self.line(of: change)) }
         guard present > epoch else { return .running("waiting for the change to begin") }
         if let replication { return status.replication == replication ? .done : .undone }
@@ -48,13 +51,20 @@ struct ChangeWatch {
     }
 
     /// Shows a progress bar on a terminal, and returns when the change is complete. It goes on while the asked node
-    /// does not answer, because a change outlasts restarts. Throws if the change is undone.
+    /// does not answer, because a change outlasts restarts. Throws if the change is undone. An obstacle is printed
+    /// once, also without a terminal.
     func wait(_ session: Session, secret: ClusterSecret?) throws {
         let progress = TransferProgress()
         defer { progress.end() }
+        var printedObstacle: String?
         while true {
             switch try state(asking: session, secret: secret) {
             case .running(let line): progress.show(line)
+            case .blocked(let obstacle) where obstacle != printedObstacle:
+                progress.end()
+                Output.inform("the change waits for \(obstacle)\n")
+                printedObstacle = obstacle
+            case .blocked: break
             case .done: return
             case .undone: throw ControlFailure.changeUndone
             }

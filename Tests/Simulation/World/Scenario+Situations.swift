@@ -59,6 +59,10 @@ extension Scenario {
             memoryMissPercent = 0
             networkConditions.delayMicroseconds = 50...500
             faults.intervalMilliseconds = nil
+            if FullDiskScript.steps(of: situation) != nil {
+                configureFullDiskScript(situation)
+                return
+            }
             if ZoneScript.steps(of: situation) != nil {
                 configureZoneScript(situation)
                 return

@@ -4,6 +4,20 @@ extension SimulatedDisk {
     func hasRoom(for write: ReplicaWrite) -> Bool { health != .reserveOnly || write.item.isGone || write.mayUseReserve }
 }
 
+extension SimulatedStore {
+    var refusal: WriteRefusal? {
+        if isFailed { return .inputOutput(Self.brokenMessage) }
+        return disk.health == .full || disk.health == .reserveOnly ? .diskFull : nil
+    }
+
+    func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void) {
+        guard disk.health != .reserveOnly || state.isDeleted else {
+            return process.enqueue { completion(.refused(.diskFull)) }
+        }
+        submit(copy: state, completion: completion)
+    }
+}
+
 // The use of the reserve of full disks. A and B are full, and C is the last disk that has room.
 extension ScriptedRun {
     func readOnFullDisks() {

@@ -31,6 +31,8 @@ final class ScriptedRun {
             IndexScript(run: self).play(steps)
         } else if let steps = ZoneScript.steps(of: situation) {
             ZoneScript(run: self).play(steps)
+        } else if let steps = FullDiskScript.steps(of: situation) {
+            FullDiskScript(run: self).play(steps)
         } else {
             produce(situation)
         }

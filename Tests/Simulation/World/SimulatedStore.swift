@@ -29,12 +29,12 @@ final class SimulatedStore: ReplicaStore {
         var heldToken: UInt64? { if case .hold(let token) = change { token } else { nil } }
     }
 
-    fileprivate static let brokenMessage = "input/output error (simulated)"
+    static let brokenMessage = "input/output error (simulated)"
     private static let damage = "checksum mismatch (simulated)"
 
     let disk: SimulatedDisk
     let world: World
-    private let process: SimulatedProcess
+    let process: SimulatedProcess
     private let clock: SimulatedTimeSource
     private let partitions: Int
     private let openedAt: UInt64
@@ -289,7 +289,7 @@ extension SimulatedStore {
         submit(Command(change: .item(write), completion: completion))
     }
 
-    func submit(_ state: TableState, completion: @escaping (WriteResult) -> Void) {
+    func submit(copy state: TableState, completion: @escaping (WriteResult) -> Void) {
         guard state.name != disk.refusesTable else { return process.enqueue { completion(.refused(.diskFull)) } }
         submit(Command(change: .table(state), completion: completion))
     }

@@ -9,6 +9,26 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: members that have failed for good are removed while clients send random requests and random
     /// faults are injected.
     case failedMembersRemoved = "failed-members-removed"
+    /// A member whose full disk has missed a put and an edit is replaced.
+    case fullMemberReplaced = "full-member-replaced"
+    /// The same, after it has missed the status of a restore point, too.
+    case fullMemberMissesPoint = "full-member-misses-point"
+    /// A member with a full disk stays, and another one is replaced.
+    case fullMemberStays = "full-member-stays"
+    /// W rises, so that a full disk has to store what it has missed.
+    case fullMemberNeedsCopies = "full-member-needs-copies"
+    /// N shrinks, and only the leaving member has had room for an eventual write.
+    case fullMembersRemain = "full-members-remain"
+    /// A disk has no room even for the cluster record.
+    case fullMemberCannotVote = "full-member-cannot-vote"
+    /// A joining node cannot store the table whose rows it is to copy.
+    case fullNewcomerLacksTable = "full-newcomer-lacks-table"
+    /// A member loses its disk while another one is full, and edits fail meanwhile.
+    case fullDiskBesideLoss = "full-disk-beside-loss"
+    /// A member loses its disk while another one takes no write at all, has hints, and has missed a restore point.
+    case fullDiskWithoutReserve = "full-disk-without-reserve"
+    /// The same with fences, which cannot be settled without that disk.
+    case fullDiskBlocksFences = "full-disk-blocks-fences"
     /// Simulated situation: a member leaves the cluster, and only its disk holds the newest version of an item.
     case newestItemOnLeavingMember = "newest-item-on-leaving-member"
     /// Simulated situation: a member has left the cluster, but two nodes do not know that yet, and one of them reads an
