@@ -183,7 +183,7 @@ TESTS = [
          (count("ITEMS", 1000000, "items to load", minimum=1000), SEED)),
     Test("disk-states", "disk_states", "small full disks serve reads and deletes; lost logs are noticed",
          (Parameter("MEBIBYTES", list_of(whole_number(16)), "24,64", "sizes of the file systems"),)),
-    Test("full-disks", "full_disks", "three full disks serve the items that only one of them holds", ()),
+    Test("full-disks", "full_disks", "full disks serve their items, and block no replacement or recovery", ()),
     Test("slow-clients", "slow_clients", "5,000 idle and 200 slow connections do not slow down a normal client",
          (count("IDLE", 5000, "idle connections"), count("SLOW", 200, "connections that send one byte a second"))),
     Test("scan-cost", "scan_cost", "pages and rows that scans and lists of tables read, on one node and on three",
