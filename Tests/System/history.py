@@ -2,9 +2,11 @@
 
 import hashlib
 import json
+import os
 import time
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 from harness.certificates import write_secret
 from harness.checks import require, wait_until
@@ -20,6 +22,7 @@ CLIENTS: dict[str, tuple[str, str]] = {"deploy": ("admin", ""), "shop": ("read",
 BAD_QUESTIONS: dict[str, str] = {
     "cluster/history?since=12": "ambiguous",
     "cluster/history?since=03:15": "no time zone",
+    "cluster/history?since=03:12-03:19": "range",
     "cluster/history?since=1h&until=2h": "later than",
     "cluster/history?until=9999-01-01T00:00:00Z": "future",
     "cluster/history?since=999999999w": "before 1970",
@@ -149,6 +152,15 @@ class Night:
             done = self.command(*words)
             self.expect(done.code == 64 and words[1] in done.err, f"{words}: {done}")
 
+    def doubtful_times(self) -> None:
+        with patch.dict(os.environ, TZ="IST"):
+            done = self.command("history", "--since", "1.5h")
+            self.expect(done.code == 0 and "TZ=IST names no" in done.err and "times in UTC" in done.out, f"{done}")
+            done = self.command("restore", "nowhere", "--at", "03:15")
+            self.expect(done.code == 64 and "TZ=IST names no" in done.err, f"a restore guesses no zone: {done}")
+        done = self.command("history", "--since", "03:00-04:00")
+        self.expect(done.code == 0 and done.err.count("for a range") == 1, f"an offset like a range: {done}")
+
     def recent_incident(self) -> None:
         def is_mentioned() -> bool:
             health = self.get("cluster/health")
@@ -168,4 +180,5 @@ def run(test: Any) -> None:
     with token("example-of-deploy"):
         night = Night(test)
         test.run_cases(night.incidents, night.past_verdict, night.past_requests, night.past_top, night.series,
-                       night.access, night.bad_parameters, night.recent_incident, night.member_down)
+                       night.access, night.bad_parameters, night.doubtful_times, night.recent_incident,
+                       night.member_down)

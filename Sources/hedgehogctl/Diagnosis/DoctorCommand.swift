@@ -20,7 +20,7 @@ struct DoctorCommand: CallingCommand {
             return try server.requireNoAddress(beside: "--bundle")
         }
         guard let at else { return }
-        _ = try pastTime(at, option: "--at")
+        _ = try viewedTime(at, option: "--at")
         if watching.watch { throw ValidationError("--at and --watch exclude each other") }
     }
 

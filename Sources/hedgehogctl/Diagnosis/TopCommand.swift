@@ -20,7 +20,7 @@ struct TopCommand: CallingCommand {
 
     func validate() throws {
         guard let at else { return }
-        _ = try pastTime(at, option: "--at")
+        _ = try viewedTime(at, option: "--at")
         if watching.watch { throw ValidationError("--at and --watch exclude each other") }
         if by != .requests || table != nil {
             throw ValidationError("top is recorded only by requests and for all tables; leave out --by and --table")

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Base
 internal import Control
 internal import Recording
 
@@ -8,23 +9,6 @@ internal import Glibc
 internal import Darwin
 #endif
 
-extension LocalZone {
-    /// The zone of this machine, or that of the variable TZ.
-    static let system: LocalZone = LocalZone { seconds in
-        var instant = time_t(seconds)
-        var parts = tm()
-        guard localtime_r(&instant, &parts) != nil, let name = parts.tm_zone else { return (0, "UTC") }
-        return (parts.tm_gmtoff, String(cString: name))
-    }
-
-    /// Shows a time of an answer in this zone.
-    func text(ofTimestamp timestamp: String) -> String { milliseconds(ofTimestamp: timestamp).map(text) ?? timestamp }
-
-    func milliseconds(ofTimestamp timestamp: String) -> UInt64? {
-        try? WrittenTime(timestamp, now: .max, zone: nil).milliseconds
-    }
-}
-
 /// The time of this machine, rounded up to a second, so that the time of a moment ago is never in the future.
 func presentMilliseconds() -> UInt64 {
     var now = timespec()
@@ -32,13 +16,28 @@ func presentMilliseconds() -> UInt64 {
     return UInt64(clamping: now.tv_sec + 1) * 1_000
 }
 
+/// Reads a time that decides which data are restored. Refuses a time without a zone if TZ names none.
 func pastTime(_ text: String, option: String, now: UInt64 = presentMilliseconds()) throws -> UInt64 {
+    if let problem = ZoneVariable.current.problem {
+        do {
+            _ = try WrittenTime(text, now: now, zone: nil)
+        } catch .noZone {
+            throw ValidationError("\(option): \"\(printable(text))\" has no time zone, and \(problem)")
+        } catch {
+            throw ValidationError("\(option): \"\(printable(text))\" \(error)")
+        }
+    }
+    return try viewedTime(text, option: option, now: now)
+}
+
+/// Reads a time that only decides what is shown.
+func viewedTime(_ text: String, option: String, now: UInt64 = presentMilliseconds()) throws -> UInt64 {
     try writtenTime(text, option: option, now: now).milliseconds
 }
 
 func pastRange(since: String, until: String?, now: UInt64 = presentMilliseconds()) throws -> TimeRange {
-    let start = try pastTime(since, option: "--since", now: now)
-    let end = try pastTime(until ?? "now", option: "--until", now: now)
+    let start = try viewedTime(since, option: "--since", now: now)
+    let end = try viewedTime(until ?? "now", option: "--until", now: now)
     guard start <= end else {
         let zone = LocalZone.system
         throw ValidationError("--since (\(zone.text(start))) is later than --until (\(zone.text(end)))")
@@ -46,20 +45,37 @@ func pastRange(since: String, until: String?, now: UInt64 = presentMilliseconds(
     return start...end
 }
 
+/// A command reads each option several times, and warns of it once.
+private let warnedOptions: Locked<Set<String>> = Locked([])
+
 private func writtenTime(_ text: String, option: String, now: UInt64) throws -> WrittenTime {
+    let time: WrittenTime
     do {
-        return try WrittenTime(text, now: now, zone: .system)
+        time = try WrittenTime(text, now: now, zone: .system)
     } catch {
         throw ValidationError("\(option): \"\(printable(text))\" \(error)")
     }
+    if time.resemblesRange, warnedOptions.withLock({ $0.insert(option).inserted }) {
+        Output.complain(
+            "\(option): \"\(printable(text))\" is read as one time with an offset from UTC, which is "
+                + "\(LocalZone.system.text(time.milliseconds)); for a range, give --since and --until")
+    }
+    return time
 }
 
 extension Call {
-    /// A distance from now is sent as such, so that it does not depend on the clock of this machine.
+    /// A distance from now is sent as such, so that it does not depend on the clock of this machine. It is rounded up
+    /// to seconds, which the nodes of all releases read.
     mutating func addTime(_ name: String, _ text: String?) throws {
         guard let text else { return }
-        let time = try writtenTime(text, option: "--" + name, now: presentMilliseconds())
-        addParameter(name, time.isRelative ? text : WrittenTime.timestamp(time.milliseconds))
+        let now = presentMilliseconds()
+        let time = try writtenTime(text, option: "--" + name, now: now)
+        if time.isRelative {
+            let seconds = (now - time.milliseconds + 999) / 1_000
+            addParameter(name, WrittenDuration.text(milliseconds: seconds * 1_000))
+        } else {
+            addParameter(name, WrittenTime.timestamp(time.milliseconds))
+        }
         timeoutMilliseconds = ControlLimits.historyTimeoutMilliseconds
     }
 }

@@ -15,6 +15,20 @@ func checkHistory(_ input: Span<UInt8>) {
     checkBundle(bytes)
     let name = String(decoding: bytes.prefix(100), as: UTF8.self)
     if let file = HistoryFile(name) { require(file.text == name, "a file has two names") }
+    check(typed: name)
+}
+
+/// Times, durations and sizes also come from clients.
+private func check(typed text: String) {
+    let now: UInt64 = 1_798_707_600_000
+    if let time = try? WrittenTime(text, now: now, zone: .utc) { require(time.milliseconds <= now, "a future time") }
+    if let value = WrittenDuration(text)?.milliseconds {
+        let readBack = WrittenDuration(WrittenDuration.text(milliseconds: value))
+        require(readBack?.milliseconds == value, "a duration is not read back")
+    }
+    if let size = try? WrittenSize(parsing: text) {
+        require((try? WrittenSize(parsing: WrittenSize.text(bytes: size.bytes))) == size, "a size is not read back")
+    }
 }
 
 /// Gives each chunk a right checksum and time, which random changes would hardly ever do.

@@ -24,8 +24,8 @@ struct BundleCommand: CallingCommand {
             try checkNotEmpty(dataDir, "data directory's name")
             try server.requireNoAddress(beside: "--data-dir")
         }
-        _ = try pastTime(since, option: "--since")
-        if let until { _ = try pastTime(until, option: "--until") }
+        _ = try viewedTime(since, option: "--since")
+        if let until { _ = try viewedTime(until, option: "--until") }
     }
 
     func call() -> Call { .clusterNodes }

@@ -48,8 +48,9 @@ struct BundleFile {
     /// Returns the part of the bundle's time that the options select. Durations count back from the bundle's end.
     func range(since: String?, until: String?) throws -> TimeRange {
         let first =
-            try since.map { try pastTime($0, option: "--since", endingAt: manifest.untilMs) } ?? manifest.sinceMs
-        let last = try until.map { try pastTime($0, option: "--until", endingAt: manifest.untilMs) } ?? manifest.untilMs
+            try since.map { try viewedTime($0, option: "--since", endingAt: manifest.untilMs) } ?? manifest.sinceMs
+        let last =
+            try until.map { try viewedTime($0, option: "--until", endingAt: manifest.untilMs) } ?? manifest.untilMs
         guard first <= last, manifest.range.overlaps(first...last) else {
             throw ControlFailure.notCarriedOut("the options select nothing of the bundle, which covers \(timeText)")
         }
@@ -58,7 +59,7 @@ struct BundleFile {
 
     /// Returns the verdict for a time, by default for that of the last sample.
     func healthJSON(at text: String?) throws -> [UInt8] {
-        let given = try text.map { try pastTime($0, option: "--at", endingAt: manifest.untilMs) }
+        let given = try text.map { try viewedTime($0, option: "--at", endingAt: manifest.untilMs) }
         let time = given ?? readers().compactMap { $0.reader.lastSampleMilliseconds(in: manifest.range) }.max()
         guard let time, let json = cluster.healthJSON(at: time) else {
             throw ControlFailure.notCarriedOut(
@@ -70,9 +71,9 @@ struct BundleFile {
 }
 
 /// Reads a time of a recording. A duration counts back from `end`, and a date may lie after it.
-func pastTime(_ text: String, option: String, endingAt end: UInt64) throws -> UInt64 {
-    if let time = try? pastTime(text, option: option, now: end) { return time }
-    return try pastTime(text, option: option)
+func viewedTime(_ text: String, option: String, endingAt end: UInt64) throws -> UInt64 {
+    if let time = try? viewedTime(text, option: option, now: end) { return time }
+    return try viewedTime(text, option: option)
 }
 
 extension HistoryReader {

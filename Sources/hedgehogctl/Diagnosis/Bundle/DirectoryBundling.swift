@@ -29,8 +29,8 @@ struct DirectoryBundling {
         guard let end else {
             throw ControlFailure.unreadableInput(directory, reason: "it has no history with a readable record")
         }
-        let first = try pastTime(command.since, option: "--since", endingAt: end)
-        let last = try min(end, pastTime(command.until ?? "now", option: "--until", endingAt: end))
+        let first = try viewedTime(command.since, option: "--since", endingAt: end)
+        let last = try min(end, viewedTime(command.until ?? "now", option: "--until", endingAt: end))
         guard first <= last else {
             throw ControlFailure.notCarriedOut(
                 "the options select nothing of the history, which ends at \(LocalZone.system.text(end))")
