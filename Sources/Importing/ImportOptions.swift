@@ -17,7 +17,7 @@ package struct ImportOptions: Sendable {
     package var keyField: String?
     /// Set if the items go into a table of the DynamoDB API. They keep their types, and have no keys beside them.
     package var typedTable: TypedTable?
-    /// The names of the members that lead to the list of rows.
+    /// The names of the members, and the indexes of the elements, that lead to the list of rows.
     package var listPath: [String]?
     package var format: Format?
     package var encoding: Encoding?
@@ -49,6 +49,8 @@ package struct TypedTable: Sendable {
 enum ImportLimits {
     /// The bytes at the beginning of a file in which its format, its delimiter and its header are looked for.
     static let sampleBytes: Int = 256 << 10
+    /// The most objects and arrays around the list that `--list` names.
+    static let listDepth: Int = 100
     /// The most rows above the header of a table.
     static let titleRows: Int = 50
     /// The most columns of a table, as in spreadsheets.

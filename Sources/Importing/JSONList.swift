@@ -10,13 +10,13 @@ enum JSONList: Equatable {
     case couchRows
     /// The items of a scan of DynamoDB. Their values name their types, unless an SDK has converted them.
     case dynamoItems
-    /// The list that `--list` names, or the requests of `batch-write-item`, inside so many objects.
-    case named(depth: Int)
+    /// The list that `--list` names, or the requests of `batch-write-item`.
+    case named
 
     private static let names: [String: JSONList] = ["docs": .documents, "rows": .couchRows, "Items": .dynamoItems]
     private static let otherNames: Set<String> = [
         "total_rows", "offset", "update_seq", "new_edits", "bookmark", "warning", "Count", "ScannedCount",
-        "ConsumedCapacity", "LastEvaluatedKey", "NextToken", "ResponseMetadata", "$metadata",
+        "ConsumedCapacity", "LastEvaluatedKey", "NextToken", "ResponseMetadata", "ResultMetadata", "$metadata",
     ]
 
     /// Returns the list with which `text` begins, and the number of bytes up to its first element; nil if the text
@@ -71,6 +71,11 @@ enum JSONList: Equatable {
         let requests = scanner.takeValue().flatMap { jsonElements(of: $0) } ?? []
         let deletes = requests.contains { JSONMembers($0)["DeleteRequest"] != nil }
         return path + [lists.hasOnly([name]) && !deletes ? name : table.name]
+    }
+
+    /// Whether an element of this list is a page of further rows, as in a paginator's `[{"Items":[…]},{"Items":[…]}]`.
+    func isPage(_ element: ArraySlice<UInt8>, _ options: ImportOptions) -> Bool {
+        (self == .bare || self == .named) && element.first == .openBrace && Self.opening(element, options) != nil
     }
 
     static func hasObjects(_ value: ArraySlice<UInt8>) -> Bool {

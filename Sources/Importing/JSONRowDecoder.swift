@@ -14,7 +14,7 @@ final class JSONRowDecoder {
     private let keyField: String?
     private let table: TypedTable?
     private var predecessor: Predecessor = .nothing
-    /// Names the first plain item that has a value in the form of DynamoDB JSON.
+    /// Names the first item that mixes plain JSON and DynamoDB JSON.
     private(set) var note: String?
 
     init(_ options: ImportOptions) {
@@ -29,7 +29,7 @@ final class JSONRowDecoder {
             let text = piece.text.bytes[...]
             let found =
                 if let table { try typedItem(in: piece, table) } else if let keyField {
-                    try item(text, in: piece.list, keyField)
+                    try item(in: piece, keyField)
                 } else { try exportedItem(text) }
             guard var found else { return nil }
             // The indentation of a row belongs to its file, and would take space in every replica.
@@ -44,7 +44,7 @@ final class JSONRowDecoder {
         let text = piece.text.bytes[...]
         try checkObject(text)
         let form = table.form(of: text)
-        if form == .typed { return InputRow.Item(key: [], value: text) }
+        if form == .typed { return InputRow.Item(key: [], value: try fullyTyped(piece)) }
         var item = InputRow.Item(key: [], value: text)
         let isExported = piece.list != .dynamoItems && isExportLine(text, hasKey: form != nil, table)
         predecessor = isExported ? .exportLine : .otherRow
@@ -66,6 +66,18 @@ final class JSONRowDecoder {
         }
         item.value = try table.typed(item.value)
         return item
+    }
+
+    /// Requires: the row is a valid JSON object.
+    private func fullyTyped(_ piece: JSONSplitter.Piece) throws(RowRefusal) -> ArraySlice<UInt8> {
+        guard let loose = LooseTypes(piece.text.bytes[...]) else { return piece.text.bytes[...] }
+        if note == nil, let value = loose.firstPlainValue {
+            note =
+                "\(piece.place): values without a type in maps and lists, such as \(quoted(compactJSON(value))), "
+                + "are read as plain JSON"
+        }
+        try checkObject(loose.item[...])
+        return loose.item[...]
     }
 
     /// A row that has the table's key is an item, unless that key is called like a member of an export's lines.
@@ -104,17 +116,21 @@ final class JSONRowDecoder {
         }
     }
 
-    private func item(
-        _ text: ArraySlice<UInt8>, in list: JSONList?, _ field: String
-    ) throws(RowRefusal) -> InputRow.Item? {
+    private func item(in piece: JSONSplitter.Piece, _ field: String) throws(RowRefusal) -> InputRow.Item? {
+        let text = piece.text.bytes[...]
+        let list = piece.list
         try checkObject(text, enclosingLevels: list == .couchRows ? 1 : 0)
         var item = text
         if list == .couchRows {
             item = try couchDocument(text)
         } else if list == .dynamoItems, value(of: field, in: text)?.isStringOrNumber != true {
-            item = try DynamoItem.plain(text)
+            item = try DynamoItem.plain(fullyTyped(piece))
         }
         var key = value(of: field, in: item)
+        if list == .bare || list == .named, key.flatMap(LooseTypes.parts) != nil {
+            item = try DynamoItem.plain(fullyTyped(piece))
+            key = value(of: field, in: item)
+        }
         if key.flatMap(Self.key) == nil, JSONMembers(item).hasOnly(["Item"]), let typed = JSONMembers(item)["Item"] {
             item = try DynamoItem.plain(typed)
             key = value(of: field, in: item)

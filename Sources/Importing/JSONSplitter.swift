@@ -16,16 +16,28 @@ final class JSONSplitter {
     private enum State {
         case beforeList
         case inList(JSONList, elements: Int)
+        /// In an array whose elements each have the rest of the path, from this depth on.
+        case betweenPages(depth: Int)
         case betweenRows
     }
 
+    /// An object or an array that is open on the path to a named list.
+    private enum Container {
+        case object
+        /// An array of which the path names one element.
+        case array
+        case pages(depth: Int)
+    }
+
     private static let pageNote: String = "this is only one page of a scan; the table has more items"
+    private static let cutArray: String = "the file ends within a JSON array"
 
     private let input: TextInput
     private let options: ImportOptions
     private var state: State = .beforeList
     /// Once it is known, it holds for the whole input. [Otherwise: joined files for two tables go into one.]
     private var listPath: [String]?
+    private var containers: [Container] = []
     /// The number of blanks with which the current line begins.
     private var indentation: Int = 0
     /// Whether CR alone ends the lines of this file. In other files it is white space, which an exported item may have.
@@ -47,6 +59,11 @@ final class JSONSplitter {
             skipSpace(andCommas: true)
             switch state {
             case .beforeList: try openList()
+            case .betweenPages where input.take(.closeBracket): try closeContainers()
+            case .betweenPages(let depth):
+                guard input.peek() != nil else { throw InputError("line \(input.line): \(Self.cutArray)") }
+                containers.append(.pages(depth: depth))
+                try openNamedList(from: depth)
             case .betweenRows: return input.peek() == nil ? nil : try readRow()
             case .inList(let list, _) where input.peek() == .closeBracket: try close(list)
             case .inList(let list, let elements):
@@ -57,6 +74,21 @@ final class JSONSplitter {
             }
         }
     }
+
+    /// Returns a splitter for the rows of a page that this one has returned.
+    func splitter(ofPage page: Piece) -> JSONSplitter {
+        var options = options
+        options.listPath = nil
+        return JSONSplitter(TextInput(page.text.bytes[...], line: page.text.line), options)
+    }
+
+    /// Only the last page tells whether a scan is complete.
+    func takeNotes(ofPage page: JSONSplitter) {
+        forgetEarlierPage()
+        input.notes += page.input.notes.filter { $0.hasSuffix(Self.pageNote) }
+    }
+
+    private func forgetEarlierPage() { input.notes.removeAll { $0.hasSuffix(Self.pageNote) } }
 
     private func skipSpace(andCommas: Bool = false) {
         while let byte = input.peek() {
@@ -158,7 +190,7 @@ extension JSONSplitter {
                 input.notes.append("the requests of the file are those for the table \(quoted(name.utf8))")
             }
         }
-        if let listPath { return try openList(at: listPath) }
+        if listPath != nil { return try openNamedList(from: 0) }
         guard let (list, bytes) = JSONList.opening(input.sample(), options) else { return }
         for _ in 0..<bytes {
             if input.peek() == .lineFeed || input.isAtLoneReturn { input.takeLineEnd() } else { input.advance() }
@@ -169,11 +201,7 @@ extension JSONSplitter {
     private func close(_ list: JSONList) throws(InputError) {
         input.advance()
         state = .beforeList
-        if case .named(let depth) = list {
-            input.notes.removeAll { $0.hasSuffix(Self.pageNote) }
-            for _ in 0..<depth { try skipMembers(upTo: nil) }
-            return
-        }
+        if list == .named { return try closeContainers() }
         if list == .dynamoItems { input.notes = [] }
         skipSpace(andCommas: true)
         while list != .bare, !input.take(.closeBrace) {
@@ -191,15 +219,57 @@ extension JSONSplitter {
         }
     }
 
-    private func openList(at path: [String]) throws(InputError) {
-        for (depth, name) in path.enumerated() {
-            guard input.take(.openBrace) else {
+    /// Follows the path from its step `first` on. In an array, a number chooses one element and `*` all, and a name
+    /// is looked up in each element.
+    private func openNamedList(from first: Int) throws(InputError) {
+        let path = listPath ?? []
+        forgetEarlierPage()
+        for (depth, name) in path.enumerated().dropFirst(first) {
+            if input.take(.openBrace) {
+                containers.append(.object)
+                try skipMembers(upTo: name, inside: path[..<depth])
+                continue
+            }
+            guard containers.count < ImportLimits.listDepth, input.take(.openBracket) else {
                 throw InputError("line \(input.line): there is no object that could have the list \(quoted(name.utf8))")
             }
-            try skipMembers(upTo: name, inside: path[..<depth])
+            guard let index = UInt(name) else {
+                state = .betweenPages(depth: name == "*" ? depth + 1 : depth)
+                return
+            }
+            containers.append(.array)
+            try skipElements(upTo: index)
         }
         guard input.take(.openBracket) else { throw InputError("line \(input.line): the value for --list is no list") }
-        state = .inList(.named(depth: path.count), elements: 0)
+        state = .inList(.named, elements: 0)
+    }
+
+    /// Reads what follows a named list, up to the next page or to the end of the outermost container.
+    private func closeContainers() throws(InputError) {
+        state = .beforeList
+        while let container = containers.popLast() {
+            switch container {
+            case .object: try skipMembers(upTo: nil)
+            case .array: try skipElements(upTo: nil)
+            case .pages(let depth):
+                state = .betweenPages(depth: depth)
+                return
+            }
+        }
+    }
+
+    /// Reads up to the element with the index `wanted`, or with nil to the end of the array.
+    private func skipElements(upTo wanted: UInt?) throws(InputError) {
+        var count: UInt = 0
+        skipSpace(andCommas: true)
+        while !input.take(.closeBracket) {
+            if count == wanted { return }
+            _ = try readValue()
+            count += 1
+            skipSpace(andCommas: true)
+        }
+        guard let wanted else { return }
+        throw InputError("line \(input.line): --list names element \(wanted) of an array of \(count); the first is 0")
     }
 
     /// Reads up to the value of the member `wanted`, or with nil to the end of the object.
@@ -242,8 +312,7 @@ extension JSONSplitter {
             if ends == [.colon] { skipSpace() }
             return value
         }
-        let problem =
-            input.peek() == nil ? "the file ends within a JSON array" : "a quote, bracket or comma is missing or extra"
+        let problem = input.peek() == nil ? Self.cutArray : "a quote, bracket or comma is missing or extra"
         throw InputError("line \(value.line): \(problem), so the rows from here on are not read")
     }
 }

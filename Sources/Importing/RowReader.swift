@@ -18,6 +18,8 @@ package final class RowReader {
     private let rows: Rows
     /// The unread items of a model of NoSQL Workbench, which is in memory as one row.
     private var modelItems: ArraySlice<JSONSplitter.Piece> = []
+    /// The unread rows of an element of the file's list that is a page of rows. It is in memory as one row.
+    private var page: JSONSplitter?
     /// The number of rows since the last line of an export.
     private var exportedRows: Int = 0
 
@@ -81,7 +83,7 @@ package final class RowReader {
                     endExport(at: piece)
                     continue
                 }
-                if case .failure = row.content, try openModel(piece) { continue }
+                if case .failure = row.content, try openModel(piece) || openPage(piece, of: splitter) { continue }
                 exportedRows += 1
                 return row
             }
@@ -91,7 +93,21 @@ package final class RowReader {
 
     private func nextPiece(_ splitter: JSONSplitter) throws(InputError) -> JSONSplitter.Piece? {
         if let item = modelItems.popFirst() { return item }
+        if let page {
+            if let piece = try page.next() { return piece }
+            splitter.takeNotes(ofPage: page)
+            self.page = nil
+        }
         return try splitter.next()
+    }
+
+    /// Returns false if the row is no page.
+    private func openPage(_ piece: JSONSplitter.Piece, of splitter: JSONSplitter) -> Bool {
+        guard page == nil, piece.text.refusal == nil, let list = piece.list,
+            list.isPage(piece.text.bytes[...], options)
+        else { return false }
+        page = splitter.splitter(ofPage: piece)
+        return true
     }
 
     /// Returns false if the row is no model.

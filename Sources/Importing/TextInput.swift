@@ -14,7 +14,10 @@ final class TextInput {
 
     init(_ source: @escaping RowReader.Source) { self.source = source }
 
-    init(_ text: ArraySlice<UInt8>) { buffer = Array(text) }
+    init(_ text: ArraySlice<UInt8>, line: Int = 1) {
+        buffer = Array(text)
+        self.line = line
+    }
 
     /// Returns the next byte and leaves it unread; nil at the end.
     @inline(__always)

@@ -13,7 +13,7 @@ func checkImport(_ bytes: Span<UInt8>) {
     if choice & 4 != 0 { options.maximumRowBytes = 64 }
     if choice & 8 != 0 { options.encoding = .windows1252 }
     if choice & 16 != 0 { options.typedTable = TypedTable(name: "T", keys: ["id"], types: ["a": "N", "b": "B"]) }
-    if choice & 96 == 96 { options.listPath = ["docs"] }
+    if choice & 96 == 96 { options.listPath = choice & 128 == 0 ? ["docs"] : ["a", "1", "docs"] }
     let whole = read(input.dropFirst(), options, pieceBytes: input.count)
     let split = read(input.dropFirst(), options, pieceBytes: 1 + Int(choice >> 4))
     require(whole.isComplete == split.isComplete, "the pieces of a file decide whether it can be read")
