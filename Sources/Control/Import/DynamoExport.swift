@@ -38,8 +38,9 @@ struct DynamoExport {
     let start: Time?
     /// The time of the state to which the export leads.
     let end: Time
+    /// Nil if the summary does not state it.
+    let rowCount: Int?
     private let format: String?
-    private let rowCount: Int?
 
     /// Returns nil if the folder has no summary.
     init?(folder: String) throws(ControlFailure) {

@@ -31,6 +31,7 @@ struct ExportChain {
         let chain = try Self.chain(of: all, in: folder)
         for export in chain { parts += try export.parts() }
         hasChanges = chain.contains { $0.start != nil }
+        notes += Self.comparison(of: all.filter { $0.start == nil }, taken: chain[0])
         if all.count > chain.count {
             notes.append("\(all.count - chain.count) exports are not read, because a later full export replaces them")
         }
@@ -66,7 +67,24 @@ struct ExportChain {
         return found
     }
 
-    /// Returns at least one export.
+    /// Lists the full exports if there are several. The one that is taken may have been made with a filter, and only
+    /// its count can show that.
+    private static func comparison(of exports: [DynamoExport], taken: DynamoExport) -> [String] {
+        guard exports.count > 1 else { return [] }
+        var lines = exports.sorted { $0.end < $1.end }.map { export in
+            let count = export.rowCount.map { "\($0)" } ?? "an unknown number of"
+            return "the full export \(export.folder) of \(export.end.text) has \(count) items, and is "
+                + (export.folder == taken.folder ? "taken as the newest" : "not read")
+        }
+        if let count = taken.rowCount, exports.contains(where: { $0.rowCount ?? 0 > count }) {
+            lines.append(
+                "the newest full export has fewer items than an older one, so it may be filtered; to take another, "
+                    + "name its folder")
+        }
+        return lines
+    }
+
+    /// Returns at least one export. If two full exports have the same time, the larger one is taken.
     private static func chain(of all: [DynamoExport], in folder: String) throws(ControlFailure) -> [DynamoExport] {
         guard let first = all.first else {
             throw .unreadableInput(
@@ -79,7 +97,7 @@ struct ExportChain {
             throw .unreadableInput(
                 folder, reason: printable("it has exports of several tables: \(tables); name the folder of one"))
         }
-        let full = all.filter { $0.start == nil }.max { $0.end < $1.end }
+        let full = all.filter { $0.start == nil }.max { ($0.end, $0.rowCount ?? 0) < ($1.end, $1.rowCount ?? 0) }
         let changes = all.filter { export in export.start != nil && full.map { $0.end < export.end } ?? true }
         var reached = full?.end
         for (start, end) in changes.map({ ($0.start ?? $0.end, $0.end) }).sorted(by: <) {

@@ -46,6 +46,7 @@ package final class ImportInput {
         source = try ImportSource(path: path, options)
         self.maximumRefusals = maximumRefusals
         (firstLine, line) = (fromLine, fromLine)
+        for note in source.plan { Output.complain(printable(note)) }
     }
 
     /// Returns nil at the end of the file, and after a `failure`.

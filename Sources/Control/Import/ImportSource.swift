@@ -30,7 +30,9 @@ final class ImportSource {
     }
 
     var isFolder: Bool { chain != nil }
-    var notes: [String] { (chain?.notes ?? []) + earlierNotes + (current?.reader.notes ?? []) }
+    /// Sentences about the exports of a folder, which are known before any row is read.
+    var plan: [String] { chain?.notes ?? [] }
+    var notes: [String] { earlierNotes + (current?.reader.notes ?? []) }
 
     /// The part of the input that has been read, from 0 to 1; nil if its size is not known.
     var share: Double? {

@@ -98,6 +98,21 @@ def moving_export_folders(db):
     db.expect("overlap from 2026-05-01T06:00" in done.err, f"an overlap is named: {done}")
 
 
+def moving_filtered_exports(db):
+    db.create("thinned", id="S")
+    root = db.folder / "filtered"
+    items = [item(id=key) for key in "abc"]
+    write_export(root, "whole", {"x": [{"Item": each} for each in items]}, 1, table="thinned")
+    write_export(root, "part", {"x": [{"Item": items[0]}]}, 2, table="thinned")
+    done = expect_import(db, "thinned", root, items[:1], "the newest full export")
+    for words in ("whole of 2026-05-01T01:00:00.000Z has 3 items, and is not read", "has 1 items, and is taken",
+                  "may be filtered"):
+        db.expect(words in done.err, f"the exports are compared: {done}")
+    write_export(root, "same time", {"x": [{"Item": each} for each in items]}, 2, table="thinned")
+    done = expect_import(db, "thinned", root, items, "the larger of two exports of one time")
+    db.expect("may be filtered" not in done.err, f"no export is larger: {done}")
+
+
 def moving_broken_exports(db):
     db.create("stumps", id="S")
     root = db.folder / "broken"
@@ -130,6 +145,10 @@ def moving_saved_files(db):
     files = {
         "a scan of boto3's client": (lines([{"Items": [elm], **metadata}]), []),
         "a scan of boto3's resource": (lines([{**metadata, "Items": [plain]}]), []),
+        "a paginator's pages": (lines([[{"Items": [], **metadata}, {"Items": [elm], **metadata}]]), []),
+        "a list in an array": (lines([{"a": [{"b": [elm]}, {"b": [item(id="b")]}]}]), ["--list", "/a/0/b"]),
+        "a model with a plain list": (lines([{"ModelName": "park", "DataModel": [
+            {"TableName": "brought", "TableData": [{**elm, "trees": {"L": ["elm"]}}]}]}]), []),
         "plain JSON": (lines([plain]), []),
         "a model": (lines([{"ModelName": "park", "ModelMetadata": {}, "DataModel": tables}]), []),
         "the console's CSV": ('"id","height","trees"\n"a","12","[{""S"":""elm""}]"\n',
@@ -160,4 +179,4 @@ def moving_commands(db):
     db.expect(done.code == 1 and "at line 2, column 10" in done.err, f"an error has its place: {done}")
 
 
-PARTS = moving_export_folders, moving_broken_exports, moving_saved_files, moving_commands
+PARTS = moving_export_folders, moving_filtered_exports, moving_broken_exports, moving_saved_files, moving_commands
