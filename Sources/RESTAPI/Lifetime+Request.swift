@@ -15,10 +15,12 @@ extension Lifetime {
             return
         }
         guard let text = try query.single("ttl") else { return nil }
-        guard let lifetime = Self.parse(text[...], never: "none") else {
-            throw .badParameter("ttl", given: text, allowed: Self.allowed + ",")
+        if let lifetime = Self.parse(text[...], never: "none") {
+            self = lifetime
+            return
         }
-        self = lifetime
+        let longest = Int(Self.allowedSeconds.upperBound)
+        self = .seconds(UInt32(try Query.seconds(text, of: "ttl", maximum: longest, otherwise: ", or none,")))
     }
 
     /// Takes the members `ttl` and `expires_at` of a JSON object. Returns nil if each is absent or null.

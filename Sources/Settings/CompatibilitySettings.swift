@@ -1,3 +1,4 @@
+internal import Base
 package import Gateway
 internal import Storage
 
@@ -21,8 +22,8 @@ package struct CompatibilitySettings: Sendable {
         plainSecret = isPlain ? secret : nil
         confirmsTableDeletion = try sources.isOn(.confirmTableDeletion, default: true)
         storesUnsupportedOptions = try sources.isOn(.storeUnsupportedOptions, default: false)
-        segmentPeriod = try sources.value(.streamShardPeriod, default: nil, allowed: SegmentPeriod.allowed) {
-            SegmentPeriod($0).map(Optional.some)
+        segmentPeriod = try sources.quantity(.streamShardPeriod, default: nil, allowed: SegmentPeriod.allowed) {
+            text throws(QuantityProblem) in try SegmentPeriod(text).map(Optional.some)
         }
     }
 
@@ -48,14 +49,13 @@ package struct CompatibilitySettings: Sendable {
 extension SegmentPeriod {
     fileprivate static let allowed: String = "off, or a duration from 1s to 24h"
 
-    fileprivate init?(_ text: String) {
+    fileprivate init?(_ text: String) throws(QuantityProblem) {
         if text == "off" {
             self = .never
             return
         }
-        guard let period = ParsedDuration(text)?.milliseconds,
-            (1_000...StreamLimits.retentionMilliseconds).contains(period)
-        else { return nil }
+        let period = try WrittenDuration(parsing: text).milliseconds
+        guard (1_000...StreamLimits.retentionMilliseconds).contains(period) else { return nil }
         self = .milliseconds(period)
     }
 

@@ -1,3 +1,4 @@
+internal import Base
 internal import Gateway
 
 /// How `--memory` is divided between the caches and the write buffers.
@@ -14,9 +15,11 @@ package struct MemoryBudget: Equatable, Sendable {
     init(from sources: SettingSources, on machine: Machine = .current) throws(ConfigurationError) {
         func share(_ percent: Int) -> Int { max(machine.memoryBytes * percent / 100, Self.range.lowerBound) }
         let allowed = "a size from 32MiB to 1024GiB, or a share of the memory from 1% to 90%"
-        bytes = try sources.value(.memory, default: share(Self.standardPercent), allowed: allowed) { text in
-            if text.hasSuffix("%"), let percent = Int(text.dropLast()), 1...90 ~= percent { return share(percent) }
-            return ByteSize(text).flatMap { Self.range.contains($0.bytes) ? $0.bytes : nil }
+        let standard = share(Self.standardPercent)
+        bytes = try sources.quantity(.memory, default: standard, allowed: allowed) { text throws(QuantityProblem) in
+            if text.hasSuffix("%") { return Int(text.dropLast()).flatMap { 1...90 ~= $0 ? share($0) : nil } }
+            let size = try WrittenSize(parsing: text)
+            return Self.range.contains(size.bytes) ? size.bytes : nil
         }
     }
 

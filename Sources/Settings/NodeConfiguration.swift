@@ -104,23 +104,20 @@ package struct NodeConfiguration: Sendable {
         tls = try TLSSettings.read(sources, nodeID: nodeID, members: cluster.bootstrapExpect)
         browsers = try BrowserPolicy(from: sources, ownName: advertise?.hostName)
         operationTimeoutMilliseconds = try sources.milliseconds(.operationTimeout, default: 5_000, in: 1...600_000)
-        maximumItemBytes = try Self.size(.maximumItemBytes, default: 1 << 20, in: 2...(32 << 20), sources)
+        maximumItemBytes = try sources.size(.maximumItemBytes, default: 1 << 20, in: 2...(32 << 20))
         descriptors = try DescriptorBudget(limit: descriptorLimit)
         isDefaultMaximumConnections = !sources.isGiven(.maximumConnections)
         maximumConnections = try sources.integer(
             .maximumConnections, default: min(DescriptorBudget.standardConnections, descriptors.connections),
             in: 1...descriptors.connections)
-        idleTimeoutMilliseconds = try sources.value(
-            .idleTimeout, default: 60_000, allowed: "\(ParsedDuration.allowed) from 1s to 1d"
-        ) { ParsedDuration($0).map(\.milliseconds).flatMap { (1_000...86_400_000).contains($0) ? $0 : nil } }
+        idleTimeoutMilliseconds = try sources.duration(.idleTimeout, default: 60_000, in: 1_000...86_400_000)
         memory = try MemoryBudget(from: sources)
-        itemCacheBytes = try Self.size(.itemCache, default: memory.itemCacheBytes, in: 0...(1 << 40), sources)
+        itemCacheBytes = try sources.size(.itemCache, default: memory.itemCacheBytes, in: 0...(1 << 40))
         let rest = memory.blockCacheBytes(besideItems: itemCacheBytes)
-        blockCacheBytes = try Self.size(.blockCache, default: rest, in: (1 << 20)...(1 << 40), sources)
-        hintBudgetBytes = try Self.size(.hintBudget, default: 1 << 30, in: 0...(1 << 40), sources)
-        scrubBytesPerSecond = try Self.size(.scrubRate, default: 4 << 20, in: 0...(1 << 30), sources)
-        copiedBytesPerSecond = try Self.size(
-            .copyRate, default: 16 << 20, in: 0...CopyPace.maximumBytesPerSecond, sources)
+        blockCacheBytes = try sources.size(.blockCache, default: rest, in: (1 << 20)...(1 << 40))
+        hintBudgetBytes = try sources.size(.hintBudget, default: 1 << 30, in: 0...(1 << 40))
+        scrubBytesPerSecond = try sources.size(.scrubRate, default: 4 << 20, in: 0...(1 << 30))
+        copiedBytesPerSecond = try sources.size(.copyRate, default: 16 << 20, in: 0...CopyPace.maximumBytesPerSecond)
         sync = try sources.value(.sync, default: .always, allowed: "always or interval") {
             ["always": .always, "interval": .interval][$0]
         }
@@ -136,7 +133,7 @@ package struct NodeConfiguration: Sendable {
             .accessLog, default: .all, allowed: "all, errors, off, or sampled:SHARE with a share from 0 to 1"
         ) { try? AccessLog(parsing: $0) }
         logsProbes = try sources.isOn(.accessLogProbes, default: true)
-        slowMilliseconds = UInt64(try sources.integer(.slow, default: 100, in: 0...600_000))
+        slowMilliseconds = try sources.milliseconds(.slow, default: 100, in: 0...600_000)
         historyBytes = try sources.historyBytes()
         metricsMaximumTables = try sources.integer(
             .metricsMaximumTables, default: ObservabilityLimits.tables, in: 0...ObservabilityLimits.maximumTables)
@@ -166,7 +163,7 @@ package struct NodeConfiguration: Sendable {
         guard sources.isGiven(.logFile) else {
             throw ConfigurationError("--log-max-size was given without --log-file, which it belongs to")
         }
-        return try size(.logMaximumSize, default: 0, in: (1 << 20)...(1 << 40), sources)
+        return try sources.size(.logMaximumSize, default: 0, in: (1 << 20)...(1 << 40))
     }
 
     /// Throws if a private key for a collector of telemetry cannot be read, or if other users can read it.
@@ -222,14 +219,5 @@ extension NodeConfiguration {
                     + "give the address that they can connect to with --advertise HOST:PORT")
         }
         return nil
-    }
-
-    private static func size(
-        _ setting: Setting, default standard: Int, in range: ClosedRange<Int>, _ sources: SettingSources
-    ) throws(ConfigurationError) -> Int {
-        let allowed = "\(ByteSize.allowed) from \(range.lowerBound) to \(range.upperBound) bytes"
-        return try sources.value(setting, default: standard, allowed: allowed) { text in
-            ByteSize(text).flatMap { range.contains($0.bytes) ? $0.bytes : nil }
-        }
     }
 }

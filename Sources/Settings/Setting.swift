@@ -158,16 +158,6 @@ package struct SettingSources {
         isGiven(setting) ? try integer(setting, default: range.lowerBound, in: range) : nil
     }
 
-    package func milliseconds(
-        _ setting: Setting, default standard: Int, in range: ClosedRange<Int>
-    ) throws(ConfigurationError) -> UInt64 {
-        UInt64(try integer(setting, default: standard, in: range))
-    }
-
-    func duration(_ setting: Setting, default standard: UInt64) throws(ConfigurationError) -> UInt64 {
-        try value(setting, default: standard, allowed: ParsedDuration.allowed) { ParsedDuration($0)?.milliseconds }
-    }
-
     /// Parses the value of a setting that is a list of addresses, separated by commas.
     package func addresses(_ setting: Setting, default standard: String) throws(ConfigurationError) -> [SocketAddress] {
         let (text, origin) = text(setting) ?? (standard, "the default of --\(setting.rawValue)")

@@ -1,3 +1,4 @@
+internal import Base
 internal import Recording
 
 extension SettingSources {
@@ -5,9 +6,10 @@ extension SettingSources {
     package func historyBytes() throws(ConfigurationError) -> UInt64? {
         guard isGiven(.historySize) else { return nil }
         let range = RecordingLimits.smallestBytes...RecordingLimits.largestBytes
-        let allowed = "0, or \(ByteSize.allowed) from \(range.lowerBound) to \(range.upperBound) bytes"
-        let bytes: Int = try value(.historySize, default: 0, allowed: allowed) { text in
-            ByteSize(text).flatMap { $0.bytes == 0 || range.contains($0.bytes) ? $0.bytes : nil }
+        let allowed = "0, or a size from \(range.lowerBound) to \(range.upperBound) bytes"
+        let bytes: Int = try quantity(.historySize, default: 0, allowed: allowed) { text throws(QuantityProblem) in
+            let bytes = try WrittenSize(parsing: text).bytes
+            return bytes == 0 || range.contains(bytes) ? bytes : nil
         }
         return UInt64(bytes)
     }

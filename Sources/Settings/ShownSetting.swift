@@ -1,3 +1,5 @@
+internal import Base
+
 /// A setting as operators see it. Its value leaves the node, in answers, in the history and in bundles.
 package struct ShownSetting: Equatable, Sendable {
     package enum Source: String, Sendable {
@@ -59,7 +61,7 @@ extension ShownSetting.Value {
     private typealias Unit = (suffix: String, factor: UInt64)
 
     private static let hidden: String = "(hidden)"
-    private static let sizeUnits: [Unit] = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)]
+    /// Members compare these texts, also with earlier releases, which show no days.
     private static let timeUnits: [Unit] = [("h", 3_600_000), ("m", 60_000), ("s", 1_000)]
 
     package var text: String? {
@@ -67,7 +69,7 @@ extension ShownSetting.Value {
         case .unset: nil
         case .number(let number): "\(number)"
         case .share(let share, let prefix): "\(prefix)\(share)"
-        case .size(let bytes): Self.quantity(UInt64(bytes), in: Self.sizeUnits) ?? "\(bytes)"
+        case .size(let bytes): WrittenSize.text(bytes: bytes)
         case .duration(let milliseconds): Self.quantity(milliseconds, in: Self.timeUnits) ?? "\(milliseconds)ms"
         case .word(let word): word.description
         case .names(let names): names.isEmpty ? nil : names.joined(separator: ",")

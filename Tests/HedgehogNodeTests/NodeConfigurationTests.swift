@@ -149,12 +149,12 @@ import Storage
         (.partitions, "0", ["--partitions", "\"0\"", "1 to 4096"]),
         (.partitions, "many", ["--partitions", "many"]),
         (.bind, "localhost", ["--bind", "localhost"]), (.bind, "127.0.0.1:1,", ["--bind"]),
-        (.maximumItemBytes, "1.5MiB", ["--max-item-bytes", "1.5MiB", "64KiB"]),
-        (.hintWindow, "3 hours", ["--hint-window", "3 hours", "3h"]),
-        (.hintBudget, "much", ["--hint-budget", "much", "64MiB"]),
+        (.maximumItemBytes, "1,5MiB", ["--max-item-bytes", "1,5MiB", "with a point"]),
+        (.hintWindow, "3 moons", ["--hint-window", "3 moons", "1h30m"]),
+        (.hintBudget, "much", ["--hint-budget", "much", "64KiB"]),
         (.hintBudget, "2048GiB", ["--hint-budget", "2048GiB", "0 to 1099511627776 bytes"]),
         (.antiEntropyInterval, "99", ["--anti-entropy-interval-ms", "\"99\"", "100 to 3600000"]),
-        (.antiEntropyInterval, "10s", ["--anti-entropy-interval-ms", "10s"]),
+        (.antiEntropyInterval, "2h", ["--anti-entropy-interval-ms", "2h"]),
         (.sync, "never", ["--sync", "never", "always or interval"]),
         (.accessLog, "sampled:2", ["--access-log", "sampled:2"]),
         (.logLevel, "loud", ["--log-level", "loud"]),
@@ -180,6 +180,7 @@ import Storage
         (.idleTimeout, "999ms", ["--idle-timeout", "\"999ms\"", "1s to 1d"]),
         (.idleTimeout, "2d", ["--idle-timeout", "2d"]),
         (.idleTimeout, "60", ["--idle-timeout", "\"60\"", "1s to 1d"]),
+        (.blockCache, "-1G", ["--block-cache", "negative"]),
         (.accessLogProbes, "no", ["--access-log-probes", "\"no\"", "on or off"]),
     ] as [(Setting, String, [String])])
     func refusals(setting: Setting, value: String, mentions: [String]) {
@@ -258,25 +259,15 @@ import Storage
         #expect(throws: ConfigurationError.self) { try configuration(file: ["node_id": "x"]) }
     }
 
-    @Test("Sizes are whole numbers with a unit", arguments: [
-        ("0", 0), ("65536", 65536), ("64KiB", 65536), ("1MiB", 1 << 20), ("2GiB", 2 << 30), ("7B", 7),
-    ])
-    func sizes(text: String, bytes: Int) {
-        #expect(ByteSize(text)?.bytes == bytes)
-    }
-
-    @Test("Other texts are not sizes", arguments: [
-        "", "MiB", "-1", "1 MiB", "1.5MiB", "1TB", "9999999999999GiB", "0x10",
-    ])
-    func noSizes(text: String) {
-        #expect(ByteSize(text) == nil)
-    }
-
-    @Test("Durations are whole numbers with a unit", arguments: [
-        ("500ms", 500), ("10s", 10_000), ("5m", 300_000), ("3h", 10_800_000), ("1d", 86_400_000),
-    ])
-    func durations(text: String, milliseconds: UInt64) {
-        #expect(ParsedDuration(text)?.milliseconds == milliseconds)
-        #expect(ParsedDuration("10") == nil)
+    @Test("Settings read all forms of sizes and durations, and those in milliseconds also a number alone")
+    func units() throws {
+        let read = try configuration([
+            .blockCache: "512Mi", .memory: "1.5G", .copyRate: "8MB/s", .historySize: "1 GiB", .gcGrace: "1w",
+            .idleTimeout: "1.5 min", .operationTimeout: "2s", .slow: "250",
+        ])
+        #expect(read.blockCacheBytes == 512 << 20 && read.copiedBytesPerSecond == 8_000_000)
+        #expect(read.historyBytes == 1 << 30 && read.cluster.gcGraceMilliseconds == 604_800_000)
+        #expect(read.idleTimeoutMilliseconds == 90_000)
+        #expect(read.operationTimeoutMilliseconds == 2_000 && read.slowMilliseconds == 250)
     }
 }

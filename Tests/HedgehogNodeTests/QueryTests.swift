@@ -107,7 +107,7 @@ import Testing
         let cursor = try #require(send("POST", "bad-input/indexes/j/query", #"{"limit":1}"#).json["next"] as? String)
         let state = { try ["", "/items?versions=1"].map { try send("GET", "bad-input" + $0).text } }
         let before = try state()
-        var cases = ["0", "-1", "1.5", "1h", "", "3155760001", "99999999999999999999"].map {
+        var cases = ["0", "-1", "1.5", "1M", "101y", "", "3155760001", "99999999999999999999"].map {
             ("PUT", "/items/x?ttl=" + $0, "{}", "ttl")
         }
         cases += ["[]", #"["a"]"#, #"[""]"#, #"["/a~"]"#, "[1]", #""/a""#, #"["/a","/b","/c","/d","/e"]"#].map {

@@ -1,3 +1,4 @@
+import Base
 import Testing
 
 @testable import HedgehogNode
@@ -20,6 +21,6 @@ struct ShownSettingTests {
     @Test("A size is shown in a form that gives the same size", arguments: [0, 1_023, 1_024, 3 << 19, 1 << 40])
     func sizes(bytes: Int) {
         let shown = ShownSetting.Value.size(bytes: bytes).text ?? ""
-        #expect(ByteSize(shown)?.bytes == bytes)
+        #expect((try? WrittenSize(parsing: shown))?.bytes == bytes)
     }
 }

@@ -29,12 +29,16 @@ def set_lifetimes(used):
     path.write_text('{"key":"k","item":{}}\n')
     for words, lifetime in [
         ("put carts k {} --ttl 30m", 1800), ("patch carts k {} --ttl 900", 900), ("touch carts k", 7200),
+        ("touch carts k --ttl 1w", 604800), ("touch carts k --ttl '1.5 hours'", 5400),
         ("increment carts k /n --initial 0 --ttl 1d", 86400), ("touch carts k --ttl none", None),
         (f"import carts {shlex.quote(str(path))} --ttl 3h", 10800), ("touch carts k --ttl 7d", 604800),
     ]:
         began = time.time()
         command(used, words)
         used.expect(has_lifetime(expiry_of(used.next_node, "carts", "k"), lifetime, began), f"{words}: {lifetime}")
+    began = time.time()
+    used.call("POST", "carts/items/k/touch?ttl=1h30m")
+    used.expect(has_lifetime(expiry_of(used.next_node, "carts", "k"), 5400, began), "the parameter ttl has units")
     prints(used, "get carts k --with-expiry", "expires: " + used.call("GET", "carts/items/k").header("X-Expires-At"))
 
 

@@ -1,5 +1,3 @@
-internal import Settings
-
 // The error answers to requests about changes of the members.
 extension Failure {
     static func changeRefused(_ change: MemberChange, _ refusal: ChangeRefusal) -> Failure {
@@ -58,6 +56,7 @@ extension Failure {
         let limit = CopyPace.maximumBytesPerSecond >> 30
         return Failure(
             .invalidBody,
-            "the copy rate \"\(given)\" was given; \(ByteSize.allowed) up to \(limit)GiB is allowed, or 0 for no limit")
+            "the copy rate \"\(given)\" was given; a size such as 65536, 64KiB, 64MiB or 1GiB up to \(limit)GiB is "
+                + "allowed, or 0 for no limit")
     }
 }

@@ -103,11 +103,12 @@ struct MemberChangeRoutes {
         var effects = body.paused.map { [$0 ? "the copying is paused" : "the copying goes on"] } ?? []
         var rate: Int?
         if let text = body.copyRate {
-            guard let bytes = ByteSize(text)?.bytes, bytes <= CopyPace.maximumBytesPerSecond else {
-                throw .badCopyRate(text)
-            }
+            guard let bytes = try? WrittenSize(parsing: text, isRate: true).bytes,
+                bytes <= CopyPace.maximumBytesPerSecond
+            else { throw .badCopyRate(text) }
             rate = bytes
-            effects.append(bytes == 0 ? "the copy rate has no limit" : "each member copies at most \(text) per second")
+            let size = WrittenSize.text(bytes: bytes)
+            effects.append(bytes == 0 ? "the copy rate has no limit" : "each member copies at most \(size) per second")
         }
         guard !effects.isEmpty else { throw .missingInBody(PaceBody.required) }
         let action = ClientAction(pausing: body.paused, bytesPerSecond: rate)

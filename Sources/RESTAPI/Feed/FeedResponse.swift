@@ -175,7 +175,10 @@ extension FeedResponse.Form {
         let parameters = exchange.context.query
         let (given, hasWait) = (try parameters.single("feed"), try parameters.single("wait") != nil)
         let standard = hasWait ? "longpoll" : exchange.head.acceptsEvents ? "sse" : "normal"
-        let wait = UInt64(try parameters.number("wait", default: 30, maximum: 300)) * 1_000
+        let seconds = try parameters.single("wait").map { text throws(Failure) in
+            try Query.seconds(text, of: "wait", maximum: 300)
+        }
+        let wait = UInt64(seconds ?? 30) * 1_000
         switch given.map({ String(decoding: $0, as: UTF8.self) }) ?? standard {
         case "longpoll": self = .page(waitMilliseconds: wait)
         case "normal" where !hasWait: self = .page(waitMilliseconds: 0)

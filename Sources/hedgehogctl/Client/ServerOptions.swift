@@ -17,7 +17,10 @@ struct ServerOptions: ParsableArguments {
             """)
     var url: String?
 
-    @Option(help: "Seconds within which a node must answer (5 to read, 30 to change something).") var timeout: Int?
+    @Option(
+        help: "Seconds within which a node must answer (5 to read, 30 to change something).",
+        transform: { try wholeSeconds($0, in: 1...86_400) })
+    var timeout: Int?
 
     @Option(help: "File whose first line is the client's token; overrides HEDGEHOG_TOKEN_FILE.")
     var tokenFile: String?
@@ -30,12 +33,6 @@ struct ServerOptions: ParsableArguments {
 
     @Flag(help: "The same as --output json.")
     var json = false
-
-    func validate() throws {
-        if let timeout, !(1...86_400).contains(timeout) {
-            throw ValidationError("--timeout is a number of seconds from 1 to 86400")
-        }
-    }
 
     /// Runs the work of a command with a connection to the node and flushes the output. A failure is printed on
     /// standard error and sets the exit code.

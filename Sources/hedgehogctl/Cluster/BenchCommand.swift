@@ -12,30 +12,44 @@ struct BenchCommand: ParsableCommand {
             """)
 
     @Argument(help: "put, get or mixed.") var workload: Workload
-    @Option(help: "How long the requests are measured.") var seconds = 10
+    @Option(help: "How long the requests are measured.") var seconds: String = "10"
     @Option(help: "How many requests are under way at the same time.") var clients = 32
     @Option(help: "How many items the table has.") var items = 10_000
-    @Option(help: "The size of an item in bytes.") var size = 256
+    @Option(help: "The size of an item in bytes.") var size: String = "256"
     @Option(help: ConsistencyOption.help) var consistency: ConsistencyOption?
     @OptionGroup var server: ServerOptions
 
     func validate() throws {
-        guard (1...86_400).contains(seconds) else { throw ValidationError("--seconds is a number from 1 to 86400") }
+        _ = try measuredSeconds()
+        _ = try itemBytes()
         guard (1...256).contains(clients) else { throw ValidationError("--clients is a number from 1 to 256") }
         guard (1...10_000_000).contains(items) else { throw ValidationError("--items is a number from 1 to 10000000") }
-        guard (Bench.minimumItemBytes...1 << 20).contains(size) else {
-            throw ValidationError("--size is a number of bytes from \(Bench.minimumItemBytes) to \(1 << 20)")
+    }
+
+    private func measuredSeconds() throws -> Int {
+        do {
+            return try wholeSeconds(seconds, in: 1...86_400)
+        } catch {
+            throw ValidationError("--seconds: \(error)")
         }
     }
 
+    private func itemBytes() throws -> Int {
+        guard let bytes = try? byteCount(size), (Bench.minimumItemBytes...1 << 20).contains(bytes) else {
+            throw ValidationError("--size is a size from \(Bench.minimumItemBytes) bytes to 1MiB")
+        }
+        return bytes
+    }
+
     func run() throws {
+        let size = try itemBytes()
         try server.run { session in
             let table = "bench-" + String(UInt32.random(in: .min ... .max), radix: 16)
             _ = try session.answer(to: .createTable(table))
             let bench = Bench(session, table: table, itemCount: items, itemBytes: size, consistency: consistency)
             let result = Result {
                 if workload != .put { try bench.fill() }
-                try bench.run(workload, clients: clients, seconds: seconds)
+                try bench.run(workload, clients: clients, seconds: measuredSeconds())
             }
             do {
                 _ = try session.answer(to: .deleteTable(table))

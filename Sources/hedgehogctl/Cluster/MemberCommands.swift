@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Base
 internal import Control
 
 struct PlanOptions: ParsableArguments {
@@ -207,10 +208,13 @@ struct SetCopyRateCommand: ShowingCommand {
         commandName: "set-copy-rate", abstract: "Set the speed of the change of the members that is under way.",
         discussion: "The rate replaces --copy-rate on all members until this change has ended.")
 
-    @Argument(help: "Bytes per second that each member copies at most, such as 64MiB; 0: no limit and no pauses.")
-    var rate: String
+    @Argument(
+        help: "Bytes per second that each member copies at most, such as 64MiB; 0: no limit and no pauses.",
+        transform: { try byteCount($0, isRate: true) })
+    var rate: Int
     @OptionGroup var admin: AdminOptions
     @OptionGroup var server: ServerOptions
 
-    func call() throws -> Call { Call.setCopyRate(rate).signed(with: try admin.secret()) }
+    /// The rate is sent in a form that the nodes of all releases read.
+    func call() throws -> Call { Call.setCopyRate(WrittenSize.text(bytes: rate)).signed(with: try admin.secret()) }
 }

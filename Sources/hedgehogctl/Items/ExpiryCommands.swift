@@ -1,16 +1,18 @@
 internal import ArgumentParser
 internal import Base
 internal import Control
-internal import Model
-
-extension TTLOption: ExpressibleByArgument {}
 
 struct LifetimeOptions: ParsableArguments {
-    @Option(help: "Let items expire after this time, such as 90, 30m, 12h or 7d; none for never.") var ttl: TTLOption?
+    @Option(
+        help: "Let items expire after this time, such as 90, 30m, 12h or 7d; none for never.",
+        transform: TTLOption.parsing)
+    var ttl: TTLOption?
 }
 
 struct TableDefaults: ParsableArguments {
-    @Option(help: "The default time after which items expire, such as 90, 30m, 12h or 7d; none for never.")
+    @Option(
+        help: "The default time after which items expire, such as 90, 30m, 12h or 7d; none for never.",
+        transform: TTLOption.parsing)
     var ttl: TTLOption?
     @Option(help: "The default consistency of requests: strong or eventual.") var consistency: ConsistencyOption?
     @OptionGroup var feed: FeedOptions

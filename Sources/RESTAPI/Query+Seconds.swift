@@ -1,0 +1,18 @@
+internal import Base
+internal import Gateway
+internal import HTTP
+
+extension Query {
+    /// Reads the value of a parameter that is a number of seconds, or a duration such as `1h`. `otherwise` names the
+    /// parameter's other values in the error.
+    static func seconds(
+        _ text: [UInt8], of name: String, maximum: Int, otherwise: String = ","
+    ) throws(Failure) -> Int {
+        let duration = try? WrittenDuration(parsing: String(decoding: text, as: UTF8.self), bareUnit: .second)
+        guard let seconds = try? duration?.wholeSeconds(), (1...maximum).contains(Int(seconds)) else {
+            let allowed = "a whole number of seconds from 1 to \(maximum), also as a duration such as 5m"
+            throw .badParameter(name, given: text, allowed: allowed + otherwise)
+        }
+        return Int(seconds)
+    }
+}
