@@ -19,6 +19,13 @@ extension String {
     package init(repairing bytes: Span<UInt8>) {
         self = unsafe bytes.withUnsafeBufferPointer { unsafe String(decoding: $0, as: UTF8.self) }
     }
+
+    /// Returns the parts between the separators, also empty ones. `split(separator:)` misses a separator that forms
+    /// one Character with a combining mark.
+    package func split(atASCII separator: Unicode.Scalar) -> [String] {
+        utf8.split(separator: UInt8(ascii: separator), omittingEmptySubsequences: false)
+            .map { String(decoding: $0, as: UTF8.self) }
+    }
 }
 
 extension ArraySlice<UInt8> {

@@ -10,7 +10,7 @@ package struct ColumnTypes: Sendable {
 
     /// Parses a list such as `price=number,active=boolean`. The entry `auto` applies to the columns that are not named.
     package init(parsing text: String) throws(InputError) {
-        for entry in text.split(separator: ",", omittingEmptySubsequences: false) {
+        for entry in text.split(atASCII: ",") {
             let bytes = ArraySlice(entry.utf8)
             let sign = bytes.lastIndex { $0 == UInt8(ascii: "=") || $0 == .colon }
             let typeName = bytes[(sign.map { $0 + 1 } ?? 0)...].trimmed

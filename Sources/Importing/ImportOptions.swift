@@ -60,4 +60,6 @@ enum ImportLimits {
     /// The most characters of a value, and the most names, that a message quotes.
     static let quotedCharacters: Int = 40
     static let quotedNames: Int = 12
+    /// A name in an option that a message advises cannot be cut, so a longer one gets no advice.
+    static let advisedNameBytes: Int = 256
 }

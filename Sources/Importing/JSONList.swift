@@ -1,3 +1,4 @@
+internal import Base
 internal import Document
 
 /// A JSON array whose elements are the rows of a file, alone or in the object that a database has put around it.
@@ -86,8 +87,9 @@ enum JSONList: Equatable {
     /// Returns a clause for the refusal of a row that may be the frame of the rows; empty if it has no list.
     static func advice(for row: ArraySlice<UInt8>) -> String {
         let list = JSONMembers(row).first(ImportLimits.quotedNames).first { hasObjects($0.value) }
-        return list.flatMap { jsonStringContent($0.quotedName) }.map { "; for its list, give --list \(quoted($0))" }
-            ?? ""
+        guard let name = list.flatMap({ jsonString($0.quotedName) }), name.utf8.count <= ImportLimits.advisedNameBytes
+        else { return "" }
+        return "; for its list, give \(ShellCommand("").option("--list", name))"
     }
 
     static func promisesMore(_ quotedName: ArraySlice<UInt8>, _ value: [UInt8]) -> Bool {

@@ -10,7 +10,7 @@ import Testing
     func namedList() {
         var options = ImportOptions(keyField: "id")
         let whole = ReadFile(Self.ponds.utf8, options)
-        #expect(whole.rows == ["line 1 to 3"] && whole.reasons.contains(#"--list "list""#))
+        #expect(whole.rows == ["line 1 to 3"] && whole.reasons.contains("--list list"))
         options.listPath = ["data", "list"]
         let file = ReadFile(#"{"data":\#(Self.ponds),"more":[{}]}"#.utf8, options)
         #expect(file.rows == ["a", "b", "c"].map { #"\#($0)={"id":"\#($0)"}"# } && file.error == nil)

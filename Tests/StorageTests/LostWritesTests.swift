@@ -86,7 +86,7 @@ import Testing
         for _ in 1...2 {
             let sentence = try #require(try refusal(directory))
             #expect(sentence.contains((log as NSString).lastPathComponent))
-            #expect(sentence.contains("accept-data-loss --data-dir '\(directory)'"))
+            #expect(sentence.contains("accept-data-loss --data-dir \(directory);"))
         }
         try whole.write(to: URL(filePath: log))
         let restored = try open(directory)
@@ -117,7 +117,7 @@ import Testing
         let log = try rot()
         for _ in 1...2 {
             let sentence = try #require(try refusal(directory))
-            #expect(sentence.contains(log) && sentence.contains("accept-data-loss --data-dir '\(directory)'"))
+            #expect(sentence.contains(log) && sentence.contains("accept-data-loss --data-dir \(directory);"))
         }
         #expect(try LossAcceptance(directory: directory).evidence?.contains(log) == true)
         let store = try open(directory)

@@ -54,6 +54,6 @@ import Testing
     func failedRead(message: String) {
         let error = StoreOpenError(RocksFailure(message: message), directory: "/d")
         if case .damaged = error { Issue.record("\(error)") }
-        #expect("\(error)".contains("dmesg") && "\(error)".contains("mv '/d'"))
+        #expect("\(error)".contains("dmesg") && "\(error)".contains("mv /d /d.damaged"))
     }
 }

@@ -162,7 +162,7 @@ extension Bootstrap {
     private var isJoining: Bool { settings.bootstrapExpect == 0 }
 
     private static func notAdded(_ nodeID: NodeID, _ record: ClusterRecord) -> String {
-        "waiting to be added to cluster \(record.clusterID): run `hedgehogctl add-node \(nodeID)` on one of its "
+        "waiting to be added to cluster \(record.clusterID): run `\(ShellCommand.addNodes([nodeID]))` on one of its "
             + "members, " + record.nodeIDs.map(\.description).joined(separator: ", ")
     }
 

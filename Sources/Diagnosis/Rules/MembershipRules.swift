@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Finds members that are missing, or that do not work with each other.
@@ -92,8 +93,7 @@ struct MembershipRules {
             return "If \(subject) lost for good, follow docs/operations/disasters.md."
         }
         let new = survey.down.count == 1 ? ["NEW"] : survey.down.indices.map { "NEW-\($0 + 1)" }
-        let words = new + survey.down.map { "--replace \($0)" }
-        return "If \(subject) lost for good, run `hedgehogctl add-node \(words.joined(separator: " "))`."
+        return "If \(subject) lost for good, run `\(ShellCommand.addNodes(new, replacing: survey.down))`."
     }
 
     private func noCluster(_ member: Evidence) -> Finding? {

@@ -43,7 +43,7 @@ extension NodeServices {
 
     /// Advice for the operator about damaged rows on this node's disk.
     var damageAdvice: String {
-        let command = "`hedgehogctl accept-data-loss \(configuration.nodeID) --yes`"
+        let command = "`\(ShellCommand.acceptDataLoss(of: configuration.nodeID))`"
         return member.record?.quorums.replicas == 1
             ? "there is no other replica: restore a backup, or give the damaged items up with \(command)"
             : "other replicas answer for it; if hedgehog_storage_damaged_rows stays above 0, too few of them are "

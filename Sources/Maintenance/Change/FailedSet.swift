@@ -71,8 +71,8 @@ extension FailedSet {
         let advice =
             "start \(dead) again; if its disk is lost, start it with the same --node-id and an empty data directory"
         guard record.quorums.replicas > 1 else {
-            return "\(dead) is dead and holds the only replicas of its items: \(advice), and then run `hedgehogctl "
-                + "accept-data-loss \(dead) --yes` on it"
+            return "\(dead) is dead and holds the only replicas of its items: \(advice), and then run "
+                + "`\(ShellCommand.acceptDataLoss(of: dead))` on it"
         }
         return "\(dead) is dead, and a single other member cannot know whether it has failed or is only cut off: "
             + "\(advice), and it copies its items from the other member; the last resort is `hedgehogdb rescue --help`"
@@ -105,7 +105,7 @@ extension FailedSet {
         return "start them again; \(ChangeRefusal.rescueAdvice)"
     }
 
-    private var removalCommand: String { "hedgehogctl remove-node" + nodeIDs.map { " \($0)" }.joined() }
+    private var removalCommand: ShellCommand { ShellCommand("hedgehogctl remove-node").operands(nodeIDs) }
 
     /// Tells an operator the ways out if these members hold up a change.
     var advice: String {
@@ -124,8 +124,7 @@ extension FailedSet {
     package var successionAdvice: String? {
         let joining = record.joiningMembers.filter { roster.liveness(of: $0) != .dead }.map(roster.nodeID)
         guard !joining.isEmpty, !members.isEmpty else { return nil }
-        let words = joining.map { " \($0)" } + nodeIDs.map { " --replace \($0)" }
         return "let \(joining.summary) take \(members.count == 1 ? "its" : "their") place: "
-            + "`hedgehogctl add-node\(words.joined())`"
+            + "`\(ShellCommand.addNodes(joining, replacing: nodeIDs))`"
     }
 }

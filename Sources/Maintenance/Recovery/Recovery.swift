@@ -281,13 +281,13 @@ extension Recovery {
     /// each other: the command that accepts the loss.
     package static func adviceForSimultaneousLoss(_ node: NodeID) -> String {
         "if the other members have lost writes, too, as after a power failure of all under --sync interval, run "
-            + "`hedgehogctl accept-data-loss \(node) --yes` on this node, and the same on each of them"
+            + "`\(ShellCommand.acceptDataLoss(of: node))` on this node, and the same on each of them"
     }
 
     /// Two nodes that vote with empty disks would answer strong reads without the intact member.
     package static func adviceBesideIntactMember(_ node: NodeID) -> String {
         "start the missing members. If several have lost their disks, accept the loss on one of them only, and let the "
-            + "others recover: `hedgehogctl accept-data-loss \(node) --yes`"
+            + "others recover: `\(ShellCommand.acceptDataLoss(of: node))`"
     }
 
     private func block(_ reason: String) {

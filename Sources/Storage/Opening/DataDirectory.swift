@@ -1,3 +1,4 @@
+internal import Base
 #if canImport(Glibc)
 internal import Glibc
 #else
@@ -49,8 +50,8 @@ enum DataDirectory {
     private static func isNoData(_ name: String) -> Bool { name == "." || name == ".." || name == "history" }
 
     private static func create(_ path: String) throws(StoreOpenError) {
-        let parts = path.split(separator: "/", omittingEmptySubsequences: true)
-        var prefix = path.hasPrefix("/") ? "/" : ""
+        let parts = path.split(atASCII: "/").filter { !$0.isEmpty }
+        var prefix = path.utf8.first == UInt8(ascii: "/") ? "/" : ""
         for part in parts {
             prefix += part + "/"
             guard mkdir(prefix, 0o700) != 0, errno != EEXIST, errno != EISDIR else { continue }

@@ -1,3 +1,5 @@
+internal import Base
+
 /// The reason why a data directory could not be opened. Its description is one sentence for the operator.
 package enum StoreOpenError: Error, Equatable, Sendable {
     case locked(directory: String)
@@ -25,10 +27,10 @@ extension StoreOpenError: CustomStringConvertible {
         switch self {
         case .locked(let directory):
             "the data directory \(directory) is in use by another process; stop it, or choose another directory with "
-                + "--data-dir. To find it: fuser -v '\(directory)/LOCK'"
+                + "--data-dir. To find it: \(ShellCommand("fuser -v").operands([directory + "/LOCK"]))"
         case .otherNode(let directory, let stored, let given):
-            "the data directory \(directory) belongs to node \(stored), not to \(given); start it with --node-id "
-                + "\(stored), or choose another directory with --data-dir"
+            "the data directory \(directory) belongs to node \(stored), not to \(given); start it with "
+                + "\(ShellCommand("").option("--node-id", stored)), or choose another directory with --data-dir"
         case .otherPartitions(let directory, let stored, let given):
             "the data directory \(directory) was created with \(stored) partitions and cannot be opened with \(given); "
                 + "start it with --partitions \(stored)"
@@ -39,7 +41,7 @@ extension StoreOpenError: CustomStringConvertible {
             "the data directory \(path) is not a directory; choose another one with --data-dir"
         case .notPermitted(let path):
             "the data directory \(path) cannot be read and written by this user: permission denied; start the node as "
-                + "the owner of the directory, or change its owner: chown -R USER '\(path)'"
+                + "the owner of the directory, or change its owner: \(ShellCommand("chown -R USER").operands([path]))"
         case .readOnly(let path):
             "the data directory \(path) is on a read-only file system; mount it writable, or choose another "
                 + "directory with --data-dir"
@@ -53,8 +55,9 @@ extension StoreOpenError: CustomStringConvertible {
             "the data directory \(directory) is damaged: \(why); " + DiskAdvice.replaceDirectory(directory)
         case .lostWrites(let directory, let evidence):
             "the data directory \(directory) has lost acknowledged writes: \(evidence); put the file or the whole "
-                + "directory back as it was, or give up these writes: hedgehogdb accept-data-loss --data-dir "
-                + "'\(directory)'; then start the node again"
+                + "directory back as it was, or give up these writes: "
+                + "\(ShellCommand("hedgehogdb accept-data-loss").option("--data-dir", directory)); then start the node "
+                + "again"
         case .hasReplicas(let directory):
             "other members hold the items of the data directory \(directory), so no writes need to be given up; start "
                 + "the node, and it recovers them"

@@ -1,3 +1,5 @@
+internal import Base
+
 /// Sentences for operators about failures of the disk: the message of RocksDB, which names the file and the offset if
 /// they are known, and the command that helps.
 package enum DiskAdvice {
@@ -16,16 +18,20 @@ package enum DiskAdvice {
     }
 
     static func remount(_ directory: String) -> String {
-        "make the file system writable: mount -o remount,rw \"$(findmnt -no TARGET -T '\(directory)')\""
+        let command: ShellCommand = "mount -o remount,rw \"$(findmnt -no TARGET -T \(directory))\""
+        return "make the file system writable: \(command)"
     }
 
     static func freeFiles(_ directory: String) -> String {
-        "remove files until it has free space and free inodes: df -h '\(directory)'; df -i '\(directory)'"
+        let space = ShellCommand("df -h").operands([directory])
+        let inodes = ShellCommand("df -i").operands([directory])
+        return "remove files until it has free space and free inodes: \(space); \(inodes)"
     }
 
     /// Tells the operator what to do about damage that the store cannot repair by itself: replace the data directory.
     package static func replaceDirectory(_ directory: String) -> String {
-        "stop the node and move its data away: mv '\(directory)' '\(directory).damaged'; then start it again, and it "
+        let command = ShellCommand("mv").operands([directory, directory + ".damaged"])
+        return "stop the node and move its data away: \(command); then start it again, and it "
             + "recovers from the other replicas; without any, restore a backup first"
     }
 }
