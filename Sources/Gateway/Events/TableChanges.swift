@@ -62,7 +62,9 @@ package struct TableChanges {
         items.delete(range, level, for: exchange) { [wayBack] progress, error in
             var amount = progress.count == 1 ? "1 item" : "\(progress.count) items"
             var outcome = ClientAction.Outcome.done
-            if progress.count == 0 {
+            // An empty last page is recorded, because it tells the history that the deletion is complete.
+            let isLastPage = range.after != nil && progress.next == nil && error == nil
+            if progress.count == 0, !isLastPage {
                 amount = "items"
                 outcome = error.map(Self.outcome) ?? .refused
             } else if error != nil || progress.next != nil {
@@ -72,9 +74,20 @@ package struct TableChanges {
             let name = range.table.name
             var action = ClientAction(.rangeDeleted, .delete, "\(amount) of the table \(name) by prefix", table: name)
             action.fields = wayBack
-            action.keys["prefix"] = String(decoding: range.prefix, as: UTF8.self)
+            if range.after != nil { action.fields[RecordedEvent.cursorField] = "true" }
+            action.keys = Self.keys(ofPrefix: range.prefix)
             events.record(action, outcome, by: exchange) { completion(progress, error) }
         }
+    }
+
+    private static func keys(ofPrefix prefix: [UInt8]) -> [String: String] {
+        if let text = String(validating: prefix, as: UTF8.self) { return ["prefix": text] }
+        var digits: [UInt8] = []
+        for byte in prefix { digits.appendHex(UInt64(byte), digitCount: 2) }
+        return [
+            "prefix": String(decoding: prefix, as: UTF8.self),
+            RecordedEvent.hexadecimalPrefixKey: String(decoding: digits, as: UTF8.self),
+        ]
     }
 
     /// The fields from which `hedgehogctl history` makes the command that undoes a deletion. They are taken before the

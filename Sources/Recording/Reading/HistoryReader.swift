@@ -55,6 +55,10 @@ package final class HistoryReader {
         for stream in streams.sorted(by: { $0.text < $1.text }) { records(of: stream, in: range, body) }
     }
 
+    func events(ofKind kind: String, in range: TimeRange, _ body: (RecordedEvent) -> Void) {
+        records(of: .events(kind: kind), in: range, body)
+    }
+
     package func requests(in range: TimeRange, _ body: (RecordedRequest) -> Void) {
         records(of: .requests, in: range, body)
     }

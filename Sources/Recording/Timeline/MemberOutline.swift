@@ -6,6 +6,8 @@ internal import Diagnosis
 /// Members of different versions exchange it as JSON, so a field that is added to it or to its parts must be optional.
 package struct MemberOutline: Codable, Sendable {
     private(set) var events: [TimelineEvent] = []
+    /// The deletions by prefix of the day before the range. One of them may go on within the range, at any member.
+    private(set) var earlierDeletions: [TimelineEvent]?
     private(set) var gaps: [TimelineGap] = []
     private(set) var isCut: Bool = false
     /// Base64 of the runs of equal digests, each as three 32-bit numbers: its first moment, its length, the digest.
@@ -19,20 +21,32 @@ package struct MemberOutline: Codable, Sendable {
         tables: ((String) -> Bool)? = nil
     ) {
         var kinds: [String: Newest<TimelineEvent>] = [:]
+        var deletions = DeletionPages()
+        var earlier = DeletionPages()
         var losses: [UInt64] = []
-        reader.events(in: range) { event in
-            if let tables, event.table.map(tables) != true { return }
+        func add(_ recorded: RecordedEvent) {
+            if let tables, recorded.table.map(tables) != true { return }
+            let event = TimelineEvent(recorded, of: node, showsKeys: showsKeys)
+            if event.milliseconds < range.lowerBound { return earlier.add(event) }
+            if event.kind == RecordedEvent.rangeDeletedKind { return deletions.add(event) }
             if event.kind == RecordedEvent.quorumLostKind { losses.append(event.milliseconds) }
-            kinds[event.kind, default: Newest(limit: TimelineLimits.eventsOfKind)]
-                .add(TimelineEvent(event, of: node, showsKeys: showsKeys), at: event.milliseconds)
+            kinds[event.kind, default: Newest(limit: TimelineLimits.eventsOfKind)].add(event, at: event.milliseconds)
         }
-        events = kinds.sorted { $0.key < $1.key }.flatMap(\.value.oldestFirst)
+        reader.events(in: range, add)
+        if range.lowerBound > 0 {
+            let dayBefore = range.lowerBound.subtractingToZero(TimelineLimits.dayMilliseconds)...(range.lowerBound - 1)
+            reader.events(ofKind: RecordedEvent.rangeDeletedKind, in: dayBefore, add)
+        }
+        deletions.shorten()
+        earlier.shorten()
+        events = kinds.sorted { $0.key < $1.key }.flatMap(\.value.oldestFirst) + deletions.events
+        earlierDeletions = earlier.events
 
         var coverage = SampleCoverage(of: node, in: range)
         if tables == nil { readHeads(in: range, from: reader, losses: losses.sorted(), into: &coverage) }
-        for damage in reader.gaps { coverage.add(damage) }
+        for damage in reader.gaps where damage.range.overlaps(range) { coverage.add(damage) }
         gaps += coverage.gaps.oldestFirst
-        isCut = coverage.gaps.isCut || kinds.values.contains(where: \.isCut)
+        isCut = coverage.gaps.isCut || deletions.isCut || kinds.values.contains(where: \.isCut)
     }
 
     func forEachRun(within moments: Moments, _ body: (Range<Int>, EvidenceDigest) -> Void) {

@@ -15,7 +15,9 @@ package struct Timeline: Sendable {
     /// `evidence` has the members' answers for `search.moments`.
     package init(_ search: IncidentSearch, evidence: [PastEvidence]) {
         range = search.range
-        events = TimelineEvent.merged(search.outlines.flatMap(\.events))
+        let recorded = search.outlines.flatMap { $0.events + ($0.earlierDeletions ?? []) }
+        events = RangeDeletions.joined(TimelineEvent.merged(recorded))
+            .filter { $0.endMilliseconds >= search.range.lowerBound && !$0.deletesNothing }
         gaps = search.outlines.flatMap(\.gaps)
         isCut = search.outlines.contains(where: \.isCut)
         let windows = evidence.flatMap(\.windows)

@@ -3,13 +3,17 @@ internal import Base
 /// An event with the members that have recorded it.
 struct TimelineEvent: Codable, Sendable {
     let milliseconds: UInt64
-    private let kind: String
-    private let sentence: String
-    private let client: String?
-    private let table: String?
-    private let fields: [String: String]
-    private let keys: [String: String]
-    private var nodes: [String]
+    /// The time of the last page of a deletion that has several.
+    var lastMilliseconds: UInt64?
+    let kind: String
+    var sentence: String
+    let client: String?
+    let table: String?
+    var fields: [String: String]
+    let keys: [String: String]
+    var nodes: [String]
+
+    var endMilliseconds: UInt64 { lastMilliseconds ?? milliseconds }
 
     init(_ event: RecordedEvent, of node: String, showsKeys: Bool) {
         milliseconds = event.milliseconds
@@ -44,7 +48,9 @@ struct TimelineEvent: Codable, Sendable {
     func writeMembers(to json: inout JSONWriter) {
         json.member("type", "event")
         json.member("at", time: milliseconds)
-        json.member("summary", sentence)
+        if let lastMilliseconds { json.member("until", time: lastMilliseconds) }
+        let caveat = beginsAtCursor ? "; it began at a cursor, so earlier pages may be missing here" : ""
+        json.member("summary", sentence + caveat)
         json.member("kind", kind)
         json.array("nodes", nodes.sorted()) { $0.text($1) }
         if let client { json.member("client", client) }

@@ -18,6 +18,9 @@ package enum TimelineLimits {
     static let interruptionMilliseconds: UInt64 = 60_000
     /// Members notice one fact within this time of each other.
     static let noticingMilliseconds: UInt64 = 30_000
+    /// A deletion by prefix that is not complete goes on with a request within this time, or with one that has a
+    /// cursor within a day.
+    static let pagePauseMilliseconds: UInt64 = 600_000
 
     static let incidents: Int = 1_000
     static let eventsOfKind: Int = 500
