@@ -37,6 +37,7 @@ extension NodeLog {
             info("no tokens and no cluster secret: every program on this machine may give commands of operators")
         }
         for warning in configuration.startWarnings(isBootstrapped: services.member.record != nil) { warn(warning) }
+        if let warning = configuration.zoneWarning(in: services.member.record) { warn(warning) }
     }
 
     func bootstrapped(_ record: ClusterRecord) {

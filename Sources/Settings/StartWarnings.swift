@@ -1,4 +1,5 @@
 internal import Gateway
+package import Model
 package import Storage
 
 extension NodeConfiguration {
@@ -47,6 +48,13 @@ extension NodeConfiguration {
             warnings.append("other users of this machine can read \(dataDirectory): run chmod 700 on it")
         }
         return warnings
+    }
+
+    /// Warns if the node has a zone, but became a member without one. Kubernetes gives pods a zone from 1.35 on.
+    package func zoneWarning(in record: ClusterRecord?) -> String? {
+        guard let zone = cluster.zone, let member = record?.member(nodeID), member.zone == nil else { return nil }
+        return "--zone \(zone) has no effect, because \(nodeID) became a member without a zone; to set it, replace "
+            + "this member by a new node: `\(ShellCommand.addNodes(["NEW"], replacing: [nodeID]))`"
     }
 
     /// Warnings about the files with tokens and certificates, to be logged whenever they are read.

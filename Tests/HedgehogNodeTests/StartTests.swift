@@ -27,6 +27,15 @@ import Testing
         #expect(node.client().get("/api/v1/cluster/nodes")?.text.contains(#""zone":"east""#) == true)
     }
 
+    @Test("A member without a zone starts with one, stays without it, and doctor says so")
+    func lateZone() throws {
+        let directory = TestDirectory()
+        try TestNode(in: directory).stop()
+        let node = try TestNode(in: directory, [.zone: "east"])
+        #expect(node.client().get("/api/v1/cluster/nodes")?.text.contains(#""zone""#) == false)
+        #expect(node.client().get("/api/v1/cluster/health")?.text.contains("--zone east has no effect") == true)
+    }
+
     @Test("A setting that contradicts the cluster record is refused with both values", arguments: [
         (.partitions, "128", "--partitions is 128, but the cluster's bootstrap fixed it at 64"),
         (.hintWindow, "2h", "--hint-window is 7200000ms, but the cluster's bootstrap fixed it at 3600000ms"),
@@ -122,7 +131,7 @@ import Testing
         let refusal = TestNode.refusal(in: node.directory)
         let path = node.directory.path
         #expect(refusal == "the data directory \(path) is in use by another process; stop it, or choose another "
-            + "directory with --data-dir. To find it: fuser -v '\(path)/LOCK'")
+            + "directory with --data-dir. To find it: fuser -v \(path)/LOCK")
         #expect(node.client().get("/readyz")?.status == 200)
     }
 

@@ -20,6 +20,7 @@ extension NodeCondition {
             isAuthorityFirstToExpire = credentials.authorityExpirySeconds == credentials.expirySeconds
         }
         unsafeSettings = settingWarnings
+        if let warning = node.configuration.zoneWarning(in: node.member.record) { unsafeSettings.append(warning) }
         if let quorums = node.member.record?.quorums, max(quorums.read, quorums.write) == quorums.replicas {
             unsafeSettings.append(
                 "N is \(quorums.replicas), and strong requests need every replica: use three members with N = 3")

@@ -117,14 +117,14 @@ package struct ClusterRecord: Equatable, Sendable {
     /// The member with this node id; nil if the cluster has none.
     package func member(_ nodeID: NodeID) -> Member? { index(of: nodeID).map { members[$0] } }
 
-    /// Returns a sentence for operators if the node was started with another zone than this record lists for it. A node
-    /// that was started without a zone contradicts none.
+    /// Returns a sentence for operators if the node was started with another zone than this record lists for it. There
+    /// is no contradiction if either has none.
     @export(interface)
     package func zoneContradiction(of node: NodeDescription) -> String? {
-        guard let given = node.zone, let listed = member(node.nodeID), listed.zone != given else { return nil }
-        let zone = listed.zone.map { "in zone \($0)" } ?? "without a zone"
-        return "--zone is \(given), but \(node.nodeID) is a member \(zone); remove the setting, or replace this member "
-            + "by a new node in zone \(given): `hedgehogctl add-node NEW --replace \(node.nodeID)`"
+        guard let given = node.zone, let listed = member(node.nodeID)?.zone, listed != given else { return nil }
+        let command = ShellCommand.addNodes(["NEW"], replacing: [node.nodeID])
+        return "--zone is \(given), but \(node.nodeID) is a member in zone \(listed); remove the setting, or replace "
+            + "this member by a new node in zone \(given): `\(command)`"
     }
 }
 
