@@ -77,17 +77,4 @@ import Testing
         }
         #expect(RcloneRemote("s3:a,b/c", folder: "/").name == "s3:a,b/c" && !RcloneRemote.isRemote("./a:b"))
     }
-
-    @Test("History quotes the command that undoes a deletion, and has none without an archive")
-    func undo() throws {
-        func command(_ members: String) throws -> String? {
-            let json = #"{"type":"event","at":"","summary":"","kind":"range_deleted","table":"t",\#(members)}"#
-            return try HistoryAnswer.Entry(decodingJSON: Array(json.utf8)).undoingCommand
-        }
-        let fields = #""fields":{"archive":"my files","restore_at":"2026-12-31T08:40:00.000Z"}"#
-        let start = "hedgehogctl restore 'my files' --at 2026-12-31T08:40:00.000Z --table t"
-        #expect(try command(fields + #","keys":{"prefix":"it's"}"#) == start + #" --prefix 'it'\''s' --missing"#)
-        #expect(try command(fields + #","keys":{"prefix":""}"#) == start + " --missing")
-        #expect(try command(#""fields":{}"#) == nil)
-    }
 }

@@ -72,7 +72,7 @@ def set_options(test, node):
         ("update-table t --changes-max-bytes 5", 1, "4096"), ("update-table t --changes maybe", 64, "--changes"),
         ("update-table t --changes-retention none", 64, "--changes-retention"),
         ("create-table plain", 0, "created"), ("describe-table plain", 0, "changes off"),
-        ("watch plain", 1, "`hedgehogctl update-table plain --changes on`"),
+        ("watch plain", 1, f"`hedgehogctl update-table plain --changes on --url {node.url}`"),
         ("watch absent", 1, "create-table"), ("watch t --since damaged", 1, "since"),
     ]:
         expect(test, node, words, code, text)

@@ -157,6 +157,8 @@ TESTS = [
          setup=("faults",), cuts_links=True),
     Test("restore", "restore", "deleted items return into a cluster that has had purges and a replaced node",
          (count("ITEMS", 1000, "items in the table", minimum=100), SEED)),
+    Test("undo", "undo", "the commands of history undo deletions of odd prefixes and of many pages, through a shell",
+         (count("ITEMS", 1200, "items that one command deletes", minimum=2),)),
     Test("archive-test", "archive", "restore points: times, undone deletions, findings, mistakes and a dead zone"),
     Test("archive-faults", "archive_faults", "every restore point keeps the total of transfers that run under faults",
          (count("SECONDS", 600, "how long faults happen"), count("EVERY", 5, "seconds between two points"), SEED),

@@ -189,7 +189,7 @@ def replace_zone(db: ZonedCluster, lost: list[Node]) -> None:
     causes = {each.get("explained_by", {}).get("code") for each in db.findings("member_down")}
     db.equal(causes, {"zone_down"}, "the zone explains why its members are down")
     done = db.command("remove-node", lost[0].node_id)
-    db.expect(done.code == 1 and f"`hedgehogctl remove-node {' '.join(ids(lost))}`" in done.err,
+    db.expect(done.code == 1 and f"`hedgehogctl remove-node {' '.join(ids(lost))} --url " in done.err,
               f"the removal of one member names the command for both: {done.err[-300:]}")
     new = [db.cluster.start_candidate(Host(number), lambda node: node.flags.extend(["--zone", "a"]))
            for number in (7, 8)]

@@ -133,6 +133,7 @@ LANES: dict[str, list[Check]] = {
         Check("true-views", (Area.TELEMETRY,)),
         Check("returns", (Area.REPAIR, Area.HTTP)),
         Check("transactions", (Area.TRANSACTIONS, Area.BACKUPS)),
+        Check("undo", (Area.BACKUPS,)),
         Check("archive-test", (Area.BACKUPS,)),
         Check("archive-slips", (Area.BACKUPS,)),
         Check("archive-remote ROUNDS=4", (Area.BACKUPS,)),

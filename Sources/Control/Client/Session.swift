@@ -27,6 +27,8 @@ package final class Session {
     /// The path of the file with the authority that signed the nodes' certificates; nil for those that the system
     /// trusts.
     package var authorities: String?
+    /// The options that the user gave, for the commands that messages advise.
+    package var connection: ConnectionOptions = ConnectionOptions()
     /// The header line with the client's token; nil if it has none.
     private let authorization: String?
     private var signer: MessageSigner?
@@ -64,10 +66,20 @@ package final class Session {
         try output.write(Terminal.isOutput ? escapingWideControls(bytes) : bytes)
     }
 
+    /// Like `show`, for a text that may advise commands. It must hold no item, because those commands are rewritten.
+    package func showAdvice(_ answer: some Collection<UInt8>, list: String? = nil, asText text: () throws -> String)
+        throws
+    {
+        try show(answer, list: list) { connection.added(toCommandsIn: try text()).utf8 }
+    }
+
+    /// Prints a line that may advise commands on standard error.
+    package func advise(_ line: String) { Output.complain(connection.added(toCommandsIn: line)) }
+
     /// Prints the warnings of an answer on standard error, each once, although every page of a range may have it.
     package func report(warnings: [String]?) {
         for warning in warnings ?? [] where shownWarnings.insert(warning).inserted {
-            Output.complain("warning: \(printable(warning))")
+            advise("warning: \(printable(warning))")
         }
     }
 

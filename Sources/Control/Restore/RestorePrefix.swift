@@ -23,6 +23,14 @@ struct RestorePrefix {
         written = schemas.mapValues { KeyPrefix(written: bytes, $0) }
     }
 
+    /// Compares the stored keys of all tables.
+    init(stored: [UInt8]) {
+        given = String(decoding: stored, as: UTF8.self)
+        bytes = stored
+        mayBeHexadecimal = false
+        written = [:]
+    }
+
     mutating func count(_ key: ItemKey, in table: Int) {
         guard let prefix = written[table] else {
             if key.bytes.starts(with: bytes) { nativeMatches += 1 }

@@ -51,7 +51,7 @@ package final class RestoreRun {
     package func prepare() throws {
         try chooseTargets()
         let schemas = targets.compactMapValues(\.options.keySchema)
-        prefix = scope.prefix.map { RestorePrefix($0, schemas: schemas) }
+        prefix = scope.prefix.map { RestorePrefix($0, schemas: schemas) } ?? scope.storedPrefix.map(RestorePrefix.init)
         try backup.verifyShowingProgress { row in
             guard targets[row.table] != nil, !row.entry.item.isTombstone else { return }
             prefix?.count(row.entry.key, in: row.table)

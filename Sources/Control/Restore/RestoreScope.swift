@@ -7,6 +7,8 @@ package struct RestoreScope {
     /// The name that the only one of `tables` gets.
     let newName: String?
     package let prefix: String?
+    /// In place of `prefix`, the bytes with which the stored keys begin.
+    package var storedPrefix: [UInt8]?
     /// Nil if the tables must be empty.
     let policyForItems: RestorePolicy?
 

@@ -12,9 +12,10 @@ package func printable(_ text: String) -> String {
 /// A key as printed in a column or at the start of a line: unchanged, or as a JSON string if it is ambiguous, because
 /// it is empty, begins with a quote, has a blank at an end, or holds control characters.
 package func printableKey(_ key: String) -> String {
+    let scalars = key.unicodeScalars
     let isPlain =
-        !key.unicodeScalars.contains(where: \.isObeyedByTerminals) && !key.hasPrefix("\"") && !key.hasPrefix(" ")
-        && !key.hasSuffix(" ") && !key.isEmpty
+        !scalars.contains(where: \.isObeyedByTerminals) && scalars.first != "\"" && scalars.first != " "
+        && scalars.last != " " && !key.isEmpty
     if isPlain { return key }
     return "\"" + key.unicodeScalars.map(\.escapedForJSON).joined() + "\""
 }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Authentication
+internal import Base
 internal import Control
 
 #if canImport(FoundationEssentials)
@@ -51,7 +52,7 @@ struct InitKubernetesCommand: ParsableCommand {
             if exists { try FileManager.default.removeItem(atPath: file) }
             try writePrivateFile(file, text)
             let output = Output()
-            try output.write(steps)
+            try output.write(steps(isRepeated: exists))
             try output.flush()
         } catch {
             Output.complain("\(error)")
@@ -78,18 +79,31 @@ struct InitKubernetesCommand: ParsableCommand {
         return String(decoding: try encoder.encode(secret), as: UTF8.self) + "\n"
     }
 
-    private var steps: String {
-        """
-        Wrote \(folder). Keep it private: it has the tokens, and the key for later certificates.
+    /// The file has no number of pods, so that no `apply` changes it. A new StatefulSet then has one, and only such a
+    /// one is scaled. [Otherwise: the steps are repeated, and cut a grown cluster back to three pods.]
+    private func steps(isRepeated: Bool) -> String {
+        let secret: ShellCommand = "kubectl apply -f \(pathFromRoot(folder))/secret.json"
+        let status: ShellCommand = "kubectl rollout status -n \(namespace) statefulset/hedgehogdb"
+        let renewal = """
 
-        Run at the top of the repository:
-            kubectl apply -f \(shellWord(absolutePath(folder)))/secret.json
-            kubectl apply -n \(namespace) -f packaging/kubernetes/hedgehogdb.yaml
-            kubectl rollout status -n \(namespace) statefulset/hedgehogdb
+            If the cluster runs already, run only:
+                \(secret)
+                kubectl rollout restart -n \(namespace) statefulset/hedgehogdb
+                \(status)
 
-        Applications use https://hedgehogdb.\(namespace):8081, trust authority.pem, and send application.token.
-        application.aws has their key for AWS SDKs.
+            """
+        return """
+            Wrote \(folder). Keep it private: it has the tokens, and the key for later certificates.
+            \(isRepeated ? renewal : "")
+            To create the cluster, run at the top of the repository:
+                \(secret)
+                kubectl apply -n \(namespace) -f packaging/kubernetes/hedgehogdb.yaml
+                kubectl scale -n \(namespace) statefulset/hedgehogdb --current-replicas=1 --replicas=3
+                \(status)
 
-        """
+            Applications use https://hedgehogdb.\(namespace):8081, trust authority.pem, and send application.token.
+            application.aws has their key for AWS SDKs.
+
+            """
     }
 }

@@ -1,3 +1,5 @@
+internal import Base
+
 #if canImport(FoundationEssentials)
 internal import FoundationEssentials
 #else
@@ -24,18 +26,18 @@ struct InstallationSteps {
 
     /// Requires: the nodes are on one machine.
     private func installation(of nodes: [ClusterFolder.Node]) -> String {
-        let user = shellWord(cluster.plan.owner)
-        var commands: [String] = []
+        let user = cluster.plan.owner
+        var commands: [ShellCommand] = []
         for node in nodes {
-            commands.append("install -d -m 700 -o \(user) \(shellWord(node.configuration)) \(shellWord(node.data))")
-            commands.append("install -m 600 -o \(user) \(node.id)/* \(shellWord(node.configuration))")
+            commands.append("install -d -m 700 -o \(user) \(node.configuration) \(node.data)")
+            commands.append("install -m 600 -o \(user) \(node.id)/* \(node.configuration)")
         }
         let units = nodes.compactMap(unit)
         if units.count == nodes.count {
-            commands.append("systemctl enable --now \(units.joined(separator: " "))")
+            commands.append(ShellCommand(code: "systemctl enable --now " + units.joined(separator: " ")))
         } else {
-            commands += nodes.map {
-                "runuser -u \(user) -- hedgehogdb --config \(shellWord($0.configuration))/config.json &"
+            for node in nodes {
+                commands.append("runuser -u \(user) -- hedgehogdb --config \(node.configuration)/config.json &")
             }
         }
         let predecessors = members.filter { member in nodes.contains { $0.host == member.host } }
@@ -47,7 +49,7 @@ struct InstallationSteps {
         return """
             \(clearing.joined())
             Copy \(folders) to \(nodes[0].host.host), and run beside the \(copies), as root:
-                \(commands.joined(separator: "\n    "))
+                \(commands.map(\.description).joined(separator: "\n    "))
 
             """
     }
@@ -75,18 +77,22 @@ struct InstallationSteps {
     private var firstUse: String {
         let staying = cluster.plan.nodes.filter { node in members.contains { $0.id == node.id } }
         let asked = [staying, members, joining].first { !$0.isEmpty } ?? []
-        var command = "hedgehogctl ready --all --wait"
+        var command: ShellCommand = "hedgehogctl ready --all"
         if !members.isEmpty {
-            let replaced = leaving.map { "--replace \($0.id)" } + (leaving.isEmpty ? [] : ["--yes"])
-            command = (["hedgehogctl add-node"] + joining.map(\.id) + replaced + ["--wait"]).joined(separator: " ")
+            command = .addNodes(joining.map(\.id), replacing: leaving.map(\.id))
+            if !leaving.isEmpty { command = command.flag("--yes") }
         }
-        let place = shellWord(absolutePath(cluster.path))
+        let place = pathFromRoot(cluster.path)
+        let addresses = asked.map { "https://\($0.host)" }.joined(separator: ",")
+        let commands: [ShellCommand] = [
+            "export HEDGEHOG_URL=\(addresses)",
+            "export HEDGEHOG_CA_FILE=\(place)/authority.pem HEDGEHOG_TOKEN_FILE=\(place)/admin.token",
+            command.flag("--wait"),
+        ]
         return """
 
             Then, on this machine:
-                export HEDGEHOG_URL=\(shellWord(asked.map { "https://\($0.host)" }.joined(separator: ",")))
-                export HEDGEHOG_CA_FILE=\(place)/authority.pem HEDGEHOG_TOKEN_FILE=\(place)/admin.token
-                \(command)
+                \(commands.map(\.description).joined(separator: "\n    "))
             application.token may read and write all tables, and prometheus.token only the metrics.
 
             """
@@ -109,11 +115,6 @@ struct InstallationSteps {
     }
 }
 
-func absolutePath(_ path: String) -> String {
-    path.hasPrefix("/") ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
-}
-
-func shellWord(_ text: String) -> String {
-    let isPlain = text.allSatisfy { $0.isLetter || $0.isNumber || "/._-:,".contains($0) }
-    return isPlain ? text : "'" + text.replacing("'", with: #"'\''"#) + "'"
+func pathFromRoot(_ path: String) -> String {
+    path.utf8.first == UInt8(ascii: "/") ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
 }

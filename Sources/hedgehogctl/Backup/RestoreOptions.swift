@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Base
 internal import Control
 internal import Model
 
@@ -7,6 +8,8 @@ struct RestoreOptions: ParsableArguments {
     @Option(name: .customLong("table"), help: "Only this table; may be repeated.") var tables: [String] = []
     @Option(name: .customLong("as"), help: "Restore the table of --table under this name.") var newName: String?
     @Option(help: .prefix) var prefix: String?
+    @Option(help: "Like --prefix, in hexadecimal: for bytes that no argument can hold, such as 00.")
+    var prefixHex: String?
     @Flag(help: "Tables may have items: add those that are absent, and change no other.") var missing: Bool = false
     @Flag(help: "Tables may have items: add those that are absent, and replace those that differ.")
     var overwrite: Bool = false
@@ -17,11 +20,22 @@ struct RestoreOptions: ParsableArguments {
     var policy: RestorePolicy { overwrite ? .replace : continues && !missing ? .replaceOlder : .keep }
 
     var scope: RestoreScope {
-        RestoreScope(tables: tables, newName: newName, prefix: prefix, policyForItems: allowsItems ? policy : nil)
+        var scope = RestoreScope(
+            tables: tables, newName: newName, prefix: prefix, policyForItems: allowsItems ? policy : nil)
+        scope.storedPrefix = storedPrefix
+        return scope
     }
+
+    private var storedPrefix: [UInt8]? { prefixHex.flatMap { Array(lowercaseHex: ArraySlice($0.lowercased().utf8)) } }
 
     func validate() throws {
         if missing, overwrite { throw ValidationError("give either --missing or --overwrite") }
+        if prefixHex != nil {
+            guard prefix == nil else { throw ValidationError("give either --prefix or --prefix-hex") }
+            guard storedPrefix?.isEmpty == false else {
+                throw ValidationError("--prefix-hex has two hexadecimal digits for each byte, such as 657500")
+            }
+        }
         guard let newName else { return }
         guard tables.count == 1 else { throw ValidationError("--as needs exactly one --table") }
         guard TableName(stored: Array(newName.utf8)) != nil else {

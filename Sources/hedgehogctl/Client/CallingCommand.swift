@@ -23,7 +23,7 @@ extension ShowingCommand {
         try server.run { session in
             try prepare(session)
             let body = try session.answer(to: call()).body
-            try session.show(body, list: Answer.list) { try Answer(decodingJSON: body).text.utf8 }
+            try session.showAdvice(body, list: Answer.list) { try Answer(decodingJSON: body).text }
         }
     }
 }

@@ -34,6 +34,15 @@ struct ServerOptions: ParsableArguments {
     @Flag(help: "The same as --output json.")
     var json = false
 
+    /// The connection's options that the command line has, and otherwise those that `environment` has.
+    func connection(environment: [String: String] = [:]) -> ConnectionOptions {
+        let variables = environment.filter { !$0.value.isEmpty }
+        func path(_ given: String?) -> String? { given.map { $0.isEmpty ? $0 : pathFromRoot($0) } }
+        return ConnectionOptions(
+            url: url ?? variables[ServerAddress.variable], caFile: path(caFile ?? variables["HEDGEHOG_CA_FILE"]),
+            tokenFile: path(tokenFile ?? variables["HEDGEHOG_TOKEN_FILE"]))
+    }
+
     /// Runs the work of a command with a connection to the node and flushes the output. A failure is printed on
     /// standard error and sets the exit code.
     func run(_ body: (Session) throws -> Void) throws {
@@ -43,6 +52,7 @@ struct ServerOptions: ParsableArguments {
                 addresses: ServerAddress.list(option: url, environment: environment[ServerAddress.variable]),
                 token: token(environment["HEDGEHOG_TOKEN_FILE"]), format: output ?? (json ? .json : .table))
             session.authorities = caFile ?? environment["HEDGEHOG_CA_FILE"].flatMap { $0.isEmpty ? nil : $0 }
+            session.connection = connection()
             defer { session.close() }
             session.timeoutMilliseconds = timeout.map { $0 * 1_000 }
             let result = Result { try body(session) }
@@ -53,7 +63,8 @@ struct ServerOptions: ParsableArguments {
             try result.get()
         } catch {
             let failure = error as? ControlFailure
-            if failure != .outputClosed { Output.complain(error is BackupFailure ? printable("\(error)") : "\(error)") }
+            let message = error is BackupFailure ? printable("\(error)") : "\(error)"
+            if failure != .outputClosed { Output.complain(connection().added(toCommandsIn: message)) }
             throw ExitCode(failure?.exitCode ?? 1)
         }
     }

@@ -26,7 +26,7 @@ extension Session {
             {
                 // Each refusal ends with the id of its request.
                 let reason = failure.description.split(separator: " (request ").first ?? ""
-                if shown.insert(reason).inserted { Output.complain("waiting up to \(seconds) s: \(reason)") }
+                if shown.insert(reason).inserted { advise("waiting up to \(seconds) s: \(reason)") }
                 usleep(Self.pauseMicroseconds)
             }
         }

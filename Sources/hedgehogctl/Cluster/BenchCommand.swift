@@ -54,7 +54,7 @@ struct BenchCommand: ParsableCommand {
             do {
                 _ = try session.answer(to: .deleteTable(table))
             } catch {
-                Output.complain("the table \(table) is left over; delete it with `hedgehogctl delete-table \(table)`")
+                session.advise("the table \(table) is left over; delete it with `hedgehogctl delete-table \(table)`")
             }
             try result.get()
             try session.show(bench.json, list: "operations") { bench.text.utf8 }

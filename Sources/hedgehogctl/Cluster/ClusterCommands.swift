@@ -34,7 +34,7 @@ struct ReadyCommand: ShowingCommand {
                 let body = try session.repeating(forSeconds: seconds, while: Self.canPass) {
                     try session.answer(to: call()).body
                 }
-                return try session.show(body, list: Answer.list) { try Answer(decodingJSON: body).text.utf8 }
+                return try session.showAdvice(body, list: Answer.list) { try Answer(decodingJSON: body).text }
             }
             var members: MemberReadiness?
             let result = Result {
@@ -45,7 +45,7 @@ struct ReadyCommand: ShowingCommand {
                     if !missing.isEmpty { throw ControlFailure.membersNotReady(missing) }
                 }
             }
-            if let members { try session.show(members.json, list: "nodes") { members.text.utf8 } }
+            if let members { try session.showAdvice(members.json, list: "nodes") { members.text } }
             try result.get()
         }
     }
@@ -74,7 +74,7 @@ struct ClusterStatusCommand: ShowingCommand {
         try watching.run {
             try server.run { session in
                 let body = try session.answer(to: call()).body
-                try session.show(body) { session.textWithHealth(of: try Answer(decodingJSON: body)).utf8 }
+                try session.showAdvice(body) { session.textWithHealth(of: try Answer(decodingJSON: body)) }
             }
         }
     }

@@ -30,7 +30,7 @@ extension PlanningCommand {
     func perform(_ move: MemberMove, _ session: Session, epoch: UInt32?, waits: Bool) throws {
         if planning.plan {
             let body = try plan(move, session)
-            return try session.show(body) { try PlanAnswer(decodingJSON: body).text.utf8 }
+            return try session.showAdvice(body) { try PlanAnswer(decodingJSON: body).text }
         }
         let epoch = try epoch ?? showPlan(move, session)
         for leaving in move.leave {
@@ -41,7 +41,7 @@ extension PlanningCommand {
         }
         let call = try Call.begin(move, epoch: epoch).signed(with: admin.secret())
         let body = try session.answer(to: call, about: move, waits: planning.wait)
-        try session.show(body) { try Confirmation(decodingJSON: body).text.utf8 }
+        try session.showAdvice(body) { try Confirmation(decodingJSON: body).text }
         guard waits else { return }
         try session.output.flush()
         try ChangeWatch(epoch: epoch + 1, joining: move.join, leaving: move.leave, replication: move.replication)
@@ -57,7 +57,7 @@ extension PlanningCommand {
     /// the command on standard output.
     private func showPlan(_ move: MemberMove, _ session: Session) throws -> UInt32 {
         let plan = try PlanAnswer(decodingJSON: plan(move, session))
-        Output.inform(plan.text + "\n")
+        Output.inform(session.connection.added(toCommandsIn: plan.text) + "\n")
         return plan.epoch
     }
 }

@@ -40,7 +40,7 @@ struct DoctorCommand: CallingCommand {
             try server.run { session in
                 let body = try answer(from: session)
                 let diagnosis = try DiagnosisAnswer(decodingJSON: body)
-                try session.show(body, list: "findings") { diagnosis.text.utf8 }
+                try session.showAdvice(body, list: "findings") { diagnosis.text }
                 if !diagnosis.isHealthy, diagnosis.at != nil { throw ControlFailure.wasUnhealthy(diagnosis.verdict) }
                 if !diagnosis.isHealthy { throw ControlFailure.unhealthy(diagnosis.verdict) }
             }

@@ -1,3 +1,4 @@
+internal import Base
 internal import Control
 internal import Recording
 
@@ -15,17 +16,22 @@ struct HistoryAnswer: Decodable {
         let fields: [String: String]?
 
         /// The command that brings back what a deletion has removed; nil unless the cluster had an archive.
-        var undoingCommand: String? {
+        func undoingCommand(_ connection: ConnectionOptions) -> String? {
             guard let table, let archive = fields?["archive"], let time = fields?["restore_at"] else { return nil }
-            var words = ["hedgehogctl", "restore", archive, "--at", time, "--table", table]
-            // A token without the right to the table sees no keys.
-            if kind == "range_deleted", keys?["prefix"] != "" { words += ["--prefix", keys?["prefix"] ?? "PREFIX"] }
-            return (words + ["--missing"]).map(Self.quoted).joined(separator: " ")
+            var command = ShellCommand("hedgehogctl restore").operands([archive])
+            command = command.option("--at", time).option("--table", table)
+            if kind == RecordedEvent.rangeDeletedKind { command = addingPrefix(to: command) }
+            return connection.added(to: command.flag("--missing")).description
         }
 
-        private static func quoted(_ word: String) -> String {
-            let isPlain = !word.isEmpty && word.allSatisfy { $0.isLetter || $0.isNumber || "/._-:,".contains($0) }
-            return isPlain ? word : "'" + word.replacing("'", with: #"'\''"#) + "'"
+        private func addingPrefix(to command: ShellCommand) -> ShellCommand {
+            if let digits = keys?[RecordedEvent.hexadecimalPrefixKey] { return command.option("--prefix-hex", digits) }
+            // A token without the right to the table sees no keys.
+            let prefix = keys?["prefix"] ?? "PREFIX"
+            guard prefix.utf8.contains(0) else { return prefix.isEmpty ? command : command.option("--prefix", prefix) }
+            var digits: [UInt8] = []
+            for byte in prefix.utf8 { digits.appendHex(UInt64(byte), digitCount: 2) }
+            return command.option("--prefix-hex", String(decoding: digits, as: UTF8.self))
         }
 
         var sentence: String {
@@ -48,7 +54,7 @@ struct HistoryAnswer: Decodable {
         return lacking + (cut ? ["older entries of the most frequent kinds are left out; ask for a shorter time"] : [])
     }
 
-    func text(in zone: LocalZone) -> String {
+    func text(in zone: LocalZone, connection: ConnectionOptions) -> String {
         var lines: [String] = []
         var heading = ""
         for entry in entries {
@@ -65,7 +71,7 @@ struct HistoryAnswer: Decodable {
             }
             let padding = String(repeating: " ", count: max(Self.timeColumns - times.count, 0))
             lines.append("\(times)\(padding)  \(printable(entry.sentence))")
-            guard let command = entry.undoingCommand else { continue }
+            guard let command = entry.undoingCommand(connection) else { continue }
             lines.append(String(repeating: " ", count: Self.timeColumns) + "  to undo it: " + printable(command))
         }
         if entries.allSatisfy({ $0.type == "gap" }) {

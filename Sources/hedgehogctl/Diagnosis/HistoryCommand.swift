@@ -2,6 +2,12 @@ internal import ArgumentParser
 internal import Control
 internal import Recording
 
+#if canImport(FoundationEssentials)
+internal import FoundationEssentials
+#else
+internal import Foundation
+#endif
+
 struct HistoryCommand: CallingCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "history", abstract: "Show what has happened: the incidents and events of all members.",
@@ -35,11 +41,18 @@ struct HistoryCommand: CallingCommand {
         return try file.cluster.historyJSON(in: file.range(since: since, until: until))
     }
 
+    /// The variables count, too, because a restore is often run in another shell, on the machine of the archive. A
+    /// bundle does not say where its cluster is.
+    private var connection: ConnectionOptions {
+        guard bundle == nil else { return ConnectionOptions(url: ConnectionOptions.unknownURL) }
+        return server.connection(environment: ProcessInfo.processInfo.environment)
+    }
+
     func run() throws {
         try server.run { session in
             let body = try answer(from: session)
             let history = try HistoryAnswer(decodingJSON: body)
-            try session.show(body, list: "entries") { history.text(in: .system).utf8 }
+            try session.show(body, list: "entries") { history.text(in: .system, connection: connection).utf8 }
             guard session.format == .jsonl else { return }
             for line in history.caveats { Output.complain(line) }
         }

@@ -33,7 +33,9 @@ struct QueryCommand: CallingCommand {
             for case (let name, let text?) in [("prefix", prefix), ("filter", range.filter), ("after", range.after)] {
                 json.member(named: name) { $0.text(text) }
             }
-            if let fields = range.fields { json.array("fields", fields.split(separator: ",")) { $0.text(String($1)) } }
+            if let fields = range.fields?.split(atASCII: ",") {
+                json.array("fields", fields.filter { !$0.isEmpty }) { $0.text($1) }
+            }
             if let limit = range.limit { json.member("limit", limit) }
             json.member("reverse", range.reverse)
             json.member("keys_only", range.keysOnly)

@@ -54,7 +54,8 @@ struct TransactCommand: CallingCommand {
 
     func run() throws {
         try server.run { session in
-            let advice = "to learn the outcome, repeat the command with --idempotency-key \(idempotencyKey ?? "")"
+            let option = ShellCommand("").option("--idempotency-key", idempotencyKey)
+            let advice = "to learn the outcome, repeat the command with \(option)"
             do {
                 let body = try session.answer(to: call()).body
                 let results = JSONMembers(body[...])["results"].flatMap { jsonElements(of: $0) }

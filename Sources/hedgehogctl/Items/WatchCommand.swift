@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Base
 internal import Control
 
 struct WatchCommand: CallingCommand {
@@ -79,7 +80,7 @@ struct WatchCommand: CallingCommand {
             let removal: String = stateFile.map { "delete \(printable($0)), " } ?? ""
             advised.description = "\(reason); drop your copy of the table, \(removal)and begin again with --since 0"
         } else if refusal.code == "wrong_state" {
-            let command = "hedgehogctl update-table \(printable(place.table)) --changes on"
+            let command = ShellCommand("hedgehogctl update-table").operands([place.table]).option("--changes", "on")
             advised.description = "\(reason); turn the feed on with `\(command)`"
         }
         return advised

@@ -1,0 +1,56 @@
+package import Base
+
+/// The options by which hedgehogctl reaches a cluster. A command that it prints repeats them. [Otherwise: the advice
+/// about one cluster is carried out in the default one.]
+package struct ConnectionOptions {
+    /// A message only mentions these commands, or they ask no node.
+    private static let mentioned: Set<String> = [
+        "--help", "archive", "archive list", "bundle", "import", "put", "scan", "token",
+    ]
+    /// A message asks for these commands at a node that it describes, which need not be the one that was asked.
+    private static let forOtherNodes: Set<String> = ["abandon-formation", "abort-bootstrap"]
+    /// A placeholder that hedgehogctl refuses as an address.
+    package static let unknownURL: String = "URL"
+
+    private var url: String?
+    private let caFile: String?
+    private let tokenFile: String?
+
+    package init(url: String? = nil, caFile: String? = nil, tokenFile: String? = nil) {
+        self.url = url?.split(atASCII: ",").map(Self.withoutPassword).joined(separator: ",")
+        self.caFile = caFile
+        self.tokenFile = tokenFile
+    }
+
+    package func added(to command: ShellCommand) -> ShellCommand {
+        command.option("--url", url).option("--ca-file", caFile).option("--token-file", tokenFile)
+    }
+
+    /// Adds the options to each command of hedgehogctl that stands between backquotes in a message.
+    package func added(toCommandsIn message: String) -> String {
+        var parts = message.split(atASCII: "`")
+        for index in parts.indices.dropFirst().dropLast() where parts[index].utf8.starts(with: "hedgehogctl ".utf8) {
+            parts[index] = added(toCode: parts[index])
+        }
+        return parts.joined(separator: "`")
+    }
+
+    private func added(toCode code: String) -> String {
+        let words = code.split(atASCII: " ")
+        let name = words.dropFirst().joined(separator: " ")
+        guard !Self.mentioned.contains(name) else { return code }
+        var options = self
+        if url != nil, Self.forOtherNodes.contains(name) { options.url = Self.unknownURL }
+        let end = words.firstIndex(of: "--") ?? words.endIndex
+        let command = options.added(to: ShellCommand(code: words[..<end].joined(separator: " ")))
+        return ([command.description] + words[end...]).joined(separator: " ")
+    }
+
+    /// Drops `user:password@`, which a proxy may ask for.
+    private static func withoutPassword(_ address: String) -> String {
+        var parts = address.split(atASCII: "/")
+        let authority = parts.count > 2 ? 2 : 0
+        parts[authority] = parts[authority].split(atASCII: "@").last ?? ""
+        return parts.joined(separator: "/")
+    }
+}
