@@ -76,7 +76,8 @@ def pod_variables(container, number, secrets):
 
 
 def mount_secret(test, shell, pod):
-    shell.require(f"cd {test.folder}; hedgehogctl init-kubernetes --namespace shop --pods 3")
+    shell.require(f"cd {test.folder}; hedgehogctl init-kubernetes --namespace shop --pods 3",
+                  "--current-replicas=1 --replicas=3")
     shell.require(f"cd {test.folder}; hedgehogctl init-kubernetes --namespace shop", "kubectl apply -n shop")
     secret = json.loads(Path(test.folder, "hedgehogdb-kubernetes/secret.json").read_text())
     volume = pod["volumes"][0]["secret"]
@@ -89,6 +90,7 @@ def mount_secret(test, shell, pod):
 
 def pods(test, shell):
     *_, stateful = yaml.safe_load_all(Path(ROOT, "packaging/kubernetes/hedgehogdb.yaml").read_text())
+    test.checks.expect("replicas" not in stateful["spec"], "an apply does not change the number of pods")
     pod = stateful["spec"]["template"]["spec"]
     container, secrets, ports = pod["containers"][0], mount_secret(test, shell, pod), [free_port() for _ in range(4)]
     environments = [pod_variables(container, number, secrets) | {

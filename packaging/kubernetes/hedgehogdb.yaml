@@ -43,7 +43,8 @@ metadata:
   name: hedgehogdb
 spec:
   serviceName: hedgehogdb-nodes
-  replicas: 3
+  # There is no `replicas`, because each `kubectl apply` would cut a grown cluster back to that number. A new cluster
+  # waits with one pod for: kubectl scale statefulset/hedgehogdb --current-replicas=1 --replicas=3
   # All nodes must start before the first one is ready.
   podManagementPolicy: Parallel
   selector:
@@ -123,7 +124,9 @@ spec:
         - name: secrets
           secret: { secretName: hedgehogdb-credentials, defaultMode: 0440 }
   volumeClaimTemplates:
-    - metadata: { name: data }
+    # A StatefulSet from an earlier file lacks this label and cannot get it, so Kubernetes refuses to apply this file to
+    # it. That file had `replicas`, and an `apply` that drops the field would leave one pod.
+    - metadata: { name: data, labels: { app: hedgehogdb } }
       spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 20Gi } }
