@@ -173,7 +173,7 @@ import Testing
     func equivalentVersions() throws {
         let written = try #require(group.append("a").value?.version)
         group.advance(10)
-        group.nodes[1].coordinator.settle(RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)) {}
+        group.nodes[1].coordinator.settle(RowPlace(table: ReplicaGroup.table.id, key: ReplicaGroup.key)) { _ in }
         group.settle()
         guard case .found(let same) = group.get().value else { return _ = Issue.record("the item is gone") }
         #expect(same.equivalentVersions == [same.version, written])

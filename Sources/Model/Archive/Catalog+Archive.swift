@@ -7,7 +7,8 @@ extension TableState {
 
 extension Catalog {
     private static let statusNote: String = "status"
-    /// The names of the problems, with commas between them.
+    /// The names of the problems, with commas between them, or `none`. The removal of an option could use the reserve
+    /// of a full disk, which each report would then drain.
     private static let problemsNote: String = "problems"
 
     private var archiveOptions: TableOptions { live(TableState.archive.id)?.options ?? TableOptions() }
@@ -29,7 +30,7 @@ extension Catalog {
     package func registering(_ status: ArchiveStatus?, nowMilliseconds: UInt64, writeID: UInt64) -> TableState {
         let names = (status?.problems ?? []).map(\.rawValue).sorted().joined(separator: ",")
         let options: [TableOption] = [
-            .feed(status != nil), .note(Self.problemsNote, names.isEmpty ? nil : Array(names.utf8)),
+            .feed(status != nil), .note(Self.problemsNote, Array((names.isEmpty ? "none" : names).utf8)),
             .note(Self.statusNote, status?.encoded),
         ]
         return archive(with: options, nowMilliseconds, writeID)

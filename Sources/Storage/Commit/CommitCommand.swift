@@ -120,7 +120,6 @@ extension CommitCommand.Exclusive {
     /// See `CommitCommand.reserveQuarters`.
     var reserveQuarters: UInt64 {
         switch self {
-        case .table(let state, mayUseReserve: true) where !state.isDeleted: 1
         // The removal of an index frees space, and so does a shorter log of changes.
         case .table(let state, _) where state.options.all.contains { $0.value == nil }: 1
         case .table(let state, _) where state.options.feed(.bytes) != nil || state.options.feed(.seconds) != nil: 1

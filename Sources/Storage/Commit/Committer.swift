@@ -187,9 +187,21 @@ extension Committer {
         return finishes ? 1 : command.reserveQuarters
     }
 
+    /// The state of a table that another member has stored counts as a write-back. [Otherwise: clients go on creating
+    /// tables, and the disk has no room left for deletes and votes.]
+    private func reserveQuarters(of command: CommitCommand.Exclusive, batchBytes: Int = 0) -> UInt64 {
+        guard case .table(_, mayUseReserve: true) = command, health.disk.hasRoom(forWriteBacksOf: batchBytes) else {
+            return command.reserveQuarters
+        }
+        return min(command.reserveQuarters, 1)
+    }
+
     private func mayUseReserve(_ command: CommitCommand) -> Bool {
         let quarters =
-            if case .shared(let shared) = command { reserveQuarters(of: shared) } else { command.reserveQuarters }
+            switch command {
+            case .shared(let shared): reserveQuarters(of: shared)
+            case .exclusive(let exclusive): reserveQuarters(of: exclusive)
+            }
         return quarters < CommitCommand.allQuarters
     }
 
@@ -200,10 +212,11 @@ extension Committer {
         beginBatch(commands)
         let database = engine.commitThreadDatabase
         for command in commands {
-            guard case .exclusive(.table(let table, _)) = command,
+            guard case .exclusive(let exclusive) = command, case .table(let table, _) = exclusive,
                 batch.results.isEmpty || batch.mayStage(table, against: state), batch.reserve(command.weightBytes)
             else { break }
-            if let refusal = health.refusal(reserveQuarters: command.reserveQuarters, bytes: batch.weightBytes) {
+            let quarters = reserveQuarters(of: exclusive, batchBytes: batch.weightBytes)
+            if let refusal = health.refusal(reserveQuarters: quarters, bytes: batch.weightBytes) {
                 batch.refuse(refusal)
             } else {
                 batch.judge(.table(table), against: state, in: Self.require(database))
