@@ -16,7 +16,7 @@ import Testing
         arguments: [
             (#"[{"Items":[ONE],"LastEvaluatedKey":{}},{"Items":[]},{"Count":1,"Items":[TWO]}]"#, nil),
             ("[[ONE],[],[TWO]]", "*"), (#"{"a":[{"b":[ONE]},{"b":[TWO]}]}"#, "a/*/b"),
-        ("[ONE,TWO]", nil), (#"[ONE,{"Items":[TWO]}]"#, nil),
+            ("[ONE,TWO]", nil), (#"[ONE,{"Items":[TWO]}]"#, nil),
             (#"{"pages":[{"Items":[ONE]},{"Items":[TWO]}]}"#, "pages"),
             (#"[{"next":2,"results":[ONE]}, {"results":[TWO],"next":null}]"#, "results"),
             (#"{"a":[{"b":[ONE]},{"b":[TWO]}],"c":1} {"a":[]}"#, "a/b"),

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Base
 internal import Control
 internal import Importing
 
@@ -36,8 +37,9 @@ struct FileOptions: ParsableArguments {
     }
 
     private static func path(of list: String) -> [String] {
-        guard list.hasPrefix("/") else { return [list] }
-        return list.split(separator: "/").map { String($0.replacing("~1", with: "/").replacing("~0", with: "~")) }
+        guard list.utf8.first == UInt8(ascii: "/") else { return [list] }
+        let names = list.split(atASCII: "/").filter { !$0.isEmpty }
+        return names.map { String($0.replacing("~1", with: "/").replacing("~0", with: "~")) }
     }
 
     func options() throws -> ImportOptions {
