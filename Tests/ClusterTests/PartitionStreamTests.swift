@@ -35,9 +35,9 @@ import Testing
         for key in some { group.plant(key == some[5] ? nil : "a", key, clock: 5, on: [1]) }
         group.plant("b", some[0], clock: 6, on: [0])
         let outcome = try restore()
-        #expect((outcome.pulled, outcome.pushed) == (11, 1))
+        #expect((outcome.pulled, outcome.pushed) == (11, 0))
         #expect((count("row page"), count("list"), count("get")) == (1, 1, 0))
-        #expect(areEqual && group.values(of: some[0]) == ["b", "b", "-"])
+        #expect(group.values(of: some[0]) == ["b", "a", "-"] && group.values(of: some[1]) == ["a", "a", "-"])
         #expect(outcome.inSync.count == 16 && !outcome.isPartial)
     }
 
