@@ -29,10 +29,20 @@ import Testing
         }
     }
 
-    @Test("Clocks that are still wrong show against the reader's")
+    @Test("Clocks that are still behind show against the reader's")
     func stillWrong() {
         #expect(chosen(among: [10, 20, -970, -960], now: 45, at: [0, 25, 36, 45]) == [nil, 2, 3, 4])
-        #expect(chosen(among: [10, 20, 1_030, 1_040], now: 45, at: [25, 36, 45]) == [2, 3, 4])
+    }
+
+    @Test("A reader whose own clock is behind gets no later point")
+    func readerBehind() {
+        #expect(chosen(among: [0, 60, 120, 180], now: 122, at: [70, 121]) == [2, 3])
+    }
+
+    @Test("An ordinary pause that is as long as a step back is not taken for a leap ahead")
+    func hourly() {
+        let moments: [Int64] = [0, 60, 120, 60, 120, 180, 360, 420]
+        #expect(chosen(among: moments, now: 430, at: [70, 130, 190, 250, 370]) == [2, 3, 3, 4, 7])
     }
 
     @Test("Clocks that were ahead from the start leave the times after their correction to the later points")

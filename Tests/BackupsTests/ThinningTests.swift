@@ -115,6 +115,26 @@ import Testing
         #expect(numbers.prefix(2) == [2, 4])
     }
 
+    @Test("Thinning keeps the points that show a wrong clock, so no time gets a later point afterwards")
+    func witnesses() throws {
+        agent.intervalMilliseconds = Self.hour
+        var made: [UInt64: UInt64] = [:]
+        var behind: UInt64 = 0
+        for number in UInt64(1)...40 {
+            agent.cluster.nowMilliseconds += behind
+            behind = (8...15).contains(number) ? Self.hour : 0
+            made[number] = agent.cluster.nowMilliseconds + 20 * 60_000
+            agent.cluster.nowMilliseconds -= behind
+            if number == 25 { agent.spans.allMilliseconds = Self.hour }
+            try runOnce(afterMinutes: 20)
+        }
+        #expect(numbers.count < 25)
+        let dates = PointDates(of: agent.index, nowMilliseconds: agent.cluster.nowMilliseconds)
+        for time in made.values {
+            #expect(dates.point(atMilliseconds: time).flatMap { made[$0.number] } ?? 0 <= time)
+        }
+    }
+
     @Test("A job that runs only in office hours still keeps its retention")
     func officeHours() {
         var clock = ArchiveClock(milliseconds: nil)
@@ -161,10 +181,9 @@ import Testing
         #expect(bucket.files() == agent.folder.files() && agent.problem(in: bucket) == nil && numbers == [4, 5, 6, 7])
     }
 
-    @Test("The remote of another cluster is refused also if its points are old enough to have been thinned")
+    @Test("Another archive at the remote is refused also if its points are old enough to have been thinned")
     func oldForeignRemote() throws {
         let other = try PlainAgent(PlainCluster(), bucket: bucket)
-        other.cluster.id = ClusterID(high: 2, low: 2)
         agent.intervalMilliseconds = Self.day
         try runOnce(afterMinutes: 1, times: 3, usingRemote: false)
         try runOnce(afterMinutes: Self.dayMinutes, times: 2, usingRemote: false)

@@ -33,7 +33,7 @@ import Testing
     @Test("The unit m stops thinning where it may mean months, and is stored as months")
     func minutesOrMonths() {
         let day: UInt64 = 86_400_000
-        let standard = ArchiveRetention.standard.spans
+        let standard = ArchiveRetention.standard
         let daily = GivenRetention(daily: "12m").resolved(against: standard)
         #expect(daily.ambiguity?.contains("12mo") == true && daily.spans.dailyMilliseconds == 372 * day)
         for given in [GivenRetention(hourly: "3m"), GivenRetention(all: "3M"), GivenRetention(daily: "6 m")] {
@@ -41,8 +41,7 @@ import Testing
         }
         let plain = GivenRetention(all: "10m", hourly: "90m", daily: "12min").resolved(against: standard)
         #expect(plain.ambiguity == nil && plain.spans.options == "--keep-all 10m --keep-hourly 90m --keep-daily 12m")
-        var long = standard
-        long.allMilliseconds = 90 * day
+        let long = standard.changed(by: GivenRetention(all: "90d").resolved(against: standard).spans)
         #expect(GivenRetention(all: "1m").resolved(against: long).spans.allMilliseconds == 90 * day)
     }
 

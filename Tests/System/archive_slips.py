@@ -12,7 +12,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness.archive_agent import listed
+from harness.archive_agent import Agent, listed
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
 from harness.control import Done, exported, put_all
@@ -26,6 +26,7 @@ DAY = 24 * HOUR
 
 class Site:
     def __init__(self, test, name):
+        self.test = test
         self.expect = test.checks.expect
         self.folder = Path(test.folder, name)
         self.archive = self.folder / "archive"
@@ -86,6 +87,13 @@ class Site:
             return any(each["code"] == code and text in each["summary"] for each in findings)
 
         wait_until(is_found, f"doctor shows {code} with {text!r}")
+
+
+def crypt(site, password, names):
+    """Returns the variables that define the remote `secret:`."""
+    settings = {"TYPE": "crypt", "REMOTE": f"{site.remote}/{names}", "FILENAME_ENCRYPTION": names,
+                "PASSWORD": rclone("obscure", password).stdout.strip()}
+    return {f"RCLONE_CONFIG_SECRET_{name}": value for name, value in settings.items()}
 
 
 def case(steps):
@@ -161,6 +169,26 @@ def cron(site):
         site.expect("damaged" in done.err and newest["full"], f"{harm.__name__}: a full backup follows: {done}")
         site.expect(site.restored(site.archive) == exported(site.node, "t"), "and has all items")
     site.wait_for_finding("archive_damaged", "damaged")
+
+
+@case
+def many_points(site):
+    """Among so many points, most runs list no files."""
+    right, wrong = (crypt(site, password, "off") for password in ("right", "wrong"))
+    site.attempt()
+    agent = Agent(site.test, site.archive, [site.node], "--every", "1ms").start()
+    wait_until(lambda: len(agent.points) > 400, "the agent makes 400 points", 120)
+    agent.stop()
+    for _ in range(2):
+        site.once("--remote", "secret:", variables=right)
+    site.refuses(site.attempt("--remote", "secret:", variables=wrong), "password", "a run with a wrong password")
+    for _ in range(2):
+        site.once("--remote", "secret:", variables=right)
+    os.truncate(min(site.archive.glob("*.rows")), 20)
+    site.expect("was damaged" in site.once("--remote", "secret:", variables=right).err, "the full backup is repaired")
+    for place in site.archive, "secret:":
+        done = site.command("verify", place, variables=right)
+        site.expect(done.code == 0, f"{place} is sound: {done}")
 
 
 @case
@@ -273,13 +301,8 @@ def local_remote(site):
 
 @case
 def wrong_password(site):
-    def variables(password, names):
-        settings = {"TYPE": "crypt", "REMOTE": f"{site.remote}/{names}", "FILENAME_ENCRYPTION": names,
-                    "PASSWORD": rclone("obscure", password).stdout.strip()}
-        return {f"RCLONE_CONFIG_SECRET_{name}": value for name, value in settings.items()}
-
     for names in "standard", "off":
-        right, wrong = variables("right", names), variables("wrong", names)
+        right, wrong = crypt(site, "right", names), crypt(site, "wrong", names)
         site.once("--remote", "secret:deep/archive", archive=f"first-{names}", variables=right)
         files = sorted(site.bucket.rglob("*"))
         site.refuses(site.command("verify", "secret:deep/archive", variables=wrong), "password", "a restore")
@@ -309,6 +332,11 @@ def other_users(site):
         for words in ("archive", "list"), ("verify",):
             done = site.command(*words, place, user=user, variables={"HOME": "/nonexistent"})
             site.expect(done.code == 1 and "ermission denied" in done.err, f"the rights of {place} are named: {done}")
+    site.bucket.chmod(0o711)
+    for place in site.bucket / "own", site.folder / "second":
+        place.mkdir()
+        os.chown(place, user, -1)
+    site.once("--remote", f"{site.remote}/own", archive="second", user=user, variables={"HOME": "/nonexistent"})
 
 
 @case
@@ -346,5 +374,5 @@ def run(test):
     Path(test.folder, "far").mkdir()
     os.environ.update(RCLONE_CONFIG_FAR_TYPE="alias", RCLONE_CONFIG_FAR_REMOTE=f"{test.folder}/far")
     test.run_cases(
-        forgotten_retention, gaps, cron, copied_directory, missing_manifest, wrong_dates, cut_upload, forgotten_remote,
-        local_remote, wrong_password, other_users, surroundings, hangup, given=(test,))
+        forgotten_retention, gaps, cron, many_points, copied_directory, missing_manifest, wrong_dates, cut_upload,
+        forgotten_remote, local_remote, wrong_password, other_users, surroundings, hangup, given=(test,))

@@ -21,6 +21,13 @@ extension ArchiveKeeper {
         return false
     }
 
+    /// Reads these links back.
+    package func check(_ links: [ArchiveLink]) throws {
+        for link in links where try readBack(link) && folder.size(of: link.damageFile) != nil {
+            try folder.remove(link.damageFile)
+        }
+    }
+
     func reportMissingLinks(of index: ArchiveIndex) {
         let orphans = index.orphans
         for link in orphans where !reportedMissing.contains(link.parent) {

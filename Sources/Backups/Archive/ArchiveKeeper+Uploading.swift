@@ -11,6 +11,10 @@ extension ArchiveKeeper {
         stored = nil
         isUploadingNewPoints = true
         defer { isUploadingNewPoints = false }
+        // [Otherwise: the remote's settings now have another place or password, and its chain breaks.]
+        if let remote, let parent = points.newest?.manifestFile {
+            guard let theirs = try? remote.read(parent), theirs == (try? folder.read(parent)) else { return false }
+        }
         for link in links {
             guard try readBack(link) else { return false }
             let sizes = try sizes(of: [link])
@@ -86,7 +90,7 @@ extension ArchiveKeeper {
         let ours = try list()
         // [Otherwise: a replaced agent returns, and each removes the other's parents.]
         if let newest = theirs.points.last, !ours.contains(point: newest.point),
-            !PlantedFault.foreignRemoteUsed.isPlanted, try !hasThinned(newest, of: remote, in: ours)
+            !PlantedFault.foreignRemoteUsed.isPlanted, try !hasThinned(theirs, at: remote, in: ours)
         {
             throw BackupFailure.foreign(
                 "the point \(newest.number) at \(remote.name) is not in \(folder.path), so another agent writes "
@@ -97,15 +101,20 @@ extension ArchiveKeeper {
         return (ours, theirs)
     }
 
-    /// Whether an agent without the remote has thinned a point: its number and moment lie in a range that the folder
-    /// has merged, and it is of the same cluster. The newest point of another agent that still runs is not that old.
-    private func hasThinned(_ link: ArchiveLink, of remote: any ArchiveRemote, in ours: ArchiveIndex) throws -> Bool {
-        guard let merged = ours.points.first(where: { $0.number >= link.number }), merged.number > link.number,
-            merged.momentMilliseconds >= link.momentMilliseconds
+    /// Whether an agent without the remote has thinned the remote's newest point: its number and moment lie in a range
+    /// that the folder has merged. The newest point of another agent that still runs is not that old. Both must be the
+    /// same archive. [Otherwise: a new agent lacks `--remote` at first, and then thins a year of points by its default.]
+    private func hasThinned(_ theirs: ArchiveIndex, at remote: any ArchiveRemote, in ours: ArchiveIndex) throws -> Bool {
+        guard let link = theirs.points.last, let merged = ours.points.first(where: { $0.number >= link.number }),
+            merged.number > link.number, merged.momentMilliseconds >= link.momentMilliseconds
         else { return false }
+        if ours.points.contains(where: { theirs.contains(point: $0.point) }) { return true }
         do {
-            let manifest = try PointManifest(of: link, text: remote.read(link.manifestFile))
-            return try manifest.cluster == PointManifest(of: merged, in: folder).cluster
+            guard let id = try ours.points.last.flatMap({ try PointManifest(of: $0, in: folder).state?.id }) else {
+                return false
+            }
+            if theirs.contains(point: id) { return true }
+            return try PointManifest(of: link, text: remote.read(link.manifestFile)).state?.id == id
         } catch BackupFailure.damaged {
             return false
         }

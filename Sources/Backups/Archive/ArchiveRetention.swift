@@ -56,6 +56,9 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
 
     package var isKnown: Bool { inheritance == nil }
 
+    /// How long all points are kept, by an option or by the look of an inherited archive.
+    package var allMilliseconds: UInt64? { spans.allMilliseconds ?? inheritance?.allMilliseconds }
+
     /// Returns this retention with the spans that are given. The others stay.
     package func changed(by given: Spans) -> ArchiveRetention {
         var changed = self
@@ -73,9 +76,12 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
     /// Returns the ids of the points to keep. They include the newest one, and the newest that can be restored.
     func keptPoints(of index: ArchiveIndex, by clock: ArchiveClock) -> Set<UInt64> {
         var kept = Set([index.points.last, index.points.last(where: index.isRestorable)].compactMap { $0?.point })
-        for (link, next) in zip(index.points, index.points.dropFirst())
-        where keeps(link, before: next, nowMilliseconds: clock.milliseconds(for: link)) {
-            kept.insert(link.point)
+        let witnesses = PointDates(of: index, nowMilliseconds: 0).witnesses
+        for (link, next) in zip(index.points, index.points.dropFirst()) {
+            let now = clock.milliseconds(for: link)
+            if keeps(link, before: next, isWitness: witnesses.contains(link.point), nowMilliseconds: now) {
+                kept.insert(link.point)
+            }
         }
         // A missing link may yet be put back, and then needs its parent.
         for orphan in index.orphans {
@@ -84,7 +90,10 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
         return kept
     }
 
-    private func keeps(_ link: ArchiveLink, before next: ArchiveLink, nowMilliseconds now: UInt64) -> Bool {
+    /// A witness of a wrong clock is kept like the last point of a day.
+    private func keeps(
+        _ link: ArchiveLink, before next: ArchiveLink, isWitness: Bool, nowMilliseconds now: UInt64
+    ) -> Bool {
         // Each limit moves in steps. [Otherwise: the link of an hour is written again for each of its minutes.]
         func isWithin(_ span: UInt64?, step: UInt64) -> Bool {
             guard let span else { return true }
@@ -92,11 +101,11 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
             return link.momentMilliseconds >= start - start % max(min(step, span), 1)
         }
         if link.number <= inheritance?.newestNumber ?? 0 { return true }
-        if isWithin(spans.allMilliseconds ?? inheritance?.allMilliseconds, step: Self.hourMilliseconds) { return true }
-        guard Self.ends(Self.hourMilliseconds, link, before: next) else { return false }
+        if isWithin(allMilliseconds, step: Self.hourMilliseconds) { return true }
+        guard isWitness || Self.ends(Self.hourMilliseconds, link, before: next) else { return false }
         let hourly = spans.hourlyMilliseconds ?? inheritance?.hourlyMilliseconds
         if isWithin(hourly, step: Self.dayMilliseconds) { return true }
-        guard Self.ends(Self.dayMilliseconds, link, before: next) else { return false }
+        guard isWitness || Self.ends(Self.dayMilliseconds, link, before: next) else { return false }
         return isWithin(spans.dailyMilliseconds, step: Self.dayMilliseconds)
     }
 }

@@ -10,20 +10,22 @@ internal import Base
 ///     moments   10   20  1030   40   50   -940  -930   80
 ///     dates     10   20    40   40   50     70    80   80
 package struct PointDates {
-    /// The reader's own clock shows an error only if it is this far behind the newest point.
-    private static let toleranceMilliseconds: Int64 = 300_000
+    /// The clocks of two members may differ by this much, so a shorter step is no sign of a wrong clock.
+    private static let skewMilliseconds: Int64 = 1_000
 
+    /// The ids of the points on both sides of each step and of its leap. [Otherwise: thinning removes them, and the
+    /// wrong moments between them look right.]
+    private(set) var witnesses: Set<UInt64> = []
     private let points: [ArchiveLink]
     /// For each point the latest time at which it can have been made. The last element is the present.
     private var dates: [Int64]
 
+    /// The present may show that the clocks are still behind. It moves no date back, because it may be wrong itself.
     package init(of index: ArchiveIndex, nowMilliseconds: UInt64) {
         points = index.points
         dates = points.map { Int64($0.momentMilliseconds) }
-        let now = Int64(min(nowMilliseconds, 1 << 48))
-        let newest = dates.last ?? now
-        dates.append(newest - now > Self.toleranceMilliseconds ? now : max(now, newest))
-        for position in dates.indices.dropFirst() where pause(before: position) < 0 { resolveStep(before: position) }
+        dates.append(max(Int64(min(nowMilliseconds, 1 << 48)), dates.last ?? 0))
+        for position in points.indices.dropFirst() where pause(before: position) < 0 { resolveStep(before: position) }
     }
 
     /// Returns the last point that was certainly not made after a time.
@@ -31,21 +33,38 @@ package struct PointDates {
         points.indices.last { dates[$0] <= Int64(clamping: time) }.map { points[$0] }
     }
 
+    /// Whether the moment of a point, or of the one after it, is taken to be wrong.
+    package func hasWrongMoment(around link: ArchiveLink) -> Bool {
+        guard let position = points.lastIndex(of: link) else { return false }
+        return points.indices[position...].prefix(2).contains {
+            abs(dates[$0] - Int64(points[$0].momentMilliseconds)) > Self.skewMilliseconds
+        }
+    }
+
     private func pause(before position: Int) -> Int64 { dates[position] - dates[position - 1] }
+
+    /// The number of pauses that thinning has joined into the one before a position.
+    private func joinedPauses(before position: Int) -> Int64 {
+        position == points.count ? 1 : max(Int64(points[position].number - points[position - 1].number), 1)
+    }
 
     private mutating func resolveStep(before step: Int) {
         let length = -pause(before: step)
-        let earlierLeap = (1..<step).last { pause(before: $0) >= length }
-        let laterLeap = (step + 1..<dates.count).first { pause(before: $0) >= length }
-        let beginning = earlierLeap.flatMap { matches(leap: $0, step: step) ? $0 : nil }
-        let end = laterLeap.flatMap { matches(leap: $0, step: step) ? $0 : nil }
+        guard length > Self.skewMilliseconds else { return dates[step] = dates[step - 1] }
+        let beginning = (1..<step).last { isLeap($0, of: step, isDistinct: true) }
+        let later = step + 1..<dates.count
+        // A wrong guess of the end only costs newer items, so an ordinary pause may serve.
+        let end = later.first { isLeap($0, of: step, isDistinct: true) } ?? later.first { isLeap($0, of: step) }
+        for position in [step, beginning, end].compactMap(\.self) where position < points.count {
+            witnesses.formUnion([points[position - 1].point, points[position].point])
+        }
         // If both leaps match, the clocks were right for most of the points.
-        if let beginning, end.map({ step - beginning < $0 - step }) != false {
+        if let beginning, end.map({ step - beginning < $0 - step || !isLeap($0, of: step, isDistinct: true) }) != false {
             for position in beginning..<step { dates[position] -= length }
         } else if let end {
             let leap = pause(before: end)
             for position in step..<end { dates[position] += leap }
-        } else if laterLeap == nil {
+        } else if !later.contains(where: { pause(before: $0) >= length }) {
             // The later points lead up to the present, so the earlier ones were ahead.
             for position in 0..<step { dates[position] = min(dates[position], dates[step]) }
         } else {
@@ -56,13 +75,20 @@ package struct PointDates {
         }
     }
 
-    /// Whether a leap is as long as a step back, apart from the ordinary pauses between points that both include.
-    private func matches(leap: Int, step: Int) -> Bool {
+    /// Whether a pause may be the leap that belongs to a step back: as long as the step, and two ordinary pauses more.
+    /// With `isDistinct`, it must be too long for an ordinary pause. [Otherwise: points come hourly, the clocks are set
+    /// two hours back, and the hour before is taken for a leap ahead.]
+    private func isLeap(_ position: Int, of step: Int, isDistinct: Bool = false) -> Bool {
         let length: Int64 = -pause(before: step)
-        let neighbours: [Int] = [step - 1, step + 1, leap - 1, leap + 1]
-        let pauses: [Int64] = neighbours.filter(dates.indices.dropFirst().contains).map(pause)
-        let ordinary: Int64 = pauses.filter((0..<length).contains).max() ?? 0
-        let tolerance: Int64 = length / 10 + 3 * ordinary
-        return pause(before: leap) <= length + tolerance
+        let excess: Int64 = pause(before: position) - length
+        guard excess >= 0, joinedPauses(before: position) == 1 else { return false }
+        let neighbours: [Int] = [step - 1, step + 1, position - 1, position + 1].filter { $0 != position }
+        let all: [Int64] = neighbours.filter(points.indices.dropFirst().contains).map {
+            pause(before: $0) / joinedPauses(before: $0)
+        }
+        let ordinary: [Int64] = all.filter { $0 > 0 }.sorted()
+        let median: Int64 = ordinary.isEmpty ? 0 : ordinary[(ordinary.count - 1) / 2]
+        guard excess <= length / 10 + 3 * median else { return false }
+        return !isDistinct || pause(before: position) > 2 * median + median / 4
     }
 }

@@ -5,6 +5,8 @@ package struct StoredPoints: Codable, Equatable, Sendable {
     /// The newest point that can be restored; nil if there is none.
     package private(set) var newest: ArchiveLink?
     package private(set) var newestBytes: Int
+    /// The full backup on which the newest point builds.
+    package let base: ArchiveLink?
     /// The moments of some points at the last listing, oldest first.
     private let listedMoments: [UInt64]
     private var pointsUntilListing: Int
@@ -12,6 +14,7 @@ package struct StoredPoints: Codable, Equatable, Sendable {
     init(_ index: ArchiveIndex) {
         newest = index.points.last(where: index.isRestorable)
         newestBytes = newest.map(index.bytes) ?? 0
+        base = newest.flatMap { index.chain(to: $0).first }
         listedMoments = index.sampledMoments(atMost: ArchiveStatus.maximumMoments - 1)
         pointsUntilListing = index.pointsBetweenListings
     }

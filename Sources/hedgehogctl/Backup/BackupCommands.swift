@@ -146,14 +146,23 @@ struct RestoreCommand: ParsableCommand {
                     "\(summary.text)\(backup.manifest.partialMark)\n".utf8
                 }
             }
-            let (link, chain) = try archive.open(point.choice() ?? .newest)
-            let moment = WrittenTime.timestamp(link.momentMilliseconds)
-            Output.complain("restoring point \(link.number), of \(link.momentText)")
-            chain.manifest.warnOfMissingNodes()
-            let choice = "--point \(link.number)" + (point.at == nil ? "" : " in place of --at")
-            let summary = try restore(chain, session, repeatedWith: [choice])
-            try session.show(summary.json(isPartial: false, moment: moment)) { "\(summary.text)\n".utf8 }
+            do {
+                try restore(from: archive, session)
+            } catch BackupFailure.damaged(let reason) {
+                Output.complain("`verify` names the points that are damaged, and --point chooses another")
+                throw BackupFailure.damaged(reason)
+            }
         }
+    }
+
+    private func restore(from archive: ArchiveReader, _ session: Session) throws {
+        let (link, chain) = try archive.open(point.choice() ?? .newest)
+        let moment = WrittenTime.timestamp(link.momentMilliseconds)
+        Output.complain("restoring point \(link.number), of \(link.momentText)")
+        chain.manifest.warnOfMissingNodes()
+        let choice = "--point \(link.number)" + (point.at == nil ? "" : " in place of --at")
+        let summary = try restore(chain, session, repeatedWith: [choice])
+        try session.show(summary.json(isPartial: false, moment: moment)) { "\(summary.text)\n".utf8 }
     }
 
     /// `repeatedWith` has the options by which a repeated command finds the same items.

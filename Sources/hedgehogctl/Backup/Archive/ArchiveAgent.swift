@@ -21,6 +21,8 @@ final class ArchiveAgent {
     private let shared: Locked<ArchiveUpkeep.Shared>
     /// Whether the options have changed the archive's retention.
     let hasChangedRetention: Bool
+    /// Whether no point has stored that change yet.
+    private(set) var isRetentionUnstored: Bool
     /// Whether an option of the retention is in doubt, so that this process thins nothing.
     private let isRetentionAmbiguous: Bool
     /// Why the clocks have allowed no thinning at the last snapshot; nil if they have.
@@ -48,15 +50,12 @@ final class ArchiveAgent {
         status = ArchiveStatus(sinceMilliseconds: 0, intervalMilliseconds: settings.intervalMilliseconds)
         status.location = settings.location
         let stored = maker.state.retention
-        let resolution = settings.retention.resolved(against: stored.spans)
+        let resolution = settings.retention.resolved(against: stored)
         maker.changeRetention(by: resolution.spans)
         hasChangedRetention = maker.state.retention != stored
         isRetentionAmbiguous = resolution.ambiguity != nil
-        if let ambiguity = resolution.ambiguity {
-            Output.complain("nothing is thinned, because " + ambiguity)
-        } else if hasChangedRetention, maker.newestManifest != nil {
-            Output.complain("the archive's retention is now " + maker.state.retention.spans.options)
-        }
+        if let ambiguity = resolution.ambiguity { Output.complain("nothing is thinned, because " + ambiguity) }
+        isRetentionUnstored = hasChangedRetention && maker.newestManifest != nil
         guard !maker.state.retention.isKnown else { return }
         Output.complain(
             "version 0.4.0 has not stored this archive's retention, so its points are all kept, and one of each later "
@@ -139,6 +138,9 @@ final class ArchiveAgent {
             status.comparisons = point.manifest.comparisons
             progress.end()
             try? show(point)
+            if exchange(&isRetentionUnstored, with: false), !isRetentionAmbiguous {
+                Output.complain("the archive's retention is now " + maker.state.retention.spans.options)
+            }
             shared.withLock { $0.newPoints.append(point.link) }
         } catch {
             _ = try? snapshot.end()

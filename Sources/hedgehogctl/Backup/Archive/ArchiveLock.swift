@@ -20,6 +20,8 @@ struct ArchiveLock: Sendable {
         var remote: String?
         /// When `--once` has last begun to read all files back, by this machine's clock.
         var checkedAtMilliseconds: UInt64?
+        /// The latest time at which a file had been changed, when `--once` last looked at all of them.
+        var lastChange: Int64?
         /// The points that `--once` has left stored, in a folder without damage.
         var stored: StoredPoints?
         var setback: ThinningSetback?
@@ -61,28 +63,29 @@ struct ArchiveLock: Sendable {
     }
 
     /// Whether a file was added, removed or renamed since the notes were written.
-    var hasNewNames: Bool { isNewerThanNotes(folder.path) }
+    var hasNewNames: Bool { changeTime(of: ".") > changeTime(of: ArchiveKeeper.lockFile) }
 
-    /// Whether a file was written since the notes were. This asks for each file.
-    func hasRewrittenFiles() throws -> Bool {
-        try folder.files().keys.contains { isNewerThanNotes(folder.path + "/" + $0) }
+    func isRewritten(_ names: [String], since time: Int64?) -> Bool { names.contains { changeTime(of: $0) > time ?? 0 } }
+
+    /// Returns the links that were written after a time, and advances that to the last change of any link.
+    func rewrittenLinks(since time: inout Int64?) throws -> [ArchiveLink] {
+        let earlier = time ?? 0
+        return try ArchiveIndex(folder.files()).links.filter { link in
+            let changed = max(changeTime(of: link.manifestFile), changeTime(of: link.rowsFile))
+            time = max(time ?? 0, changed)
+            return changed > earlier
+        }
     }
 
-    private func isNewerThanNotes(_ path: String) -> Bool {
-        var notes = stat()
-        var other = stat()
-        guard fstat(descriptor, &notes) == 0, stat(path, &other) == 0 else { return true }
-        return other.changeTime > notes.changeTime
-    }
-}
-
-extension stat {
-    /// Unlike the time of the last write, no program can set this one.
-    fileprivate var changeTime: (seconds: Int, nanoseconds: Int) {
+    /// Returns nanoseconds, or zero if there is no such file. Unlike the time of the last write, no program can set it.
+    private func changeTime(of name: String) -> Int64 {
+        var status = stat()
+        guard stat(folder.path + "/" + name, &status) == 0 else { return 0 }
         #if canImport(Glibc)
-        (st_ctim.tv_sec, st_ctim.tv_nsec)
+        let time = status.st_ctim
         #else
-        (st_ctimespec.tv_sec, st_ctimespec.tv_nsec)
+        let time = status.st_ctimespec
         #endif
+        return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
     }
 }

@@ -62,12 +62,17 @@ struct ArchiveRun {
         let period = settings.checkMilliseconds - settings.checkMilliseconds / 10
         let isChecked = notes.checkedAtMilliseconds.map { ($0..<$0 + period).contains(now) } == true
         let isUntouched = isChecked && !lock.hasNewNames
-        let resumed = isUntouched && notes.stored?.sparesListing == true ? notes.stored : nil
+        var resumed = isUntouched && notes.stored?.sparesListing == true ? notes.stored : nil
+        // All points depend on the full backup, so a change of it does not wait for the next listing.
+        if let base = resumed?.base, lock.isRewritten([base.manifestFile, base.rowsFile], since: notes.lastChange) {
+            resumed = nil
+        }
         if resumed == nil {
-            // The files may not be as the last process has left them.
-            let isCheckDue = try !isUntouched || lock.hasRewrittenFiles()
             try upkeep.keeper.open()
-            if isCheckDue {
+            let rewritten = try lock.rewrittenLinks(since: &notes.lastChange)
+            if isUntouched {
+                try upkeep.keeper.check(rewritten)
+            } else {
                 try upkeep.checkAll()
                 notes.checkedAtMilliseconds = now
             }
@@ -76,6 +81,7 @@ struct ArchiveRun {
         upkeep.keeper.stored = agent.hasChangedRetention ? nil : resumed
         notes.stored = nil
         defer {
+            if agent.isRetentionUnstored { Output.complain("without a point, the new retention is not stored") }
             agent.report()
             notes.setback = upkeep.keeper.setback
             lock.write(notes)

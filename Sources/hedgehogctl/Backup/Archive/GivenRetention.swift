@@ -18,9 +18,10 @@ struct GivenRetention: Sendable {
     var daily: String?
 
     /// The unit `m` means minutes, but people also write it for months. It is in doubt as a capital, and where minutes
-    /// make no sense: below one period of the hourly or daily points, or where all points have been kept for more than
-    /// a day. Such a value stops thinning, and is stored as months, so that a later run without it erases nothing.
-    func resolved(against stored: ArchiveRetention.Spans) -> Resolution {
+    /// make no sense: below one period of the hourly or daily points, or where all points have been kept for two days
+    /// or more. Such a value stops thinning, and is stored as months, so that a later run without it erases nothing.
+    func resolved(against retention: ArchiveRetention) -> Resolution {
+        let stored = retention.spans
         var resolution = Resolution()
         func span(_ text: String?, _ stored: UInt64?, _ option: String, plausibleFrom least: UInt64) -> UInt64? {
             guard let text, let given = WrittenDuration(text) else { return nil }
@@ -33,8 +34,8 @@ struct GivenRetention: Sendable {
         }
         let hour = ArchiveRetention.hourMilliseconds
         let day = ArchiveRetention.dayMilliseconds
-        let keepsAllLong = stored.allMilliseconds ?? 0 > day
-        let allSpan = span(all, stored.allMilliseconds, "--keep-all", plausibleFrom: keepsAllLong ? hour : 0)
+        let keepsAllLong = retention.allMilliseconds ?? 0 >= 2 * day
+        let allSpan = span(all, retention.allMilliseconds, "--keep-all", plausibleFrom: keepsAllLong ? hour : 0)
         let hourlySpan = span(hourly, stored.hourlyMilliseconds, "--keep-hourly", plausibleFrom: hour)
         let dailySpan = span(daily, stored.dailyMilliseconds, "--keep-daily", plausibleFrom: day)
         resolution.spans.allMilliseconds = allSpan

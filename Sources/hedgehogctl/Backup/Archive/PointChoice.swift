@@ -10,6 +10,8 @@ enum PointChoice {
     case time(milliseconds: UInt64)
     case number(UInt64)
 
+    private static let clockToleranceMilliseconds: UInt64 = 300_000
+
     /// Requires: the archive has a point.
     func point(in index: ArchiveIndex, nowMilliseconds: UInt64 = presentMilliseconds()) throws -> ArchiveLink {
         let link: ArchiveLink
@@ -42,7 +44,8 @@ enum PointChoice {
         atMilliseconds time: UInt64, in index: ArchiveIndex, nowMilliseconds: UInt64
     ) throws -> ArchiveLink {
         let byMoment = index.points.last { $0.momentMilliseconds <= time }
-        guard let link = PointDates(of: index, nowMilliseconds: nowMilliseconds).point(atMilliseconds: time) else {
+        let dates = PointDates(of: index, nowMilliseconds: nowMilliseconds)
+        guard let link = dates.point(atMilliseconds: time) else {
             let oldest = index.points.first.map { "; the oldest is of \($0.momentText)" } ?? ""
             let other = byMoment.map { "; \($0.option) was dated by a wrong clock, and may have later writes" } ?? ""
             throw ControlFailure.notCarriedOut("the archive has no point at or before that time" + oldest + other)
@@ -51,10 +54,12 @@ enum PointChoice {
             throw ControlFailure.notCarriedOut(
                 "the point of that time may be one whose files are missing; the last one before them is \(link.option)")
         }
-        if let byMoment, byMoment != link {
+        let next = index.points.first { $0.number > link.number }
+        let isNextAhead = next?.momentMilliseconds ?? 0 > nowMilliseconds + Self.clockToleranceMilliseconds
+        if byMoment != link || isNextAhead || dates.hasWrongMoment(around: link) {
             Output.complain(
-                "the cluster's clocks were wrong around that time, so the moments of some points are, too; by its "
-                    + "moment alone, the choice would be \(byMoment.option)")
+                "a clock was wrong around that time, so this point may be older than need be; `hedgehogctl archive "
+                    + "list` shows the moments, and --point chooses another")
         }
         return link
     }

@@ -17,7 +17,6 @@ final class RcloneRemote: ArchiveRemote {
     private let folder: String
     /// Whether the last listing has found no file, so that the bucket may not exist yet.
     private var isEmpty: Bool = false
-    private var hasTriedPassword: Bool = false
 
     /// Requires: `folder` is an absolute path, which rclone cannot take for a remote.
     init(_ place: String, folder: String) {
@@ -50,10 +49,9 @@ final class RcloneRemote: ArchiveRemote {
             sizes[String(decoding: line[blank...].dropFirst(), as: UTF8.self)] = size
         }
         isEmpty = sizes.isEmpty
-        if Self.isRemote(place), !hasTriedPassword {
+        if Self.isRemote(place) {
             let manifests = sizes.lazy.filter { ArchiveLink(file: $0.key)?.manifestFile == $0.key }.prefix(3)
             if manifests.isEmpty { try requireNothingHidden() } else { try requireDecrypted(Array(manifests)) }
-            hasTriedPassword = true
         }
         return sizes
     }
@@ -145,6 +143,7 @@ extension RcloneRemote {
 
     /// Lists the place and its parents until one has something to show.
     private func requireNothingHidden() throws {
+        var isReachable = false
         for parent in sequence(first: place, next: Self.parent) {
             let run = try start(["lsf"], [parent], logLevel: "DEBUG")
             let log = run.child.errors.split(separator: "\n")
@@ -153,10 +152,11 @@ extension RcloneRemote {
             if log.count(where: { $0.contains("undecryptable") && $0.contains("PKCS#7") }) > readable {
                 throw BackupFailure.remote(name, reason: Self.passwordAdvice)
             }
-            if log.contains(where: { $0.contains("ERROR") && $0.contains("permission denied") }) {
+            if !isReachable, log.contains(where: { $0.contains("ERROR") && $0.contains("permission denied") }) {
                 throw BackupFailure.remote(name, reason: "a folder on its path cannot be read: permission denied")
             }
             guard readable == 0, run.hasSucceeded || run.lacksFolder else { return }
+            isReachable = isReachable || run.hasSucceeded
         }
     }
 
