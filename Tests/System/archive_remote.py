@@ -172,7 +172,7 @@ def refusing_bucket(test, store):
         return "archive_not_thinned" in [
             each["code"] for each in json.loads(control(site.node, "doctor", "--json").out)["findings"]]
 
-    for method, code in ("DELETE", "AccessDenied"), ("GET", "InvalidObjectState"):
+    for method, code, cause in ("DELETE", "AccessDenied", "AccessDenied"), ("GET", "InvalidObjectState", "GLACIER"):
         agent = site.agent(method, f"gated:bucket/{method}", "--once", *shortest)
         refuse(method, 403, code)
         test.checks.expect([once(agent) for _ in range(7)] == [0] * 7, f"points go on: {agent.errors[-2:]}")
@@ -180,8 +180,8 @@ def refusing_bucket(test, store):
                 if verb != "HEAD" and "-0000000000000000-" in path and path.endswith(".rows")]
         sent = gate.requests.count(("PUT", full[-1]))
         test.checks.expect(len(set(full)) == 2 and sent == 1, f"one merged full backup is sent, once: {gate.requests}")
-        attempts = [line for line in agent.errors if code in line]
-        test.checks.expect(len(attempts) == 4, f"the attempts become rarer, and name {code}: {agent.errors}")
+        attempts = [line for line in agent.errors if cause in line]
+        test.checks.expect(len(attempts) == 4, f"the attempts become rarer, and name {cause}: {agent.errors}")
         wait_until(is_warned, "doctor warns")
         refuse(None, 0, "")
         wait_until(lambda agent=agent: once(agent) == 0 and len(listed(agent.folder)) == 1, "thinning goes on", 300)

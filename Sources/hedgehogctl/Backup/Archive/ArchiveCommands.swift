@@ -22,6 +22,22 @@ struct ArchiveCommand: ParsableCommand {
     static let subcommandNames: [String] = ["run", "list", "stop"]
 }
 
+/// An option whose default the help shows, but which leaves the archive's stored value alone if it is absent.
+enum KeepOption: ExpressibleByArgument {
+    case absent(standard: String)
+    case present(String)
+
+    init(argument: String) { self = .present(argument) }
+
+    var given: String? { if case .present(let text) = self { text } else { nil } }
+
+    var defaultValueDescription: String {
+        switch self {
+        case .absent(let text), .present(let text): text
+        }
+    }
+}
+
 struct RunArchiveCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "run", abstract: "Make restore points until interrupted.",
@@ -29,7 +45,8 @@ struct RunArchiveCommand: ParsableCommand {
             The first point is a full backup, and each later one reads only the keys that have changed. Like a backup, \
             a point has the cluster at one instant. An empty folder continues the archive at --remote. Nodes with \
             tokens ask for one with the role backup or admin, or for the cluster secret. Write durations as 30s, 12h, \
-            7d, 12mo or 1y. The archive stores its retention, so an absent --keep option changes nothing.
+            7d, 12mo or 1y. The archive stores its retention, so the defaults of the --keep options apply only to a \
+            new one.
             """)
 
     /// People take these words for subcommands. None of them becomes the name of a new folder by accident.
@@ -41,9 +58,9 @@ struct RunArchiveCommand: ParsableCommand {
     @Argument(help: "The folder of the archive. It is made if it does not exist.") var folder: String
     @Option(help: "Also keep the archive at this remote of rclone, such as s3:bucket/hedgehog.") var remote: String?
     @Option(help: "The time between two points; with --once, between two runs.") var every: String = "1m"
-    @Option(help: "How long all points are kept; 1d in a new archive.") var keepAll: String?
-    @Option(help: "How long the last point of each hour is kept; 7d in a new archive.") var keepHourly: String?
-    @Option(help: "How long the last point of each day is kept; 35d in a new archive.") var keepDaily: String?
+    @Option(help: "How long all points are kept.") var keepAll: KeepOption = .absent(standard: "1d")
+    @Option(help: "How long the last point of each hour is kept.") var keepHourly: KeepOption = .absent(standard: "7d")
+    @Option(help: "How long the last point of each day is kept.") var keepDaily: KeepOption = .absent(standard: "35d")
     @Option(help: "How often each file in the folder is read back.") var checkEvery: String = "1d"
     @Option(help: "How often a point compares all items with the cluster.") var compareEvery: String = "7d"
     @Flag(help: "Check the files that are due, make one point, upload it, thin the archive, and end.")
@@ -68,9 +85,9 @@ struct RunArchiveCommand: ParsableCommand {
         if let remote, remote == folder || absolutePath(remote).map({ $0 == absolutePath(folder) }) == true {
             throw ValidationError("--remote is the folder itself; name another place")
         }
-        if let keepAll { _ = try Self.duration(keepAll, of: "--keep-all") }
-        if let keepHourly { _ = try Self.duration(keepHourly, of: "--keep-hourly") }
-        if let keepDaily { _ = try Self.duration(keepDaily, of: "--keep-daily") }
+        if let text = keepAll.given { _ = try Self.duration(text, of: "--keep-all") }
+        if let text = keepHourly.given { _ = try Self.duration(text, of: "--keep-hourly") }
+        if let text = keepDaily.given { _ = try Self.duration(text, of: "--keep-daily") }
         _ = try Self.duration(every, of: "--every")
         _ = try Self.duration(checkEvery, of: "--check-every")
         _ = try Self.duration(compareEvery, of: "--compare-every")
@@ -91,7 +108,7 @@ struct RunArchiveCommand: ParsableCommand {
             settings.intervalMilliseconds = try Self.duration(every, of: "--every").milliseconds
             settings.checkMilliseconds = try Self.duration(checkEvery, of: "--check-every").milliseconds
             settings.comparisonMilliseconds = try Self.duration(compareEvery, of: "--compare-every").milliseconds
-            settings.retention = GivenRetention(all: keepAll, hourly: keepHourly, daily: keepDaily)
+            settings.retention = GivenRetention(all: keepAll.given, hourly: keepHourly.given, daily: keepDaily.given)
             var run = ArchiveRun(session, settings, lock, secret: secret)
             if once { try run.runOnce() } else { try run.runUntilEnd() }
         }
