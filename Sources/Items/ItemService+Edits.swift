@@ -35,8 +35,9 @@ extension ItemService {
         options.millisecondsUnread = repetition?.millisecondsUnread
         options.onIdentityUnused = repetition?.onUnused
         options.lifetime = lifetime ?? action.lifetime
+        let began = host.monotonicNanoseconds
         change(key, in: table, by: edit.rule(bodyBytes: body.bytes), options, trace: trace) { [self] changed in
-            confirmAbsence(in: changed.flatMap { result(of: edit, $0) }, .write, completion: completion)
+            confirmAbsence(in: changed.flatMap { result(of: edit, $0) }, .write, since: began, completion: completion)
         }
     }
 

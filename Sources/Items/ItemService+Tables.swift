@@ -17,23 +17,41 @@ extension ItemService {
     /// Passes the result of a strong operation on. If that says that the table is deleted, a majority must confirm that
     /// the name has no later table. [Otherwise: a node that has missed its new creation denies an acknowledged item.]
     func confirmAbsence<Value>(
-        in result: Result<Value, ItemError>, _ quorum: ItemError.Quorum, completion: @escaping Completion<Value>
+        in result: Result<Value, ItemError>, _ quorum: ItemError.Quorum, since beganNanoseconds: UInt64? = nil,
+        completion: @escaping Completion<Value>
     ) {
         guard case .failure(.noTable(let name)) = result else { return completion(result) }
-        confirmAbsence(of: name, quorum) { completion(.failure($0)) }
+        confirmAbsence(of: name, quorum, since: beganNanoseconds) { completion(.failure($0)) }
     }
 
-    func confirmAbsence(of name: TableName, _ quorum: ItemError.Quorum, completion: @escaping (ItemError) -> Void) {
+    /// With the beginning of the request, the confirmation gets only the rest of its timeout. [Otherwise: a request
+    /// finds its table deleted just before the timeout, and then takes as long again.]
+    func confirmAbsence(
+        of name: TableName, _ quorum: ItemError.Quorum, since beganNanoseconds: UInt64? = nil,
+        completion: @escaping (ItemError) -> Void
+    ) {
         if PlantedFault.absenceNotConfirmed.isPlanted { return completion(.noTable(name)) }
+        var waiting: ((ItemError) -> Void)? = completion
+        if let beganNanoseconds {
+            let scheduler = host.coordinator.services.scheduler
+            let timeout = scheduler.timeoutMilliseconds
+            let elapsed = host.monotonicNanoseconds.subtractingToZero(beganNanoseconds) / 1_000_000
+            let late = unconfirmed(.timedOut(afterMilliseconds: timeout), quorum)
+            scheduler.resume(afterMilliseconds: timeout.subtractingToZero(elapsed)) { waiting.take()?(late) }
+        }
         readTable(name, trace: .none) { [self] latest in
+            guard let completion = waiting.take() else { return }
             var reason = Unavailable.Reason.notReady("table \"\(name)\" was deleted and created again; try again")
             if case .success(nil) = latest { return completion(.noTable(name)) }
             if case .failure(.unavailable(let failure, _, _)) = latest { reason = failure.reason }
-            // A write may have reached the old table before its deletion.
-            let unavailable = Unavailable(
-                reason: reason, acks: 0, required: 1, outcome: quorum == .write ? .unknown : .notApplied)
-            completion(error(unavailable, quorum))
+            completion(unconfirmed(reason, quorum))
         }
+    }
+
+    private func unconfirmed(_ reason: Unavailable.Reason, _ quorum: ItemError.Quorum) -> ItemError {
+        // A write may have reached the old table before its deletion.
+        let outcome: Unavailable.Outcome = quorum == .write ? .unknown : .notApplied
+        return error(Unavailable(reason: reason, acks: 0, required: 1, outcome: outcome), quorum)
     }
 
     package func deleteTable(

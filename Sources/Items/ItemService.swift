@@ -71,7 +71,7 @@ package final class ItemService {
         let end = { [self] (answer: Coordinator.ReadAnswer) in
             let result = counted(result(answer, table), .get, level, began)
             if level == .strong {
-                confirmAbsence(in: result, .read, completion: completion)
+                confirmAbsence(in: result, .read, since: began, completion: completion)
             } else {
                 completion(result)
             }
@@ -103,7 +103,7 @@ package final class ItemService {
         let end = { [self] (answer: Coordinator.WriteAnswer) in
             let result = counted(result(answer, table), isDelete ? .delete : .put, level, began)
             guard case .noTable = answer, level == .strong else { return completion(result) }
-            confirmAbsence(in: result, .write, completion: completion)
+            confirmAbsence(in: result, .write, since: began, completion: completion)
         }
         guard let value else { return host.coordinator.delete(key, in: table, level, trace: trace, completion: end) }
         host.coordinator.put(value, key, in: table, level, lifetime: lifetime, trace: trace, completion: end)
@@ -127,7 +127,7 @@ package final class ItemService {
         host.coordinator.put(items, in: table, level, trace: trace) { [self] index, answer in
             let result = counted(result(answer, table), .put, level, began)
             guard case .noTable = answer, level == .strong else { return completion(index, result) }
-            confirmAbsence(in: result, .write) { completion(index, $0) }
+            confirmAbsence(in: result, .write, since: began) { completion(index, $0) }
         }
     }
 
