@@ -103,8 +103,10 @@ extension ArchiveKeeper {
 
     /// Whether an agent without the remote has thinned the remote's newest point: its number and moment lie in a range
     /// that the folder has merged. The newest point of another agent that still runs is not that old. Both must be the
-    /// same archive. [Otherwise: a new agent lacks `--remote` at first, and then thins a year of points by its default.]
-    private func hasThinned(_ theirs: ArchiveIndex, at remote: any ArchiveRemote, in ours: ArchiveIndex) throws -> Bool {
+    /// same archive. [Otherwise: a new agent lacks `--remote` at first, and thins a year of points by its default.]
+    private func hasThinned(
+        _ theirs: ArchiveIndex, at remote: any ArchiveRemote, in ours: ArchiveIndex
+    ) throws -> Bool {
         guard let link = theirs.points.last, let merged = ours.points.first(where: { $0.number >= link.number }),
             merged.number > link.number, merged.momentMilliseconds >= link.momentMilliseconds
         else { return false }

@@ -50,16 +50,20 @@ package struct PointDates {
 
     private mutating func resolveStep(before step: Int) {
         let length = -pause(before: step)
-        guard length > Self.skewMilliseconds else { return dates[step] = dates[step - 1] }
+        guard length > Self.skewMilliseconds else {
+            dates[step] = dates[step - 1]
+            return
+        }
         let beginning = (1..<step).last { isLeap($0, of: step, isDistinct: true) }
         let later = step + 1..<dates.count
+        let distinctEnd = later.first { isLeap($0, of: step, isDistinct: true) }
         // A wrong guess of the end only costs newer items, so an ordinary pause may serve.
-        let end = later.first { isLeap($0, of: step, isDistinct: true) } ?? later.first { isLeap($0, of: step) }
+        let end = distinctEnd ?? later.first { isLeap($0, of: step) }
         for position in [step, beginning, end].compactMap(\.self) where position < points.count {
             witnesses.formUnion([points[position - 1].point, points[position].point])
         }
         // If both leaps match, the clocks were right for most of the points.
-        if let beginning, end.map({ step - beginning < $0 - step || !isLeap($0, of: step, isDistinct: true) }) != false {
+        if let beginning, distinctEnd.map({ step - beginning < $0 - step }) != false {
             for position in beginning..<step { dates[position] -= length }
         } else if let end {
             let leap = pause(before: end)

@@ -65,7 +65,9 @@ struct ArchiveLock: Sendable {
     /// Whether a file was added, removed or renamed since the notes were written.
     var hasNewNames: Bool { changeTime(of: ".") > changeTime(of: ArchiveKeeper.lockFile) }
 
-    func isRewritten(_ names: [String], since time: Int64?) -> Bool { names.contains { changeTime(of: $0) > time ?? 0 } }
+    func isRewritten(_ names: [String], since time: Int64?) -> Bool {
+        names.contains { changeTime(of: $0) > time ?? 0 }
+    }
 
     /// Returns the links that were written after a time, and advances that to the last change of any link.
     func rewrittenLinks(since time: inout Int64?) throws -> [ArchiveLink] {
