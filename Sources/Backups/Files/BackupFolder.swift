@@ -47,7 +47,7 @@ extension BackupFolder {
         throw .damaged("\(name) is damaged: no manifest has \(bytes >> 20) MiB")
     }
 
-    func read(_ name: String) throws(BackupFailure) -> [UInt8] {
+    package func read(_ name: String) throws(BackupFailure) -> [UInt8] {
         let file = try open(name)
         var bytes: [UInt8] = []
         while true {

@@ -84,10 +84,13 @@ final class RcloneRemote: ArchiveRemote {
         return differing
     }
 
+    /// `rclone cat` would list the whole remote.
     func read(_ name: String) throws -> [UInt8] {
-        let run = try start(["cat"], [path(of: name)])
-        guard run.hasSucceeded else { throw failure(of: "cat", run) }
-        return Array(run.child.output.utf8)
+        let scratch = try ScratchFolder()
+        defer { scratch.remove() }
+        let run = try start(["copy", "--no-check-dest"], [path(of: name), scratch.folder.path])
+        guard run.hasSucceeded else { throw failure(of: "copy", run) }
+        return try scratch.folder.read(name)
     }
 
     func remove(_ names: [String]) throws { try run(["delete"], [place], on: names) }
