@@ -32,6 +32,8 @@ package struct DynamoError: Error, Equatable, Sendable {
     package var item: [UInt8]?
     /// For each action of a cancelled transaction, its error.
     package var reasons: [DynamoError?] = []
+    /// Whether an item is above DynamoDB's limit. Clients see that only in the message, as with DynamoDB.
+    package private(set) var isAboutItemSize: Bool = false
     private var isCountedInWrites: Bool = false
 
     package init(_ kind: Kind, _ message: String) { (self.kind, self.message) = (kind, message) }
@@ -44,6 +46,12 @@ package struct DynamoError: Error, Equatable, Sendable {
 
     package static func counted(_ message: String) -> DynamoError {
         .invalid("1 validation error detected: " + message)
+    }
+
+    package static func aboutItemSize(_ message: String) -> DynamoError {
+        var error = DynamoError.invalid(message)
+        error.isAboutItemSize = true
+        return error
     }
 
     /// Marks an error that DynamoDB words as `counted` in PutItem, UpdateItem and DeleteItem.
@@ -68,7 +76,7 @@ package struct DynamoError: Error, Equatable, Sendable {
         return DynamoError(.serialization, "\(found)_VALUE cannot be converted to \(wanted)")
     }
 
-    static let itemTooLarge: DynamoError = .invalid("Item size has exceeded the maximum allowed size")
+    static let itemTooLarge: DynamoError = .aboutItemSize("Item size has exceeded the maximum allowed size")
     static let tooDeep: DynamoError = .invalid(
         "Nesting Levels have exceeded supported limits: values are nested too deep")
 }

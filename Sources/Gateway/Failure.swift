@@ -5,6 +5,7 @@ package import Compression
 /// The sentence says what failed, with the values, and then what to do.
 package struct Failure: Error {
     package let code: ErrorCode
+    package let reason: ErrorReason?
     package internal(set) var message: String
     var allow: [Method] = []
     var retryAfterSeconds: Int?
@@ -32,8 +33,9 @@ package struct Failure: Error {
 
     package var status: Status { code.status }
 
-    package init(_ code: ErrorCode, _ message: String) {
+    package init(_ code: ErrorCode, _ message: String, reason: ErrorReason? = nil) {
         self.code = code
+        self.reason = reason
         self.message = message
     }
 
@@ -49,6 +51,7 @@ package struct Failure: Error {
     package func writeMembers(to json: inout JSONWriter) {
         json.member("error", message)
         json.member("code", code.rawValue)
+        if let reason { json.member("reason", reason.rawValue) }
         if let unavailable {
             json.member("acks", unavailable.acks)
             json.member("required", unavailable.required)
@@ -126,7 +129,7 @@ extension Failure {
         Failure(
             .invalidParameter,
             "\"\(String(repairing: name.span))\" is not a parameter of this path; allowed: "
-                + (allowed.isEmpty ? "none" : allowed.joined(separator: ", ")))
+                + (allowed.isEmpty ? "none" : allowed.joined(separator: ", ")), reason: .unknownParameter)
     }
 
     static func unsupportedEncoding(_ given: String) -> Failure {
@@ -369,7 +372,8 @@ extension Failure {
     /// known.
     package static func notBootstrapped(_ problem: String?) -> Failure {
         var failure = Failure(
-            .notReady, "cluster bootstrap not complete: \(problem ?? "it is running; try again shortly")")
+            .notReady, "cluster bootstrap not complete: \(problem ?? "it is running; try again shortly")",
+            reason: .notBootstrapped)
         failure.retryAfterSeconds = 1
         return failure
     }

@@ -47,7 +47,7 @@ package final class ChangeReader {
     private func findCandidates(since cursor: PointCursor?) throws -> String? {
         guard let cursor else { return "there is no earlier point to build on" }
         guard cursor.epoch == outline.epoch || PlantedFault.movedRowsUnnoticed.isPlanted else {
-            return "the members or their quorums have changed"
+            return "the members, their quorums or the feature level have changed"
         }
         guard cursor.lossMark == outline.lossMark else { return "an operator has accepted a loss of data" }
         guard let carried = cursor.highestVersions else { return "the replicas differed in too many keys" }

@@ -1,3 +1,4 @@
+package import Base
 internal import Document
 
 /// An error answer of the API, described by the server's own sentence.
@@ -5,6 +6,7 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     private struct Body: Decodable {
         let error: String
         let code: String?
+        let reason: String?
         let requestId: String?
         let acks: Int?
         let required: Int?
@@ -12,6 +14,9 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
     }
 
     package var description: String
+    /// The description without the id of the request, which differs for each attempt; nil if there is no id.
+    package private(set) var summary: String?
+    package private(set) var reason: ErrorReason?
     /// Whether a write may take effect although it has failed.
     package private(set) var hasUnknownOutcome: Bool = false
     package let status: Int
@@ -50,6 +55,7 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
             return
         }
         code = body.code
+        reason = ErrorReason(named: body.reason, orIn: body.error)
         hasUnknownOutcome = body.outcome == "unknown"
         if ["path_not_found", "method_not_allowed"].contains(code) {
             description = "the node does not know this command; it may be older than hedgehogctl"
@@ -60,7 +66,10 @@ package struct ServerRefusal: Error, Equatable, CustomStringConvertible {
             text += "; outcome: \(printable(outcome))"
             if let acks = body.acks, let required = body.required { text += ", \(acks) of \(required) acks" }
         }
-        if let requestID = body.requestId { text += " (request \(printable(requestID)))" }
+        if let requestID = body.requestId {
+            summary = text
+            text += " (request \(printable(requestID)))"
+        }
         description = text
     }
 }

@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Finds disks that hang, are slow, full or damaged.
@@ -76,20 +77,18 @@ struct DiskRules {
             impact: "Nothing yet. A full disk refuses writes.", advice: "Free space, or enlarge the disk.")
     }
 
-    /// Evidence and history have the problem only as the store's sentence, which ends with the command that helps.
     private func remedy(forStoreProblem problem: String, of member: Evidence) -> String {
         let resumption: String = "The node then takes writes again by itself."
-        if problem.hasPrefix("the disk is nearly full") { return "Free space or inodes on that disk. " + resumption }
-        if problem.contains(" was removed") {
+        switch member.condition.storeFault.map(DiskFault.init(rawValue:)) ?? FrozenPhrases.diskFault(in: problem) {
+        case .full: return "Free space or inodes on that disk. " + resumption
+        case .removed:
             let source: String =
                 member.condition.peers.isEmpty ? "restore a backup" : "stop no other member until it has recovered"
             return "If its data was only moved, put it back. If it was deleted, restart the node with an empty data "
                 + "directory, and \(source)."
+        case .readOnly: return "Find the cause in the kernel's log, and make the file system writable. " + resumption
+        case .other, nil: return "Do what that error says. If the errors of the disk persist, replace it."
         }
-        if problem.contains("make the file system writable") {
-            return "Find the cause in the kernel's log, and make the file system writable. " + resumption
-        }
-        return "Do what that error says. If the errors of the disk persist, replace it."
     }
 
     private func damage(_ member: Evidence) -> Finding? {

@@ -90,8 +90,3 @@ extension JSONWriter {
         member(name) { $0.object(write) }
     }
 }
-
-extension DynamoError {
-    /// Whether an item is above DynamoDB's limit. As in DynamoDB, only the message distinguishes this error.
-    var isAboutItemSize: Bool { kind == .validation && message.hasSuffix("has exceeded the maximum allowed size") }
-}

@@ -5,12 +5,12 @@ extension Failure {
         let subject = if case .setQuorums = change { "N, R and W" } else { "the members" }
         guard refusal.mayTakeEffect else {
             let text = "\(subject) are not changed: \(refusal.reason)"
-            return Failure(refusal.isStale ? .preconditionFailed : code, text)
+            return Failure(refusal.isStale ? .preconditionFailed : code, text, reason: refusal.kind)
         }
         var failure = Failure(
             code,
             "\(subject) may still change as requested, so check the cluster's status before you go on: "
-                + refusal.reason)
+                + refusal.reason, reason: refusal.kind)
         failure.unavailable = Unavailable(reason: .tooFewReplicas(last: nil), acks: 0, required: 1, outcome: .unknown)
         return failure
     }

@@ -1,7 +1,7 @@
 // Error answers to messages from peers and to commands of an operator.
 extension Failure {
     static func rejected(_ rejection: PeerRejection) -> Failure {
-        Failure(rejection.isMalformed ? .invalidRequest : .wrongState, rejection.reason)
+        Failure(rejection.isMalformed ? .invalidRequest : .wrongState, rejection.reason, reason: rejection.kind)
     }
 
     static let originNotAllowed = Failure(
@@ -63,7 +63,9 @@ extension Failure {
 
     /// The error when this node passes a request for metrics, status, hints or traces on to another member, and that
     /// member rejects a parameter. `sentence` is the member's error message.
-    static func parameterRejected(_ sentence: String) -> Failure { Failure(.invalidParameter, sentence) }
+    static func parameterRejected(_ sentence: String, reason: ErrorReason? = nil) -> Failure {
+        Failure(.invalidParameter, sentence, reason: reason)
+    }
 
     static func notBackedUp(_ reason: String) -> Failure {
         Failure(.notReady, "this node cannot back up its rows now: \(reason); try again, or look into its /readyz")

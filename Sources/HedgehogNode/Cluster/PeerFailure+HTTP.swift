@@ -30,20 +30,32 @@ extension PeerFailure {
     }
 
     fileprivate init(errorResponse response: ClientResponse) {
-        let sentence = Self.sentence(in: response.body) ?? "status \(response.status)"
+        let error = PeerErrorAnswer(response.body, orElse: "status \(response.status)")
         switch response.status {
-        case 400, 401, 403, 409, 503: self = .rejected(sentence)
-        default: self = .broken("status \(response.status): \(sentence)")
+        case 400, 401, 403, 409, 503: self = .rejected(error.sentence, reason: error.reason)
+        default: self = .broken("status \(response.status): \(error.sentence)")
         }
     }
+}
 
-    private struct ErrorBody: Decodable {
+/// The content of an error response from a peer.
+struct PeerErrorAnswer {
+    private struct Body: Decodable {
         let error: String
+        let reason: String?
     }
 
-    /// Returns the explanation in the JSON body of an error response from a peer; nil if the body has another form.
-    static func sentence(in body: [UInt8]) -> String? {
-        guard let body = try? JSONDecoder().decode(ErrorBody.self, from: Data(body)) else { return nil }
-        return String(repairing: Array(body.error.utf8.prefix(TransportLimits.sentenceBytes)).span)
+    let sentence: String
+    let reason: ErrorReason?
+
+    /// `fallback` is the sentence for a body of another form.
+    init(_ body: [UInt8], orElse fallback: String) {
+        guard let body = try? JSONDecoder().decode(Body.self, from: Data(body)) else {
+            sentence = fallback
+            reason = nil
+            return
+        }
+        sentence = String(repairing: Array(body.error.utf8.prefix(TransportLimits.sentenceBytes)).span)
+        reason = ErrorReason(named: body.reason, orIn: body.error)
     }
 }

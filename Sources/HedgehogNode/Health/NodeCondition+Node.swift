@@ -12,6 +12,7 @@ extension NodeCondition {
         restarts = runs.restarts
         clusterProblem = node.clusterProblem
         storeProblem = node.store.problem
+        if case .refusing(let refusal) = node.store.state { storeFault = refusal.fault.rawValue }
         damageWarning = node.damageWarning
         let time = node.member.clusterTime
         clockWarning = node.member.clockProblem ?? time.warning

@@ -50,13 +50,14 @@ extension NodeServices {
                 + "intact, and \(command) takes what they have"
     }
 
-    /// A node without a quorum stays ready, because it serves eventual requests. The balancer's settings look for the
-    /// words "cut off", and prefer other nodes.
+    /// A node without a quorum stays ready, because it serves eventual requests. A balancer finds the warning,
+    /// and prefers other nodes.
     private var clusterWarning: String? {
         let members = member.members
         let answering = members.count { $0.state == .alive }
         guard member.isBootstrapped, answering * 2 <= members.count else { return certificateWarning }
-        let warning = "cut off: only \(answering) of \(members.count) members answer, so strong requests may fail"
+        let warning = "\(FrozenPhrases.cutOff): only \(answering) of \(members.count) members answer, so strong "
+            + "requests may fail"
         return certificateWarning.map { "\($0); \(warning)" } ?? warning
     }
 
@@ -93,13 +94,12 @@ extension NodeServices {
 }
 
 extension Store {
-    /// The reason why the store rejects writes, and what to do; nil if it accepts them. `DiskRules` chooses its advice
-    /// by phrases of this text.
+    /// The reason why the store rejects writes, and what to do; nil if it accepts them.
     var problem: String? {
         switch state {
         case .writable: nil
         case .refusing(.diskFull): Self.explanation(ofFullDisk: gauges)
-        case .refusing(.inputOutput(let message)): "writes are rejected, reads are served: \(message)"
+        case .refusing(.inputOutput(let message, _)): "writes are rejected, reads are served: \(message)"
         case .refusing(.damaged(let message)): message
         case .refusing(.hintBudget): "the stored hints fill their budget; raise --hint-budget"
         case .refusing(.snapshotLimit): "the store has as many snapshots as it may"

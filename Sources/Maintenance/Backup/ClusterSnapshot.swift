@@ -29,7 +29,7 @@ package final class ClusterSnapshot {
     let record: ClusterRecord
     let placement: [PartitionReplicas]
     private(set) var catalog: Catalog
-    private var problems: [MemberIndex: String] = [:]
+    private var problems: [MemberIndex: PeerAnswer] = [:]
     var committed: Set<Version> = []
     /// The rows with an intent on any member, in their order.
     var unfinished: [RowPlace] = []
@@ -48,7 +48,7 @@ package final class ClusterSnapshot {
 
     package var missing: [(node: NodeID, problem: String)] {
         record.current.members.filter { sources[$0] == nil }.map {
-            (record.members[$0].nodeID, problems[$0] ?? "it has taken no snapshot in time")
+            (record.members[$0].nodeID, problems[$0]?.explanation ?? "it has taken no snapshot in time")
         }
     }
 
@@ -60,7 +60,7 @@ package final class ClusterSnapshot {
             record.isQuorum(.complete, where: counts)
             && placement.allSatisfy { $0.isQuorum(.everyWrite, where: counts) }
         if isEnough || PlantedFault.cutOfTooFew.isPlanted && !sources.isEmpty { return nil }
-        if problems.values.contains(PeerAnswer.tooManySnapshots.explanation) {
+        if problems.values.contains(.tooManySnapshots) {
             return Failure(
                 reason: "the limit of \(SnapshotLimits.perNode) snapshots at once is reached; each ends with its "
                     + "backup, or a minute after its last read")
@@ -77,13 +77,13 @@ package final class ClusterSnapshot {
 
     func noteRead() { readAtMilliseconds = services.clock.monotonicMilliseconds }
 
-    func noteRefusal(_ answer: PeerAnswer, of member: MemberIndex) { problems[member] = answer.explanation }
+    func noteRefusal(_ answer: PeerAnswer, of member: MemberIndex) { problems[member] = answer }
 
     package func end() { for member in sources.keys.sorted() { leaveOut(member, "the snapshot has ended") } }
 
     private func leaveOut(_ member: MemberIndex, _ problem: String) {
         guard let source = sources.removeValue(forKey: member) else { return }
-        problems[member] = problem
+        problems[member] = .failed(problem)
         send(.end(token: source.token), to: member, calls: 1) { _ in }
     }
 

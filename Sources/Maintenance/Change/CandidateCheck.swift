@@ -29,8 +29,9 @@ package enum CandidateCheck {
             switch $0.map({ (try? AnswerBatch(decoding: $0))?.answers.first }) {
             case .success(.stored?): completion(.stored)
             case .success(let answer):
-                completion(.refused("\(node.nodeID): \(answer?.explanation ?? "it does not wait to join")"))
-            case .failure(let failure): completion(.failed("\(node.nodeID): \(failure)"))
+                let why = answer?.explanation ?? "it does not wait to join"
+                completion(.refused("\(node.nodeID): \(why)", reason: answer?.reason))
+            case .failure(let failure): completion(.failed("\(node.nodeID): \(failure)", reason: failure.reason))
             }
         }
     }
@@ -49,6 +50,6 @@ package enum CandidateCheck {
             clusterID: batch.envelope.clusterID, recordHash: batch.envelope.recordHash, sender: own.nodeID,
             target: batch.envelope.sender, storeID: own.storeID, bootNonce: own.bootNonce)
         let objection = contradiction(next) ?? contradiction(next.ending(cancelled: false, stores: \.storeID))
-        return AnswerBatch(envelope, answers: [objection.map(PeerAnswer.refused) ?? .stored])
+        return AnswerBatch(envelope, answers: [objection.map { .refused($0) } ?? .stored])
     }
 }

@@ -184,8 +184,7 @@ extension ChangeAgreement {
         // Each member checks all others, so that it has their properties before it depends on them.
         if next.level > record.level, next.level > allowedLevel { return .refused("not all members allow this level") }
         if let failed = next.failedMembers.first(where: { roster.liveness(of: $0) != .dead }) {
-            let name = record.members[failed].nodeID
-            return .refused("\(name) has answered it recently: stop \(name), or try again in some seconds")
+            return .notDead(record.members[failed].nodeID)
         }
         // A member that stays refuses to begin a change whose N, R or W contradicts its flags. [Otherwise: the proposer
         // was restarted without --replication-n, and raises N to its default. The other members cannot start again.]
@@ -208,7 +207,7 @@ extension ChangeAgreement {
         }
         // The only member of a cluster can always cancel the addition of a second one, which may be dead.
         if record.current.members.count == 1, next.current == record.current, next.next == nil { return .stored }
-        guard membership.ownIsConfirmed else { return .refused("not sure yet that its disk was not rolled back") }
+        guard membership.ownIsConfirmed else { return .diskUnconfirmed }
         guard record.isAdvanced(by: next), !PlantedFault.changeEndsEarly.isPlanted,
             let why = participant.unreadiness
         else {
@@ -281,7 +280,7 @@ extension ChangeAgreement {
         do throws(Refusal) {
             return .planned(try next(after: change, failed: roster.failedMembers(removedBy: change)))
         } catch {
-            return .refused(error.reason)
+            return .refused(error.text, reason: error.reason)
         }
     }
 
@@ -298,7 +297,7 @@ extension ChangeAgreement {
         }
         let failed = roster.failedMembers(removedBy: change)
         guard roster.selfIndex == record.proposer(without: failed) else {
-            return completion(.refused("the members are just changing; try again"))
+            return completion(.notProposer)
         }
         guard !isAsking, !isStoring, !isCollecting else {
             if !isCollecting, postponed == nil { return postponed = (change, epoch, completion) }
@@ -323,7 +322,7 @@ extension ChangeAgreement {
                 propose(next, without: failed, completion: completion)
             }
         } catch {
-            completion(.refused(error.reason))
+            completion(.refused(error.text, reason: error.reason))
         }
     }
 
@@ -344,12 +343,6 @@ extension ChangeAgreement {
             if answer != .stored, !isCollecting { absent = [] }
             completion(answer)
         }
-    }
-
-    private struct Refusal: Error {
-        let reason: String
-
-        init(_ reason: String) { self.reason = reason }
     }
 
     /// Returns the cluster record (configuration) that begins or cancels a membership change. `failed` are the dead
@@ -417,7 +410,7 @@ extension ChangeAgreement {
         guard let node = participant.candidate(nodeID) else {
             throw Refusal(
                 "\(nodeID) has not been in touch; start it with an empty data directory, --bootstrap-expect 0 and "
-                    + "--seed-nodes, and try again")
+                    + "--seed-nodes, and try again", reason: .candidateUnknown)
         }
         return ClusterRecord.Member(nodeID: nodeID, storeID: node.storeID, zone: node.zone)
     }
@@ -540,8 +533,10 @@ extension ChangeAgreement {
         of next: ClusterRecord, among answers: [(member: MemberIndex, answer: PeerAnswer)]
     ) -> PeerAnswer? {
         let missing = answers.filter { if case .failed = $0.answer { true } else { false } }
-        guard missing.isEmpty else { return .failed(explain(missing, to: next)) }
-        return answers.first { $0.answer != .stored }.map { .refused(explain([$0], to: next)) }
+        let reason = missing.compactMap(\.answer.reason).first
+        guard missing.isEmpty else { return .failed(explain(missing, to: next), reason: reason) }
+        guard let first = answers.first(where: { $0.answer != .stored }) else { return nil }
+        return .refused(explain([first], to: next), reason: first.answer.reason)
     }
 
     /// Returns a message for operators that explains why members have not accepted the proposed cluster configuration
@@ -588,7 +583,7 @@ extension ChangeAgreement {
             ) { answer in
                 switch answer {
                 case .success(let answer): gathering.set(answer, at: position)
-                case .failure(let failure): gathering.set(.failed(failure.description), at: position)
+                case .failure(let error): gathering.set(.failed(error.description, reason: error.reason), at: position)
                 }
             }
         }

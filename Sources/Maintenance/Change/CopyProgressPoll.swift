@@ -35,7 +35,7 @@ package final class CopyProgressPoll: BackgroundTask {
                 timeoutMilliseconds: settings.replicaTimeoutMilliseconds
             ) { [self] answer in
                 if case .success(.progress(let progress)) = answer { known[member] = progress }
-                obstacles[member] = if case .success(.refused(let why)) = answer { why } else { nil }
+                obstacles[member] = if case .success(.refused(let why, _)) = answer { why } else { nil }
             }
         }
     }

@@ -28,11 +28,6 @@ package enum SnapshotLimits {
     package static let tablePageBytes: Int = 1 << 20
 }
 
-extension PeerAnswer {
-    package static let tooManySnapshots: PeerAnswer = .refused(
-        "it has \(SnapshotLimits.perNode) snapshots, which is the limit")
-}
-
 extension StoreError {
     package static let snapshotEnded: StoreError = .inputOutput(
         "its snapshot has ended, because the store was reopened, is short of space, or was not read for a minute")

@@ -49,6 +49,7 @@ package enum MemberChange: Equatable, Sendable {
 /// The reason why a change of the members has not begun.
 package struct ChangeRefusal: Error, Equatable, Sendable {
     package let reason: String
+    package let kind: ErrorReason?
     /// Whether nodes that the change needs did not answer or could not store it, so that the same request may succeed
     /// later. If false, the change does not fit the state of the cluster.
     package let isUnavailable: Bool
@@ -57,10 +58,16 @@ package struct ChangeRefusal: Error, Equatable, Sendable {
     /// Whether the proposer may have received the request without answering it, and so may still begin the change.
     package var mayTakeEffect = false
 
-    package init(reason: String, isUnavailable: Bool, isStale: Bool = false) {
+    package init(reason: String, kind: ErrorReason? = nil, isUnavailable: Bool, isStale: Bool = false) {
         self.reason = reason
+        self.kind = kind
         self.isUnavailable = isUnavailable
         self.isStale = isStale
+    }
+
+    /// `answer` is that of the member that proposes changes.
+    package init(_ answer: PeerAnswer, isUnavailable: Bool, isStale: Bool = false) {
+        self.init(reason: answer.explanation, kind: answer.reason, isUnavailable: isUnavailable, isStale: isStale)
     }
 }
 

@@ -48,6 +48,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var recoveryProblem: String?
     /// The reason why the store refuses writes.
     package var storeProblem: String?
+    /// The raw value of that problem's `DiskFault`. Released nodes omit it, and later ones may know more values.
+    package var storeFault: String?
     package var damageWarning: String?
     package var clockWarning: String?
     package var isClusterTimeAgreed: Bool = true

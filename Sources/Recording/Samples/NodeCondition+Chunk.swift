@@ -8,6 +8,7 @@ extension NodeCondition {
             "rejection": \.rejection,
             "recovery_problem": \.recoveryProblem,
             "store_problem": \.storeProblem,
+            "store_fault": \.storeFault,
             "damage_warning": \.damageWarning,
             "clock_warning": \.clockWarning,
             "purge_obstacle": \.purgeObstacle,

@@ -1,3 +1,4 @@
+internal import Base
 internal import Model
 
 /// Decides whether the commit thread may write. Writes are refused for two kinds of reasons: a condition of the file
@@ -33,7 +34,8 @@ struct WriteHealth {
     func refusal(reserveQuarters: UInt64, bytes: Int = 0) -> WriteRefusal? {
         if let fault { return fault }
         if disk.space?.isReadOnly == true {
-            return .inputOutput("the file system of \(directory) is read-only; " + DiskAdvice.remount(directory))
+            return .inputOutput(
+                "the file system of \(directory) is read-only; " + DiskAdvice.remount(directory), fault: .readOnly)
         }
         if disk.isFull, reserveQuarters == CommitCommand.allQuarters { return .diskFull }
         return disk.hasRoom(leavingQuarters: reserveQuarters, bytes: bytes) ? nil : .diskFull
@@ -58,20 +60,20 @@ struct WriteHealth {
         guard disk.refresh(nowNanoseconds: nowNanoseconds), fault == nil, !isInPlace() else { return }
         fault = .inputOutput(
             "the data directory \(directory) was removed, moved or replaced while the node ran; put it back, or stop "
-                + "the node and start it again, which begins with an empty store if there is none")
+                + "the node and start it again, which begins with an empty store if there is none", fault: .removed)
     }
 
     mutating func fail(_ failure: RocksFailure) {
         lastFailure = failure.message
-        fault = failure.isNoSpace ? .diskFull : .inputOutput(DiskAdvice.sentence(failure, directory: directory))
+        fault = DiskAdvice.refusal(after: failure, directory: directory)
     }
 
     mutating func fail(_ error: StoreOpenError) {
         lastFailure = "\(error)"
-        if case .noSpace = error {
-            fault = .diskFull
-        } else {
-            fault = .inputOutput("\(error)")
+        switch error {
+        case .noSpace: fault = .diskFull
+        case .readOnly: fault = .inputOutput("\(error)", fault: .readOnly)
+        default: fault = .inputOutput("\(error)")
         }
     }
 

@@ -1,20 +1,20 @@
 internal import Base
+internal import Model
 
 /// Sentences for operators about failures of the disk: the message of RocksDB, which names the file and the offset if
 /// they are known, and the command that helps.
 package enum DiskAdvice {
-    static func sentence(_ failure: RocksFailure, directory: String) -> String {
-        "\(failure.message); \(remedy(failure, directory: directory))"
-    }
-
-    private static func remedy(_ failure: RocksFailure, directory: String) -> String {
-        if failure.isReadOnly { return remount(directory) }
-        if failure.isCorruption { return replaceDirectory(directory) }
-        if failure.isNoSpace { return freeFiles(directory) }
-        if failure.message.hasSuffix("No such file or directory") {
-            return "\(directory) or a file in it was removed or moved; put it back"
+    static func refusal(after failure: RocksFailure, directory: String) -> WriteRefusal {
+        func refusal(_ fault: DiskFault, _ remedy: String) -> WriteRefusal {
+            .inputOutput("\(failure.message); \(remedy)", fault: fault)
         }
-        return "look for errors of the disk: dmesg | tail"
+        if failure.isNoSpace { return .diskFull }
+        if failure.isReadOnly { return refusal(.readOnly, remount(directory)) }
+        if failure.isCorruption { return refusal(.other, replaceDirectory(directory)) }
+        if failure.isMissingFile {
+            return refusal(.removed, "\(directory) or a file in it was removed or moved; put it back")
+        }
+        return refusal(.other, "look for errors of the disk: dmesg | tail")
     }
 
     static func remount(_ directory: String) -> String {

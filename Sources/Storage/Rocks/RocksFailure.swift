@@ -19,6 +19,7 @@ struct RocksFailure: Error, Equatable {
     /// Whether the manifest, which lists the files of the database, does not exist under the name that the file CURRENT
     /// gives. Either the manifest is lost, or CURRENT is damaged.
     var isMissingManifest: Bool { message.contains("No such file or directory") && message.contains("/MANIFEST-") }
+    var isMissingFile: Bool { message.hasSuffix("No such file or directory") }
     var isNoSpace: Bool { message.contains("No space left on device") }
     var isReadOnly: Bool { message.contains("Read-only file system") }
 }

@@ -1,3 +1,4 @@
+internal import Base
 internal import Control
 internal import Reactor
 
@@ -18,14 +19,14 @@ extension Session {
         forSeconds seconds: Int, while canPass: (ControlFailure) -> Bool, _ attempt: () throws -> Value
     ) throws -> Value {
         let deadline = EventLoop.monotonicNanoseconds() + UInt64(seconds) * 1_000_000_000
-        var shown: Set<Substring> = []
+        var shown: Set<String> = []
         while true {
             do {
                 return try attempt()
             } catch let failure as ControlFailure where canPass(failure) && EventLoop.monotonicNanoseconds() < deadline
             {
-                // Each refusal ends with the id of its request.
-                let reason = failure.description.split(separator: " (request ").first ?? ""
+                var reason = failure.description
+                if case .refused(let refusal) = failure, let summary = refusal.summary { reason = summary }
                 if shown.insert(reason).inserted { advise("waiting up to \(seconds) s: \(reason)") }
                 usleep(Self.pauseMicroseconds)
             }
@@ -39,19 +40,12 @@ extension Session {
 }
 
 extension MemberMove {
-    /// Phrases in the refusals that end by themselves, a few heartbeats after a node has started or died. Their error
-    /// codes are those of lasting refusals, too.
-    private static let earlyPhrases: [String] = [
-        "has not been in touch", "bootstrap not complete", "is not bootstrapped on", "not sure yet", "not voting yet",
-        "has answered it recently", "the members are just changing",
-    ]
-
     /// Whether the request had no effect, and may succeed in a few seconds.
     func isEarly(_ failure: ControlFailure) -> Bool {
         guard case .refused(let refusal) = failure, !refusal.hasUnknownOutcome else { return false }
         // A removal does not wait for a silent member. [Otherwise: the leaving member is declared dead meanwhile, and
         // is removed with its eventual writes, of which the plan has not warned.]
         if refusal.code == "member_unavailable", leave.isEmpty { return true }
-        return Self.earlyPhrases.contains { refusal.description.contains($0) }
+        return refusal.reason?.isTransient == true
     }
 }
