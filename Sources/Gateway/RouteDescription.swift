@@ -20,7 +20,7 @@ package struct RouteDescription {
 }
 
 /// The proof of its rights that a client must show to use a route of the API, such as a token with a certain role.
-package enum AccessRequirement: Equatable {
+package enum AccessRequirement: Equatable, Sendable {
     case none
     /// Reading the metrics requires a token with any role, or no token if the node runs with `--metrics-access
     /// open`.

@@ -6,25 +6,20 @@ package struct CatalogRefresh {
     private let names: [TableName]
 
     /// Returns nil if `failure` is final.
-    package init?(after failure: Failure, _ exchange: Exchange, _ route: Route) {
+    package init?(after failure: Failure, _ exchange: Exchange, _ route: RouteMatch) {
         guard failure.code == .tableNotFound || failure.code == .changesGone, Self.isStrong(exchange, route),
-            case .named(let segment) = route.description(exchange.head.method).tables,
-            let name = try? TableName(ofRequest: exchange.decode(segment, "table name", .invalidTableName))
+            route.namesTable,
+            let name = try? TableName(ofRequest: exchange.decode(route.first, "table name", .invalidTableName))
         else { return nil }
         names = failure.code == .changesGone ? [name, Catalog.lossMarkName] : [name]
     }
 
-    private static func isStrong(_ exchange: Exchange, _ route: Route) -> Bool {
+    private static func isStrong(_ exchange: Exchange, _ route: RouteMatch) -> Bool {
         let method = exchange.head.method
         let isRead = method == .get || method == .head
-        switch route {
-        case .increment, .touch, .changes, .query: return true
-        // The body of a batch, which is not parsed yet, may ask for strong operations.
-        case .batch: return true
-        case .table where !isRead, .index where !isRead, .item where method == .patch: return true
-        case .item where !isRead && (try? WriteConditions(exchange.head).isEmpty) == false: return true
-        default: return (try? exchange.consistency()) == .strong
-        }
+        let writesItem = route.known == .item(.one) && !isRead
+        if writesItem, (try? WriteConditions(exchange.head).isEmpty) == false { return true }
+        return route.isStrong || (try? exchange.consistency()) == .strong
     }
 
     /// Stores at this node what a majority of the members know. `completion` learns whether the table exists.

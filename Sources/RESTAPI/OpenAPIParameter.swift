@@ -9,7 +9,7 @@ struct OpenAPIParameter {
 
     /// `since` is a token for a feed, and a time for every other route.
     static func named(_ name: String, of route: Route?) -> OpenAPIParameter {
-        if case .changes? = route { return named(name) }
+        if route == .table(.changes) { return named(name) }
         let forms = "RFC 3339, or a distance from now such as 12h."
         switch name {
         case "since": return Self(description: "The beginning of the recorded time: " + forms, example: "1h")

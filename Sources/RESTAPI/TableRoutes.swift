@@ -17,15 +17,16 @@ package struct TableRoutes {
         (self.items, self.tables, self.loop, self.partitions) = (items, tables, loop, partitions)
     }
 
-    package func handle(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        switch (route, exchange.head.method) {
-        case (.tables, .post): try create(exchange)
-        case (.tables, _): try list(exchange)
-        case (.table(let name), .delete): try deleteTable(exchange, try tables.table(name, exchange))
-        case (.table(let name), .patch): try configure(exchange, try tables.table(name, exchange))
-        case (.table(let name), _): describe(exchange, try tables.table(name, exchange))
-        case (.tableCount(let name), _): count(exchange, try tables.table(name, exchange))
-        default: throw .noSuchPath
+    package func handleAll(_ exchange: Exchange) throws(Failure) {
+        if exchange.head.method == .post { try create(exchange) } else { try list(exchange) }
+    }
+
+    package func handle(_ exchange: Exchange, table name: Range<Int>) throws(Failure) {
+        let table = try tables.table(name, exchange)
+        switch exchange.head.method {
+        case .delete: try deleteTable(exchange, table)
+        case .patch: try configure(exchange, table)
+        default: describe(exchange, table)
         }
     }
 
@@ -64,7 +65,7 @@ package struct TableRoutes {
 
     /// Answers with the number of items of a table. Nothing is scanned: every replica stores the item counts of its
     /// partitions, updated in the same atomic write as the items.
-    private func count(_ exchange: Exchange, _ table: TableState) {
+    package func count(_ exchange: Exchange, _ table: TableState) {
         items.count(table, trace: exchange.trace) {
             guard let count = exchange.unwrap($0) else { return }
             exchange.answer {

@@ -18,14 +18,14 @@ import Testing
     }
 
     private struct Row {
-        let route: Route
+        let route: RouteDefinition
         let method: HTTP.Method
 
-        var name: String { "\(method.name) \(route.template ?? "")" }
+        var name: String { "\(method.name) \(route.template)" }
 
         func admits(_ credential: Credential) -> Bool {
             let role = Role(rawValue: credential.rawValue)
-            if credential == .secret, route.servesOperatorCommands { return true }
+            if credential == .secret, route.traits.contains(.acceptsSignature) { return true }
             return switch route.requirement(method) {
             case .none: true
             case .metrics: role != nil
@@ -37,10 +37,9 @@ import Testing
         }
     }
 
-    private static let rows: [Row] = (
-        Route.documented + [.replicate, .gossip, .abortBootstrap, .acceptDataLoss, .backUp, .restore, .restoreRows]
-            + [.snapshot]
-    ).flatMap { route in route.methods.filter { $0 != .head }.map { Row(route: route, method: $0) } }
+    private static let rows: [Row] = Route.allCases.map(\.definition).flatMap { route in
+        route.methods.map { Row(route: route, method: $0.verb) }
+    }
 
     private static func line(_ name: String, _ role: Role, prefix: String = "") -> String {
         "\(name) \(role.rawValue) \(Digest(of: Array("\(name)-token".utf8)[...])) \(prefix)\n"
@@ -70,8 +69,8 @@ import Testing
         #expect(text.contains("\n" + table + "\n"))
     }
 
-    private func path(_ row: Row) throws -> String {
-        try #require(row.route.template).replacing("{name}", with: "t").replacing("{key}", with: "k")
+    private func path(_ row: Row) -> String {
+        row.route.template.replacing("{name}", with: "t").replacing("{key}", with: "k")
     }
 
     private func expect(_ status: Int?, isAdmitted: Bool, _ row: Row, _ credential: String) {
@@ -87,8 +86,8 @@ import Testing
         for row in Self.rows {
             for credential in Credential.allCases {
                 let status = credential == .secret
-                    ? signedStatus(node, signer, row.method.name, try path(row))
-                    : node.client().ask(row.method.name, try path(row), credential.fields, [0x78])?.status
+                    ? signedStatus(node, signer, row.method.name, path(row))
+                    : node.client().ask(row.method.name, path(row), credential.fields, [0x78])?.status
                 expect(status, isAdmitted: row.admits(credential), row, credential.rawValue)
             }
         }
@@ -113,7 +112,7 @@ import Testing
             ]
             for (name, isAdmitted) in admitted {
                 let fields = ["Authorization: Bearer \(name)-token"]
-                let status = node.client().ask(row.method.name, try path(row), fields, [0x78])?.status
+                let status = node.client().ask(row.method.name, path(row), fields, [0x78])?.status
                 expect(status, isAdmitted: isAdmitted, row, name)
             }
         }
@@ -134,7 +133,7 @@ import Testing
         let signer = MessageSigner(try #require(ClusterSecret(Array("s3cret".utf8))))
         let forger = MessageSigner(try #require(ClusterSecret(Array("guessed".utf8))))
         for row in Self.rows {
-            let (method, path) = (row.method.name, try path(row))
+            let (method, path) = (row.method.name, path(row))
             expect(node.client().ask(method, path, [], [0x78])?.status, isAdmitted: !isCommand(row), row, "nothing")
             expect(signedStatus(node, forger, method, path), isAdmitted: !isCommand(row), row, "another secret")
             expect(signedStatus(node, signer, method, path), isAdmitted: true, row, "the secret")
@@ -145,7 +144,7 @@ import Testing
     func neither() throws {
         let node = try TestNode([.corsOrigin: "*"])
         for row in Self.rows {
-            let (method, path) = (row.method.name, try path(row))
+            let (method, path) = (row.method.name, path(row))
             expect(node.client().ask(method, path, [], [0x78])?.status, isAdmitted: true, row, "nothing")
             let status = node.client().ask(method, path, ["Origin: https://example.com"], [0x78])?.status
             expect(status, isAdmitted: !isCommand(row), row, "an origin")

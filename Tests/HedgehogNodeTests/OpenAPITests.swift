@@ -12,7 +12,7 @@ import Testing
     @Test("The OpenAPI document describes every path of docs/reference/api.md that has an answer")
     func paths() throws {
         let paths = try #require(document()["paths"] as? [String: [String: Any]])
-        #expect(paths.count == Route.documented.count)
+        #expect(paths.count == Route.allCases.count - Route.Internal.allCases.count)
         #expect(Set(paths["/api/v1/tables/{name}/items/{key}"]?.keys ?? [:].keys) == ["get", "put", "patch", "delete"])
         let scan = try #require(paths["/api/v1/tables/{name}/items"]?["get"] as? [String: Any])
         let names = (scan["parameters"] as? [[String: Any]] ?? []).compactMap { $0["name"] as? String }

@@ -9,9 +9,9 @@ import Testing
 @Suite(.sharedNode) struct RequestMannersTests {
     @Test("Every route of the API refuses a parameter that it does not know, with each of its methods")
     func unknownParameters() throws {
-        for route in Route.documented where !route.ignoresUnknownParameters {
-            let path = try #require(route.template).replacing(/\{[a-z]+\}/, with: "x")
-            for method in route.methods where method != .head {
+        for route in Route.allCases.map(\.definition) where !route.traits.contains(.ignoresUnknownParameters) {
+            let path = route.template.replacing(/\{[a-z]+\}/, with: "x")
+            for method in route.methods.filter({ $0.entry != nil }).map(\.verb) {
                 let answer = try #require(TestNode.shared.client().ask(method.name, path + "?colour=red"))
                 let error = answer.json["error"] as? String ?? ""
                 #expect(answer.status == 400 && answer.json["code"] as? String == "invalid_parameter", "\(path)")

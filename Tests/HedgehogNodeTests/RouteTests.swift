@@ -85,7 +85,7 @@ import Testing
             {"node_id":"node-1","bind_addr":"ADDRESS","formed":true,"cluster_id":"HEX","replication_n":1,\#
             "read_quorum":1,"write_quorum":1,"gc_grace_ms":86400000,\#
             "expected_nodes":1,"total_nodes":1,"ring_size":256,\#
-            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":6,\#
+            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":7,\#
             "feature_level_waits_for":[],"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
             "clock_offset_ms":0,"version":"\#(Release.version)"}]}
@@ -162,7 +162,7 @@ import Testing
             {"error":"limit: \"1001\" was given; a whole number from 1 to 1000 is allowed"}
             GET /api/v1/debug/replication-backlog?node=node-2
             400 invalid_parameter
-            {"error":"\"node\" is not a parameter of this path; allowed: limit"}
+            {"error":"\"node\" is not a parameter of this path; allowed: limit","reason":"unknown_parameter"}
             POST /api/v1/debug/replay-hints/node-1
             404 member_not_found
             {"error":"node-1 is this node, which holds no hints for itself; ask another node"}
@@ -263,7 +263,7 @@ import Testing
             POST /api/v1/cluster/nodes {"node":"node-9"}
             409 wrong_state
             {"error":"the members are not changed: node-9 has not been in touch; start it with an empty data \#
-            directory, --bootstrap-expect 0 and --seed-nodes, and try again"}
+            directory, --bootstrap-expect 0 and --seed-nodes, and try again","reason":"candidate_unknown"}
             DELETE /api/v1/cluster/nodes/node-1
             409 wrong_state
             {"error":"the members are not changed: node-1 is the only member"}

@@ -86,30 +86,25 @@ final class API: RequestHandler {
         // Every route accepts a small body, so the route need not be looked up for it.
         let smallestLimit = min(node.configuration.maximumItemBytes, Self.maximumCommandBytes)
         if case .length(let length) = head.framing, length <= smallestLimit { return smallestLimit }
-        return DynamoHead(head) == nil ? maximumBodyBytes(of: Route(head)) : dynamo.maximumBodyBytes(for: head)
+        if DynamoHead(head) != nil { return dynamo.maximumBodyBytes(for: head) }
+        return maximumBodyBytes(of: RouteMatch(pathOf: head))
     }
 
-    private func maximumBodyBytes(of route: Route) -> Int {
-        switch route {
-        case .item, .items: return node.configuration.maximumItemBytes
+    private func maximumBodyBytes(of route: RouteMatch) -> Int {
+        switch route.body {
+        case .item: return node.configuration.maximumItemBytes
         case .snapshot: return SnapshotRoutes.maximumBodyBytes
-        case .batch, .transactions: return Self.maximumBatchBytes
-        case .replicate, .gossip, .restore, .restoreRows: return TransportLimits.messageBytes
-        default: return Self.maximumCommandBytes
+        case .batch: return Self.maximumBatchBytes
+        case .peerMessage: return TransportLimits.messageBytes
+        case .command, .stream: return Self.maximumCommandBytes
         }
     }
 
     func streamsBody(of head: RequestHead) -> Bool {
-        guard head.method == .post, case .importItems = Route(head) else { return false }
-        return true
+        head.method == .post && RouteMatch(pathOf: head).body == .stream
     }
 
-    func isVital(_ head: RequestHead) -> Bool {
-        switch Route(head) {
-        case .replicate, .gossip, .live, .ready, .health, .metrics, .findings, .clusterFindings, .evidence: true
-        default: false
-        }
-    }
+    func isVital(_ head: RequestHead) -> Bool { RouteMatch(pathOf: head).traits.contains(.vital) }
 
     func handle(_ exchange: Exchange) {
         if exchange.head.method == .post, let head = DynamoHead(exchange.head) {
@@ -117,13 +112,13 @@ final class API: RequestHandler {
             if isStarting { return hold(exchange) { self.dynamo.handle(exchange, head) } }
             return dynamo.handle(exchange, head)
         }
-        let route = Route(exchange.head)
-        if case .unknown = route, let head = DynamoHead(exchange.head, atAnyPath: true) {
+        let route = RouteMatch(exchange.head)
+        if case nil = route.known, let head = DynamoHead(exchange.head, atAnyPath: true) {
             begin(exchange, head.route, head.counterpart)
             return dynamo.refusePath(exchange, head)
         }
         let context = begin(exchange, route: route)
-        if case .transactions = route { context.hasUncheckedToken = exchange.head.has(.idempotencyKey) }
+        if case .item(.transaction)? = route.known { context.hasUncheckedToken = exchange.head.has(.idempotencyKey) }
         if isStarting, waitsForStart(route) {
             // An empty body cannot be paused, and ends at once.
             let isEmpty = exchange.head.framing == .none || exchange.head.framing == .length(0)
@@ -133,15 +128,17 @@ final class API: RequestHandler {
         handle(exchange, context, route)
     }
 
-    private func handle(_ exchange: Exchange, _ context: RequestContext, _ route: Route) {
+    private func handle(_ exchange: Exchange, _ context: RequestContext, _ route: RouteMatch) {
         do {
             try admit(exchange, context, route)
             if exchange.head.method == .options, !route.isInternal { return answerPreflight(exchange, route) }
-            try requireMethod(exchange.head.method, of: route)
+            try requireMethod(of: route)
             if let text = exchange.head.query { context.query = try query(text, exchange.head, of: route) }
-            if exchange.head.method != .get, route.needsCluster { try node.lateWrites.check(exchange) }
+            if exchange.head.method != .get, route.traits.contains(.needsCluster) {
+                try node.lateWrites.check(exchange)
+            }
             let isCompressed = try exchange.isCompressed()
-            if route.needsCluster, !node.member.isBootstrapped { try requireMembership() }
+            if route.traits.contains(.needsCluster), !node.member.isBootstrapped { try requireMembership() }
             if isCompressed, !streamsBody(of: exchange.head) { return unpackWithMemory(exchange, route) }
             try dispatch(exchange, route)
         } catch {
@@ -159,8 +156,8 @@ final class API: RequestHandler {
         return false
     }
 
-    private func waitsForStart(_ route: Route) -> Bool {
-        !route.isInternal && (route.needsCluster || node.member.isFounding)
+    private func waitsForStart(_ route: RouteMatch) -> Bool {
+        !route.isInternal && (route.traits.contains(.needsCluster) || node.member.isFounding)
     }
 
     private func hold(_ exchange: Exchange, then resume: @escaping () -> Void) {
@@ -178,9 +175,9 @@ final class API: RequestHandler {
         }
     }
 
-    private func failUnlessOutdated(_ exchange: Exchange, _ route: Route, _ failure: Failure) {
+    private func failUnlessOutdated(_ exchange: Exchange, _ route: RouteMatch, _ failure: Failure) {
         let fail = { [node] (failure: Failure) in
-            if case .changes = route { node.feeds.fail(exchange, failure) } else { exchange.fail(failure) }
+            if route.known == .table(.changes) { node.feeds.fail(exchange, failure) } else { exchange.fail(failure) }
         }
         guard let refresh = CatalogRefresh(after: failure, exchange, route) else { return fail(failure) }
         refresh.start(node.items, trace: exchange.trace) { [self] exists in
@@ -196,8 +193,9 @@ final class API: RequestHandler {
         }
     }
 
-    private func admit(_ exchange: Exchange, _ context: RequestContext, _ route: Route) throws(Failure) {
-        guard route.servesOperatorCommands, node.verifier != nil, exchange.head.has(.xClusterSignature) else {
+    private func admit(_ exchange: Exchange, _ context: RequestContext, _ route: RouteMatch) throws(Failure) {
+        guard route.traits.contains(.acceptsSignature), node.verifier != nil, exchange.head.has(.xClusterSignature)
+        else {
             return try node.access.admit(exchange, context)
         }
         // The signature also takes the place of a token for some tables. [Otherwise: the backup has only those.]
@@ -214,11 +212,11 @@ final class API: RequestHandler {
             return dynamo.refuse(exchange, head, rejection)
         }
         if rejection.leavesRouteKnown {
-            begin(exchange, route: Route(exchange.head))
+            begin(exchange, route: RouteMatch(exchange.head))
         } else {
-            begin(exchange, route: .unknown, as: .invalid)
+            begin(exchange, route: RouteMatch(unknownWith: exchange.head.method), as: .invalid)
         }
-        noteLackOfRoom(exchange, rejection) { Route(exchange.head).operation(exchange.head.method) }
+        noteLackOfRoom(exchange, rejection) { RouteMatch(exchange.head).operation }
         exchange.fail(.rejected(rejection))
     }
 
@@ -238,10 +236,9 @@ final class API: RequestHandler {
     private static let maximumBatchBytes = 8 << 20
 
     @discardableResult
-    private func begin(_ exchange: Exchange, route: Route, as known: RequestOperation? = nil) -> RequestContext {
-        let method = exchange.head.method
-        let operation = known ?? (method == .options ? .preflight : route.operation(method))
-        return begin(exchange, route.description(method), operation)
+    private func begin(_ exchange: Exchange, route: RouteMatch, as known: RequestOperation? = nil) -> RequestContext {
+        let operation = known ?? (exchange.head.method == .options ? .preflight : route.operation)
+        return begin(exchange, route.description, operation)
     }
 
     @discardableResult @inline(__always)
@@ -266,17 +263,19 @@ final class API: RequestHandler {
         return context
     }
 
-    private func requireMethod(_ method: Method, of route: Route) throws(Failure) {
-        if case .unknown = route { throw .noSuchPath }
-        guard route.methods.contains(method) else {
-            throw .methodNotAllowed(route.allowedMethods)
-        }
+    private func requireMethod(of route: RouteMatch) throws(Failure) {
+        if case nil = route.known { throw .noSuchPath }
+        guard route.acceptsMethod else { throw .methodNotAllowed(route.allowedMethods) }
     }
 
     private var requests: RequestRoutes {
         RequestRoutes(explainer: explainer, relay: relay, workers: node.workers, past: past) { [server] in
             server?.exchanges ?? []
         }
+    }
+
+    private var health: HealthRoutes {
+        HealthRoutes(nodeID: node.configuration.nodeID) { [node] in node.readinessChecks }
     }
 
     private var hints: HintRoutes { HintRoutes(ownID: node.configuration.nodeID, member: node.member, events: events) }
@@ -290,62 +289,62 @@ final class API: RequestHandler {
         if let failure = node.memberFailure { throw failure }
     }
 
-    private func dispatch(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        let method = exchange.head.method
-        if case .operator = route.requirement(method) { try internals.senders.requireOperator(exchange) }
-        switch route {
-        case .item(let table, let key), .increment(let table, let key):
-            try items.handle(exchange, table: table, key: key)
-        case .touch(let table, let key): try items.handle(exchange, table: table, key: key, touches: true)
-        case .indexes(let table): try indexes.list(exchange, table: table)
-        case .index(let table, let name), .query(let table, let name):
-            try indexes.handle(exchange, table: table, name: name)
-        case .changes(let table): try node.feeds.handle(exchange, try lookup.table(table, exchange))
-        case .batch(let table): try bulk.batch(exchange, table: table)
-        case .transactions: try TransactionRoutes(node.items, lookup, node.access, node.itemMemory).handle(exchange)
-        case .importItems(let table): try bulk.importItems(exchange, table: table)
-        case .exportItems(let table): try bulk.scan(exchange, table: table, as: .lines)
-        case .items(let table) where method == .post: try items.create(exchange, table: table)
-        case .items(let table) where method == .delete: try bulk.deleteRange(exchange, table: table)
-        case .items(let table), .clusterItems(let table): try bulk.scan(exchange, table: table, as: .page)
-        case .tableCount(let table) where !exchange.context.query.parameters.isEmpty:
-            try bulk.countRange(exchange, table: table)
-        case .tables, .table, .tableCount: try tables.handle(exchange, route)
-        case .root, .health, .live, .ready, .openAPI:
-            HealthRoutes(nodeID: node.configuration.nodeID) { [node] in node.readinessChecks }.handle(exchange, route)
-        case .console: try ConsoleRoutes.handle(exchange, file: nil)
-        case .consoleFile(let name): try ConsoleRoutes.handle(exchange, file: name)
-        case .metrics: try scrapes.admit(exchange)
-        case .clusterNodes where method == .post:
-            try requireMembership()
-            try changes.addNode(exchange)
-        case .clusterNode(let node): try changes.removeNode(exchange, node)
-        case .memberChanges: try changes.beginChange(exchange)
-        case .changePlan: try changes.planChange(exchange)
-        case .memberChange where method == .put: try changes.paceChange(exchange)
-        case .memberChange: try changes.cancelChange(exchange)
-        case .serviceDiscovery:
-            // Its list would be that of its last day as a member.
-            if node.member.hasLeft { try requireMembership() }
-            cluster.answerServiceDiscovery(exchange)
-        case .clusterStatus: cluster.answerStatus(exchange)
-        case .clusterNodes: cluster.answerNodes(exchange)
-        case .clusterTableCounts: cluster.answerTableCounts(exchange)
-        case .replicaNodes: try cluster.answerReplicaNodes(exchange)
-        case .memberView(let node, let view): try relay.relay(exchange, to: node, view)
-        case .replicationBacklog, .replayHints: try hints.handle(exchange, route)
-        case .traces: try traces.handle(exchange)
-        case .settings: try SettingsRoutes(node: node, relay: relay).handle(exchange, asksMembers: false)
-        case .clusterSettings: try SettingsRoutes(node: node, relay: relay).handle(exchange, asksMembers: true)
+    private func dispatch(_ exchange: Exchange, _ route: RouteMatch) throws(Failure) {
+        guard let known = route.known else { throw .noSuchPath }
+        switch route.requirement {
+        case .operator: try internals.senders.requireOperator(exchange)
+        case .backup:
+            if exchange.context.client?.mayReadSnapshots != true { try internals.senders.requireOperator(exchange) }
+        // `admit` has checked tokens. `InternalRoutes.receive` verifies a member, because it also signs the answer.
+        case .none, .metrics, .role, .member: break
+        }
+        switch known {
+        case .item(let known): try dispatchItem(exchange, known, table: route.first, key: route.second)
+        case .bulk(let known): try dispatchBulk(exchange, known, table: route.first)
+        case .table(.all): try tables.handleAll(exchange)
+        case .table(.one): try tables.handle(exchange, table: route.first)
+        case .table(.changes): try node.feeds.handle(exchange, try lookup.table(route.first, exchange))
+        case .index(.all): try indexes.list(exchange, table: route.first)
+        case .index(.one), .index(.query): try indexes.handle(exchange, table: route.first, name: route.second)
+        case .internal(let known): try dispatchInternal(exchange, known)
+        case .node(let known): try dispatchNode(exchange, known, file: route.first)
+        case .members(let known): try dispatchMembers(exchange, known, member: route.first)
+        case .memberView(let view): try relay.relay(exchange, to: route.first, view)
+        case .report(let known): try dispatchReport(exchange, known)
+        case .debug(.evidence): diagnosis.answerEvidence(exchange)
+        case .debug(.replicaNodes): try cluster.answerReplicaNodes(exchange)
+        case .debug(.hints): try hints.answerHints(exchange)
+        case .debug(.replayHints): try hints.replayHints(exchange, of: route.first)
+        case .debug(.traces): try traces.handle(exchange)
         case .past(let view): try past.handle(exchange, view)
-        case .requests: try requests.handle(exchange, asksMembers: false)
-        case .clusterRequests: try requests.handle(exchange, asksMembers: true)
-        case .findings: try diagnosis.answerHealth(exchange, asksMembers: false)
-        case .clusterFindings: try diagnosis.answerHealth(exchange, asksMembers: true)
-        case .evidence: diagnosis.answerEvidence(exchange)
-        case .top: try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: false)
-        case .clusterTop:
-            try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: true)
+        }
+    }
+
+    private func dispatchItem(
+        _ exchange: Exchange, _ known: Route.Item, table: Range<Int>, key: Range<Int>
+    ) throws(Failure) {
+        switch known {
+        case .one, .increment: try items.handle(exchange, table: table, key: key)
+        case .touch: try items.handle(exchange, table: table, key: key, touches: true)
+        case .transaction: try TransactionRoutes(node.items, lookup, node.access, node.itemMemory).handle(exchange)
+        }
+    }
+
+    private func dispatchBulk(_ exchange: Exchange, _ known: Route.Bulk, table: Range<Int>) throws(Failure) {
+        switch known {
+        case .items where exchange.head.method == .post: try items.create(exchange, table: table)
+        case .items where exchange.head.method == .delete: try bulk.deleteRange(exchange, table: table)
+        case .items, .clusterItems: try bulk.scan(exchange, table: table, as: .page)
+        case .batch: try bulk.batch(exchange, table: table)
+        case .importItems: try bulk.importItems(exchange, table: table)
+        case .exportItems: try bulk.scan(exchange, table: table, as: .lines)
+        case .count where !exchange.context.query.parameters.isEmpty: try bulk.countRange(exchange, table: table)
+        case .count: tables.count(exchange, try lookup.table(table, exchange))
+        }
+    }
+
+    private func dispatchInternal(_ exchange: Exchange, _ known: Route.Internal) throws(Failure) {
+        switch known {
         case .replicate: try internals.receive(exchange, over: .writes, isDraining: node.isDraining)
         case .gossip: try internals.receive(exchange, over: .gossip, isDraining: node.isDraining)
         case .abortBootstrap: try internals.abortBootstrap(exchange)
@@ -354,7 +353,53 @@ final class API: RequestHandler {
         case .backUp: try backups.backUp(exchange)
         case .restore: try backups.restore(exchange)
         case .restoreRows: try backups.restoreRows(exchange)
-        case .unknown: throw .noSuchPath
+        }
+    }
+
+    private func dispatchNode(_ exchange: Exchange, _ known: Route.Node, file: Range<Int>) throws(Failure) {
+        switch known {
+        case .root: health.answerRoot(exchange)
+        case .health: exchange.answer(.ok, Array("{\"status\":\"ok\"}\n".utf8))
+        case .live: exchange.answer(.ok, Array("{\"status\":\"alive\"}\n".utf8))
+        case .ready: health.answerReadiness(exchange)
+        case .metrics: try scrapes.admit(exchange)
+        case .serviceDiscovery:
+            // Its list would be that of its last day as a member.
+            if node.member.hasLeft { try requireMembership() }
+            cluster.answerServiceDiscovery(exchange)
+        case .openAPI: exchange.answer(.ok, OpenAPI.document)
+        case .console: try ConsoleRoutes.handle(exchange, file: nil)
+        case .consoleFile: try ConsoleRoutes.handle(exchange, file: file)
+        }
+    }
+
+    private func dispatchMembers(_ exchange: Exchange, _ known: Route.Members, member: Range<Int>) throws(Failure) {
+        switch known {
+        case .status: cluster.answerStatus(exchange)
+        case .tableCounts: cluster.answerTableCounts(exchange)
+        case .all where exchange.head.method == .post:
+            try requireMembership()
+            try changes.addNode(exchange)
+        case .all: cluster.answerNodes(exchange)
+        case .one: try changes.removeNode(exchange, member)
+        case .changes: try changes.beginChange(exchange)
+        case .plan: try changes.planChange(exchange)
+        case .currentChange where exchange.head.method == .put: try changes.paceChange(exchange)
+        case .currentChange: try changes.cancelChange(exchange)
+        }
+    }
+
+    private func dispatchReport(_ exchange: Exchange, _ known: Route.Report) throws(Failure) {
+        switch known {
+        case .settings: try SettingsRoutes(node: node, relay: relay).handle(exchange, asksMembers: false)
+        case .clusterSettings: try SettingsRoutes(node: node, relay: relay).handle(exchange, asksMembers: true)
+        case .requests: try requests.handle(exchange, asksMembers: false)
+        case .clusterRequests: try requests.handle(exchange, asksMembers: true)
+        case .findings: try diagnosis.answerHealth(exchange, asksMembers: false)
+        case .clusterFindings: try diagnosis.answerHealth(exchange, asksMembers: true)
+        case .top: try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: false)
+        case .clusterTop:
+            try diagnosis.answerTop(exchange, observer.traffic, showsKeys: spans.showsKeys, asksMembers: true)
         }
     }
 
@@ -362,7 +407,6 @@ final class API: RequestHandler {
     private func handleSnapshot(_ exchange: Exchange) throws(Failure) {
         let senders: SenderCheck = internals.senders
         let hasToken = exchange.context.client?.mayReadSnapshots == true
-        if !hasToken { try senders.requireOperator(exchange) }
         try snapshots.handle(exchange) { () throws(Failure) in
             guard hasToken else { return }
             // Without a secret, `requireOperator` admits every client on this machine.
@@ -372,11 +416,11 @@ final class API: RequestHandler {
     }
 
     /// The most that the body can unpack to.
-    private func unpackedLimit(_ exchange: Exchange, _ route: Route) -> Int {
+    private func unpackedLimit(_ exchange: Exchange, _ route: RouteMatch) -> Int {
         min(maximumBodyBytes(of: route), exchange.body.count * Gzip.highestRatio)
     }
 
-    private func unpackWithMemory(_ exchange: Exchange, _ route: Route) {
+    private func unpackWithMemory(_ exchange: Exchange, _ route: RouteMatch) {
         node.lateWrites.reserve(unpackedLimit(exchange, route), for: exchange) { [self] failure in
             if let failure { return exchange.fail(failure) }
             do throws(Failure) { try unpack(exchange, route) } catch { exchange.fail(error) }
@@ -385,7 +429,7 @@ final class API: RequestHandler {
 
     /// Unpacks the body of a request on a worker thread and then handles the request. The limit for the body's size
     /// applies to the unpacked body as well, so that a small compressed body cannot fill the node's memory.
-    private func unpack(_ exchange: Exchange, _ route: Route) throws(Failure) {
+    private func unpack(_ exchange: Exchange, _ route: RouteMatch) throws(Failure) {
         let reserved = unpackedLimit(exchange, route)
         try exchange.parseBody(loopBytes: 0) { [limit = maximumBodyBytes(of: route)] body throws(Failure) in
             do throws(GzipError) { return try Gzip.unpack(body, maximumBytes: limit) } catch { throw Failure(error) }
@@ -398,7 +442,7 @@ final class API: RequestHandler {
 
     /// Answers an OPTIONS request with the HTTP methods that its path accepts; for `OPTIONS *`, with those of all
     /// paths. If the request comes from an allowed origin, the answer also has the fields for a CORS preflight.
-    private func answerPreflight(_ exchange: Exchange, _ route: Route) {
+    private func answerPreflight(_ exchange: Exchange, _ route: RouteMatch) {
         let isServerWide = exchange.head.matches(exchange.head.path, "*")
         let methods: [Method] =
             isServerWide ? [.get, .head, .put, .post, .patch, .delete, .options] : route.allowedMethods
@@ -417,8 +461,8 @@ final class API: RequestHandler {
     /// Parses the query of a request. Throws if it has a parameter that the route does not know. Such a parameter is
     /// probably misspelled, and ignoring it would do harm: a scan without its cursor never ends, and a write without
     /// its consistency is weaker than intended.
-    private func query(_ text: Range<Int>, _ head: RequestHead, of route: Route) throws(Failure) -> Query {
-        if route.ignoresUnknownParameters { return (try? Query(text, in: head.bytes)) ?? .none }
+    private func query(_ text: Range<Int>, _ head: RequestHead, of route: RouteMatch) throws(Failure) -> Query {
+        if route.traits.contains(.ignoresUnknownParameters) { return (try? Query(text, in: head.bytes)) ?? .none }
         if head.bytes[text] != lastQuery.text {
             do {
                 lastQuery = (Array(head.bytes[text])[...], try Query(text, in: head.bytes))
@@ -427,9 +471,8 @@ final class API: RequestHandler {
             }
         }
         let query = lastQuery.parsed
-        let known = route.parameters(of: head.method)
-        for parameter in query.parameters where !known.contains(where: { parameter.name.span.equals($0) }) {
-            throw .unknownParameter(parameter.name, allowed: known.map { "\($0)" })
+        for parameter in query.parameters where !route.hasParameter(parameter.name.span) {
+            throw .unknownParameter(parameter.name, allowed: route.parameters.map { "\($0)" })
         }
         return query
     }

@@ -19,7 +19,7 @@ struct DiagnosisRoutes {
         guard asksMembers, node.member.isBootstrapped else {
             return answerFromEvidence(exchange) { ClusterEvidence(own: $0, others: MemberReports()).verdict.json }
         }
-        try relay.askOthers(.evidence, orElse: .findings, for: exchange) { reports in
+        try relay.askOthers(.debug(.evidence), orElse: .report(.findings), for: exchange) { reports in
             relay.tryConnections(to: reports) { judge(exchange, with: $0) }
         }
     }
@@ -96,7 +96,7 @@ struct DiagnosisRoutes {
             }
             question += "&table=\(name)"
         }
-        try relay.askOthers(.top, query: question, for: exchange, completion: answer)
+        try relay.askOthers(.report(.top), query: question, for: exchange, completion: answer)
     }
 }
 

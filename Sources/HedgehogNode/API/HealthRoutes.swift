@@ -3,17 +3,7 @@ struct HealthRoutes {
     let nodeID: NodeID
     let readinessChecks: () -> [ReadinessCheck]
 
-    func handle(_ exchange: Exchange, _ route: Route) {
-        switch route {
-        case .ready: answerReadiness(exchange)
-        case .live: exchange.answer(.ok, Array("{\"status\":\"alive\"}\n".utf8))
-        case .root: answerRoot(exchange)
-        case .openAPI: exchange.answer(.ok, OpenAPI.document)
-        default: exchange.answer(.ok, Array("{\"status\":\"ok\"}\n".utf8))
-        }
-    }
-
-    private func answerReadiness(_ exchange: Exchange) {
+    func answerReadiness(_ exchange: Exchange) {
         let checks = readinessChecks()
         let isReady = checks.allSatisfy { $0.problem == nil }
         let body = JSONWriter.line {
@@ -29,7 +19,7 @@ struct HealthRoutes {
         exchange.answer(isReady ? .ok : .serviceUnavailable, body)
     }
 
-    private func answerRoot(_ exchange: Exchange) {
+    func answerRoot(_ exchange: Exchange) {
         exchange.answer {
             $0.member("name", "HedgehogDB")
             $0.member("version", Build.version)

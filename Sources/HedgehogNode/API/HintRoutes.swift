@@ -4,15 +4,14 @@ struct HintRoutes {
     let member: ClusterNode
     let events: ClientEvents
 
-    func handle(_ exchange: Exchange, _ route: Route) throws(Failure) {
-        if case .replayHints(let name) = route { return try replayHints(exchange, of: name) }
+    func answerHints(_ exchange: Exchange) throws(Failure) {
         let query = exchange.context.query
         let limit = try query.limit(
             default: HintBacklogResponse.standardLimit, maximum: HintBacklogResponse.maximumLimit)
         HintBacklogResponse(exchange, member, limit: limit).readNext()
     }
 
-    private func replayHints(_ exchange: Exchange, of segment: Range<Int>) throws(Failure) {
+    func replayHints(_ exchange: Exchange, of segment: Range<Int>) throws(Failure) {
         let bytes = try exchange.decode(segment, "node id", .invalidParameter)
         let name = String(repairing: bytes.span)
         guard let nodeID = NodeID(name), member.replayHints(of: nodeID) else {

@@ -101,9 +101,9 @@ final class MemberRelay {
         case .success(let response) where response.status == 200:
             exchange.answer(.ok, response.body, contentType: view.contentType)
         case .success(let response):
-            let sentence = PeerFailure.sentence(in: response.body) ?? "it answered with status \(response.status)"
-            let isInvalid = response.status == 400
-            exchange.fail(isInvalid ? .parameterRejected(sentence) : .memberUnavailable(nodeID, sentence))
+            let error = PeerErrorAnswer(response.body, orElse: "it answered with status \(response.status)")
+            guard response.status == 400 else { return exchange.fail(.memberUnavailable(nodeID, error.sentence)) }
+            exchange.fail(.parameterRejected(error.sentence, reason: error.reason))
         case .failure(let error): exchange.fail(.memberUnavailable(nodeID, error.description))
         }
     }
@@ -113,12 +113,10 @@ extension MemberReports {
     fileprivate mutating func add(_ result: Result<ClientResponse, PeerFailure>, of nodeID: NodeID) {
         switch result {
         case .success(let response) where response.status == 200: answers.append((nodeID, response.body))
-        case .success(let response) where response.status == 404:
-            silent.append((nodeID, "its version does not have this report"))
         case .success(let response):
-            var sentence = PeerFailure.sentence(in: response.body)
-            if sentence?.contains("is not a parameter") == true { sentence = "its version does not have this report" }
-            silent.append((nodeID, sentence ?? "it answered with status \(response.status)"))
+            let error = PeerErrorAnswer(response.body, orElse: "it answered with status \(response.status)")
+            let isOlder = response.status == 404 || error.reason == .unknownParameter
+            silent.append((nodeID, isOlder ? "its version does not have this report" : error.sentence))
         case .failure(let error):
             silent.append((nodeID, error.description))
             unreachable[nodeID] = error
@@ -130,7 +128,7 @@ extension Route {
     /// The path and the query with which this node requests a report, such as the metrics, from another member.
     fileprivate func target(for head: RequestHead, query given: String? = nil) -> String {
         let query = given ?? head.query.map { "?" + String(decoding: head.bytes[$0], as: UTF8.self) }
-        return (template ?? "") + (query ?? "")
+        return definition.template + (query ?? "")
     }
 }
 

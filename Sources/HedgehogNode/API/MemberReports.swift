@@ -1,5 +1,6 @@
 internal import Base
 internal import Model
+internal import Recording
 internal import Replication
 
 /// The answers of the other members to one question.
@@ -16,11 +17,6 @@ struct MemberReports: Sendable {
     var bodies: [[UInt8]] { answers.map(\.body) }
 
     func writeSilent(to json: inout JSONWriter) {
-        json.array("silent", silent) { json, member in
-            json.object {
-                $0.member("node_id", member.nodeID.description)
-                $0.member("reason", member.reason)
-            }
-        }
+        json.silent(silent.map { ($0.nodeID.description, $0.reason) })
     }
 }

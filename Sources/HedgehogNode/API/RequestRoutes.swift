@@ -37,7 +37,7 @@ struct RequestRoutes {
         }
         let own = requests(selection)
         guard asksMembers else { return answer(exchange, selection, own, MemberReports()) }
-        try relay.askOthers(.requests, for: exchange) { answer(exchange, selection, own, $0) }
+        try relay.askOthers(.report(.requests), for: exchange) { answer(exchange, selection, own, $0) }
     }
 
     private func requests(_ selection: Selection) -> [ExplainedRequest] {

@@ -14,7 +14,7 @@ struct SettingsRoutes {
             exchange.answer(on: node.workers) { SettingsReport(own, of: nodeID, others: others).json }
         }
         guard asksMembers, node.member.isBootstrapped else { return answer(MemberReports()) }
-        try relay.askOthers(.settings, for: exchange, completion: answer)
+        try relay.askOthers(.report(.settings), for: exchange, completion: answer)
     }
 }
 

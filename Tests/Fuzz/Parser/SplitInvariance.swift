@@ -40,11 +40,7 @@ private func fed(
 private func splitTargets(_ transcript: Transcript) {
     for case .head(_, let target, _, _, _) in transcript.entries {
         let end = target.firstIndex(of: UInt8(ascii: "?")) ?? target.count
-        if let segments = PathSegments(of: 0..<end, in: target) {
-            for index in 0..<min(segments.count, PathSegments.capacity) {
-                _ = try? percentDecode(target.span.extracting(segments[index]))
-            }
-        }
+        for segment in target[..<end].split(separator: UInt8(ascii: "/")) { _ = try? percentDecode(segment.span) }
         if end < target.count { _ = try? Query((end + 1)..<target.count, in: target) }
     }
 }

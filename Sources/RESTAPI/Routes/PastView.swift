@@ -1,0 +1,75 @@
+/// The routes that read the recorded history.
+package enum PastView: CaseIterable, Sendable {
+    case history, clusterHistory, series, clusterSeries
+    /// The two questions with which members gather a history from each other.
+    case outline, evidence
+    /// The files of this node, for a bundle.
+    case files
+
+    package var isOfCluster: Bool { self == .clusterHistory || self == .clusterSeries }
+
+    var definition: RouteDefinition {
+        switch self {
+        case .history:
+            RouteDefinition(
+                "/api/v1/debug/history", traits: .handlerChecksTables,
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["since", "until"],
+                    OpenAPIEntry(
+                        id: "getHistory", summary: "The incidents and events that this node has recorded",
+                        answer: .history, failures: [.serviceUnavailable])))
+        case .clusterHistory:
+            RouteDefinition(
+                "/api/v1/cluster/history", traits: [.handlerChecksTables, .trailingSlash],
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["since", "until"],
+                    OpenAPIEntry(
+                        id: "getClusterHistory", summary: "The incidents and events of all members", answer: .history,
+                        failures: [.serviceUnavailable])))
+        case .series:
+            RouteDefinition(
+                "/api/v1/debug/series",
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["since", "until"],
+                    OpenAPIEntry(
+                        id: "getSeries", summary: "The recent traffic, errors, latency and disk of this node",
+                        answer: .series, failures: [.serviceUnavailable])))
+        case .clusterSeries:
+            RouteDefinition(
+                "/api/v1/cluster/series", traits: .trailingSlash,
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["since", "until"],
+                    OpenAPIEntry(
+                        id: "getClusterSeries", summary: "The recent traffic, errors, latency and disk of all members",
+                        answer: .series, failures: [.serviceUnavailable])))
+        case .outline:
+            RouteDefinition(
+                "/api/v1/debug/history-outline", traits: .handlerChecksTables,
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["since", "until"],
+                    OpenAPIEntry(
+                        id: "getHistoryOutline",
+                        summary: "The events, gaps and digests of this node, for other members", answer: .object,
+                        failures: [.serviceUnavailable])))
+        case .evidence:
+            RouteDefinition(
+                "/api/v1/debug/history-evidence",
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug, query: ["moments"],
+                    OpenAPIEntry(
+                        id: "getHistoryEvidence",
+                        summary: "The evidence of this node at past moments, for other members", answer: .object,
+                        failures: [.serviceUnavailable])))
+        case .files:
+            RouteDefinition(
+                "/api/v1/debug/history-files",
+                RouteMethod(
+                    .get, needs: .role(.read), countsAs: .debug,
+                    query: ["since", "until", "history_file", "with_keys"],
+                    OpenAPIEntry(
+                        id: "getHistoryFiles",
+                        summary: "The files of this node's history, or a copy of one, for a bundle", answer: .object,
+                        failures: [.serviceUnavailable])))
+        }
+    }
+}
