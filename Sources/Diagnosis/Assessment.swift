@@ -39,9 +39,16 @@ package struct Assessment: Sendable {
         findings = Self.sorted(findings + [notice])
     }
 
-    package func writeMembers(to json: inout JSONWriter) {
+    /// `members` has the evidence that was judged.
+    package func writeMembers(to json: inout JSONWriter, members: [Evidence]) {
         json.member("verdict", verdict.rawValue)
         json.array("findings", findings) { $0.object($1.writeMembers) }
+        json.array("members", members) { json, member in
+            json.object {
+                $0.member("node_id", member.node)
+                $0.member("uptime_seconds", member.condition.uptimeSeconds)
+            }
+        }
     }
 
     private static let positions: [String: Int] = Dictionary(
@@ -58,7 +65,7 @@ package struct Assessment: Sendable {
     private static func distinct(_ findings: [Finding]) -> [Finding] {
         var seen: Set<[String]> = []
         return findings.filter { finding in
-            let detail = finding.code == FindingCode.unsafeSetting.rawValue ? finding.summary : ""
+            let detail = finding.kind == .unsafeSetting ? finding.summary : ""
             return seen.insert([finding.code, finding.node ?? "", detail]).inserted
         }
     }

@@ -30,6 +30,9 @@ package struct Finding: Equatable, Sendable {
     /// The members at which its cause or its symptoms can lie, such as both ends of a link; nil for any member.
     private(set) var members: Set<String>?
 
+    /// Nil for a code that only another version knows.
+    package var kind: FindingCode? { FindingCode(rawValue: code) }
+
     package var identity: Identity { Identity(code: code, node: node) }
 
     package init(
@@ -52,12 +55,8 @@ package struct Finding: Equatable, Sendable {
 
     /// A finding never hides a worse one.
     package func explains(_ other: Finding) -> Bool {
-        guard let kind = FindingCode(rawValue: code), let otherKind = FindingCode(rawValue: other.code) else {
-            return false
-        }
-        guard kind != otherKind, kind.symptoms.contains(otherKind), severity.rank <= other.severity.rank else {
-            return false
-        }
+        guard let symptom = other.kind, symptom != kind, profile.symptoms.contains(symptom) else { return false }
+        guard severity.rank <= other.severity.rank else { return false }
         guard let members, let otherMembers = other.members else { return true }
         return !members.isDisjoint(with: otherMembers)
     }
@@ -82,10 +81,11 @@ package struct Finding: Equatable, Sendable {
 extension Finding: Decodable {
     private enum CodingKeys: String, CodingKey {
         case code, severity, summary, impact, advice
-        case node = "node_id"
+        case node = "nodeId"
+        case cause = "explainedBy"
     }
 
-    /// Reads a finding of a member that judges by itself. A severity of another version counts as a warning.
+    /// A severity of another version counts as a warning. Requires: the decoder converts keys from snake case.
     package init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: CodingKeys.self)
         code = try fields.decode(String.self, forKey: .code)
@@ -95,5 +95,8 @@ extension Finding: Decodable {
         impact = try fields.decode(String.self, forKey: .impact)
         advice = try fields.decode(String.self, forKey: .advice)
         members = node.map { [$0] }
+        guard let named = try? fields.nestedContainer(keyedBy: CodingKeys.self, forKey: .cause) else { return }
+        let causeNode = try named.decodeIfPresent(String.self, forKey: .node)
+        cause = Identity(code: try named.decode(String.self, forKey: .code), node: causeNode)
     }
 }

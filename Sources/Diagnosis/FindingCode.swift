@@ -70,37 +70,91 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case recoveryWithoutEffect = "recovery_without_effect"
     case lastBackup = "last_backup"
     case unsafeSetting = "unsafe_setting"
+}
 
-    private static let troubleOfClients: Set<FindingCode> = [.overloaded, .requestsFailing, .requestsSlow]
+/// Follows when a replica does its work late or not at all.
+private let backlog: [FindingCode] = [
+    .overloaded, .requestsFailing, .requestsSlow, .memberSlow, .replicationFailing, .replicaBehind, .hintsDropped,
+    .writesUndecided, .transactionsUnfinished, .streamBehind, .expiryBehind, .recordBehind, .purgeBlocked,
+]
 
-    /// Follows when a replica does its work late or not at all.
-    private static let backlog: Set<FindingCode> = troubleOfClients.union([
-        .memberSlow, .replicationFailing, .replicaBehind, .hintsDropped, .writesUndecided, .transactionsUnfinished,
-        .streamBehind, .expiryBehind, .recordBehind, .purgeBlocked,
-    ])
+/// Follows when a whole process or machine answers late or not at all.
+private let silence: [FindingCode] = backlog + [.linkBroken, .linkLossy, .linkSlow, .memberUnknown]
 
-    /// Follows when a whole process or machine answers late or not at all.
-    private static let silence: Set<FindingCode> = backlog.union([.linkBroken, .linkLossy, .linkSlow, .memberUnknown])
-
-    /// The kinds of findings that a finding of this kind explains, if they concern its member.
-    var symptoms: Set<FindingCode> {
-        switch self {
-        case .diskHung: Self.backlog.union([.writesStalled, .diskSlow, .writesRefused])
-        case .writesStalled: Self.backlog.union([.diskSlow])
-        case .memoryShort: Self.silence.union([.nodeStalled, .diskSlow])
-        case .cpuStarved: Self.backlog.union([.nodeStalled, .linkSlow, .memberUnknown])
-        case .descriptorsLow: Self.silence.union([.connectionsRefused, .clientsRefused])
-        case .membersDisagree: Self.silence.union([.peerMessagesRefused])
-        case .noCluster, .crashLoop, .memberDown, .peerMessagesRefused, .nodeStalled, .linkBroken: Self.silence
-        case .zoneDown: Self.silence.union([.memberDown])
-        case .linkLossy: Self.silence.union([.connectionsRefused])
-        case .linkSlow, .memberSlow: Self.backlog.union([.memberUnknown])
-        case .writesRefused, .noQuorum, .diskSlow, .recovering: Self.backlog
-        case .replicationFailing: [.replicaBehind, .hintsDropped]
-        case .clockWrong: [.expiryBehind]
-        case .keyMismatch, .connectionsRefused: [.clientsRefused]
-        case .highLoad, .overloaded: [.requestsSlow]
-        default: []
+extension Finding {
+    /// The description of each code. `past` states the fault in the past tense, without the figures of one moment.
+    /// `symptoms` has the kinds of findings that this one explains, if they concern its member.
+    package var profile: (past: String, symptoms: [FindingCode]) {
+        let member = node ?? "a member"
+        let place = node.map { " at " + $0 } ?? ""
+        let network = node.map { "the network to " + $0 } ?? "the network between all members"
+        return switch kind {
+        case .noCluster: ("\(member) was no member of a cluster", silence)
+        case .diskHung: ("\(member)'s disk hung", backlog + [.writesStalled, .diskSlow, .writesRefused])
+        case .writesRefused: ("\(member) refused writes", backlog)
+        case .noQuorum: ("\(member) reached no quorum", backlog)
+        case .versionsConflict: ("\(member) found different values for one version", [])
+        case .crashLoop: ("\(member) restarted again and again", silence)
+        case .membersDisagree: ("\(member) and another node rejected each other", silence + [.peerMessagesRefused])
+        case .peerMessagesRefused: ("\(member) refused messages of other nodes", silence)
+        case .zoneDown: ("all members of a zone were down", silence + [.memberDown])
+        case .memberDown: ("\(member) was down", silence)
+        case .descriptorsLow:
+            ("\(member) was short of file descriptors", silence + [.connectionsRefused, .clientsRefused])
+        case .writesStalled: ("writes waited for flushes or compactions\(place)", backlog + [.diskSlow])
+        case .memoryShort: ("\(member) was short of memory", silence + [.nodeStalled, .diskSlow])
+        case .cpuStarved: ("\(member) lacked processor time", backlog + [.nodeStalled, .linkSlow, .memberUnknown])
+        case .nodeStalled: ("\(member) stalled", silence)
+        case .diskSlow: (node == nil ? "the disks of all members were slow" : "\(member)'s disk was slow", backlog)
+        case .linkBroken: ("a member did not reach \(member)", silence)
+        case .linkLossy: ("\(network) lost packets", silence + [.connectionsRefused])
+        case .linkSlow: ("\(network) was slow", backlog + [.memberUnknown])
+        case .memberSlow: ("\(member) was slower than the other members", backlog + [.memberUnknown])
+        case .dataDamaged: ("\(member) had damaged data", [])
+        case .clockWrong: (node == nil ? "a clock was wrong" : "\(member) had no agreed cluster time", [.expiryBehind])
+        case .keyMismatch: ("\(member) refused a key that other members accepted", [.clientsRefused])
+        case .settingsDiffer: ("the settings of \(member) differed from the others'", [])
+        case .certificateExpires: ("a certificate of \(member) was near its expiry, or past it", [])
+        case .diskLow: ("\(member)'s disk was nearly full", [])
+        case .zoneRisk: ("the cluster would not have survived the loss of a zone", [])
+        case .streamUnsynced: ("\(member) ran with --sync interval, although tables had streams", [])
+        case .streamReaderBehind: ("a consumer of a stream was far behind", [])
+        case .recovering: ("\(member) was recovering", backlog)
+        case .highLoad: ("the load made requests wait", [.requestsSlow])
+        case .memberUnknown: ("the health of \(member) was unknown", [])
+        case .replicationFailing:
+            ("\(member) refused or did not answer replicated writes", [.replicaBehind, .hintsDropped])
+        case .connectionsRefused: ("\(member) refused or closed connections", [.clientsRefused])
+        case .clientsRefused: ("\(member) refused clients", [])
+        case .overloaded: ("requests were throttled\(place)", [.requestsSlow])
+        case .requestsFailing: ("requests failed\(place)", [])
+        case .requestsSlow: ("requests waited long\(place)", [])
+        case .replicaBehind: ("\(member) was out of step", [])
+        case .hintsDropped: ("hints for \(member) were dropped", [])
+        case .writesUndecided: ("conditional writes stayed undecided\(place)", [])
+        case .transactionsUnfinished: ("transactions stayed unfinished\(place)", [])
+        case .streamBehind: ("changes waited for their streams\(place)", [])
+        case .expiryBehind: ("expiry was behind\(place)", [])
+        case .archiveLate: ("the archive's next restore point was overdue", [])
+        case .archiveDamaged: ("the folder of the archive had damaged files", [])
+        case .archiveMissedChanges: ("restore points of the archive lacked changes", [])
+        case .archiveNotThinned: ("the archive was not thinned", [])
+        case .archiveLocal: ("the archive's --remote was a local folder", [])
+        case .membersChanging: ("a change of the members was paused or took long", [])
+        case .recordBehind: ("\(member) had an outdated cluster record", [])
+        case .recentIncident: ("the hour before had an incident\(place)", [])
+        case .nodeRestarted: ("\(member) started again after it was killed", [])
+        case .feedBehind: ("a reader of changes was behind, or had stopped", [])
+        case .feedReadersReset: ("readers of changes had to copy their tables again", [])
+        case .purgeBlocked: ("\(member) could not purge old tombstones", [])
+        case .versionsDiffer: ("the members ran different versions", [])
+        case .telemetryDropped: ("log lines or spans were dropped\(place)", [])
+        case .historyIncomplete: ("\(member) lost records of its history", [])
+        case .encryptionWithoutEffect: ("tables showed encryption as enabled, but it had no effect", [])
+        case .recoveryWithoutEffect: ("tables showed point-in-time recovery as enabled, but it had no effect", [])
+        case .lastBackup: ("the latest writes were in no backup or restore point", [])
+        case .unsafeSetting: ("a member ran with an unsafe setting", [])
+        case nil: ("another version reported \(code)\(place)", [])
         }
     }
 }

@@ -89,7 +89,7 @@ struct MachineRulesTests {
         #expect(Scene { $0[1].set(.storageDamageFound, to: 1) }.lines == ["notice data_damaged node-1"])
     }
 
-    @Test("The advice for refused writes fits the problem of the store") func storeAdvice() {
+    @Test("The advice for refused writes fits a released node's sentence") func storeAdvice() {
         func advice(_ problem: String, members: Int = 3) -> String {
             Scene(count: members) { $0[1].condition.storeProblem = problem }.first.advice
         }
@@ -101,6 +101,22 @@ struct MachineRulesTests {
         }
         #expect(advice("/d is read-only; make the file system writable: mount").hasPrefix("Find the cause"))
         #expect(advice("Corruption: block checksum mismatch; stop the node").hasPrefix("Do what that error says."))
+    }
+
+    @Test(
+        "The advice for refused writes fits the fault of the store, whatever its sentence says",
+        arguments: [
+            ("full", "Free space"), ("removed", "If its data was only moved"), ("read_only", "Find the cause"),
+            ("other", "Do what that error says"), ("of_a_later_version", "Do what that error says"),
+        ] as [(String, String)])
+    func faultAdvice(fault: String, advice: String) {
+        for problem in ["other words", "a file was removed"] {
+            let scene = Scene {
+                $0[1].condition.storeProblem = problem
+                $0[1].condition.storeFault = fault
+            }
+            #expect(scene.first.advice.hasPrefix(advice))
+        }
     }
 
     @Test("Repeated kills are a crash loop until the node is stable; a rolling restart is none") func restarts() {

@@ -1,3 +1,4 @@
+import Base
 import Diagnosis
 import Observability
 import Testing
@@ -88,11 +89,15 @@ struct HistoryReaderTests {
         var condition = NodeCondition()
         condition.damageWarning = "damaged: the record of key a in \(table) b in \(table): too short"
         condition.storeProblem = "key a b of \(table) is in the index"
+        condition.storeFault = "other"
+        condition.streamFailure = "any words \(FrozenPhrases.ofKey("a b", inTable: 0xAB)) and more"
         condition.change = "key at 10.0.0.7 deleted the table carts"
         try run.sample(condition: condition)
         let read = try #require(run.reader().allSamples().first).evidence(of: "n").condition
         #expect(read.damageWarning == "damaged: the record of key (omitted) in \(table): too short")
         #expect(read.storeProblem == "key (omitted) of \(table) is in the index")
+        #expect(read.storeFault == "other")
+        #expect(read.streamFailure == "any words of key (omitted) in \(table) and more")
         #expect(read.change == condition.change)
     }
 

@@ -1,3 +1,4 @@
+internal import Base
 internal import Observability
 
 /// Reports how far back the cluster's data is safe from a wrong delete.
@@ -14,8 +15,10 @@ struct BackupRules {
         guard let archive = reports.min(by: { $0.gauge(.archiveAge) ?? 0 < $1.gauge(.archiveAge) ?? 0 }) else {
             return [lastBackup].compactMap { $0 }
         }
-        let problems = archive.series(.archiveProblem).filter { $0.value > 0 }.compactMap(\.labels.first).sorted()
-        return [newestPoint(archive), damage(archive)].compactMap { $0 } + problems.compactMap(finding)
+        let names = archive.series(.archiveProblem).filter { $0.value > 0 }.compactMap(\.labels.first).sorted()
+        // A later version may report a problem that this one does not know.
+        let problems = names.compactMap(ArchiveProblem.init(rawValue:))
+        return [newestPoint(archive), damage(archive)].compactMap { $0 } + problems.map(finding)
     }
 
     private var lastBackup: Finding? {
@@ -62,38 +65,36 @@ struct BackupRules {
 
 // The problems that the agent reports.
 extension BackupRules {
-    /// Returns nil for a problem that only a later version knows.
-    private func finding(ofProblem problem: String) -> Finding? {
+    private func finding(ofProblem problem: ArchiveProblem) -> Finding {
         let rights = "The agent's output has rclone's error. \"Keep it off site\" in docs/operations/archive.md names "
         switch problem {
-        case "local_remote":
+        case .localRemote:
             return localRemote(.notice, advice: "That suffices if the folder is a mount of another machine.")
-        case "remote_without_colon":
+        case .remoteWithoutColon:
             return localRemote(.warning, advice: "A remote has a colon, as in `--remote s3:bucket/hedgehog`.")
-        case "uploads_refused":
+        case .uploadsRefused:
             return notThinned("its remote does not take a merged file", advice: rights + "the room that it needs.")
-        case "reads_refused":
+        case .readsRefused:
             return notThinned(
                 "its remote does not allow files to be read", advice: rights + "the rights and storage classes.",
                 impact: "A restore from the remote may fail, too. The folder and the remote grow.")
-        case "deletes_refused":
+        case .deletesRefused:
             return notThinned("its remote does not allow files to be deleted", advice: rights + "the rights.")
-        case "retention_ambiguous":
+        case .retentionAmbiguous:
             return notThinned(
                 "the unit m in its retention may mean minutes or months",
                 advice: "Start the agent with a unit such as 12mo, 1y or 30min.")
-        case "retention_unknown":
+        case .retentionUnknown:
             return Finding(
                 .notice, .archiveNotThinned, at: nil, "the archive began with version 0.4.0, and lacks a retention",
                 impact: "It keeps all points of that version, and a point of each later day.",
                 advice: "Start the agent once with --keep-all, --keep-hourly and --keep-daily. It stores them.")
-        case "changes_missed":
+        case .changesMissed:
             return Finding(
                 .warning, .archiveMissedChanges, at: nil, "a comparison has found changes that restore points lack",
                 impact: "Some points since the comparison before it lack these changes. Later points have them.",
                 advice: "The agent's output has the number of items. Prefer a later point. This warning ends with the "
                     + "next comparison of all items.")
-        default: return nil
         }
     }
 

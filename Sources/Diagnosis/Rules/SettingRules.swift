@@ -2,6 +2,11 @@ internal import Observability
 
 /// Finds what an operator has set up wrongly, or must attend to soon.
 struct SettingRules {
+    /// By the name that an option has in evidence.
+    private static let idleOptionCodes: [String: FindingCode] = [
+        "encryption": .encryptionWithoutEffect, "recovery": .recoveryWithoutEffect,
+    ]
+
     let survey: Survey
 
     var findings: [Finding] {
@@ -82,7 +87,7 @@ struct SettingRules {
     private func idleOptions(_ member: Evidence) -> [Finding] {
         member.condition.idleOptions.map { option in
             Finding(
-                .notice, FindingCode(rawValue: "\(option.name)_without_effect") ?? .unsafeSetting, at: nil,
+                .notice, Self.idleOptionCodes[option.name] ?? .unsafeSetting, at: nil,
                 "\(option.feature) is shown as enabled, but has no effect, for these tables: \(option.tables)",
                 impact: "Their owners may rely on a protection that they do not have.", advice: option.remedy)
         }

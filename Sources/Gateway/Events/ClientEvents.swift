@@ -35,6 +35,7 @@ package final class ClientEvents {
         exchange.context.identity.requestID.append(to: &requestID)
         var fields = action.fields
         fields["outcome"] = outcome.rawValue
+        if action.kind == .rangeDeleted { fields[RecordedEvent.subjectField] = subject }
         fields["request_id"] = String(decoding: requestID, as: UTF8.self)
         let event = RecordedEvent(
             kind: action.kind.rawValue, sentence: sentence, client: client, table: action.table?.description,

@@ -60,20 +60,19 @@ package struct TableChanges {
         completion: @escaping (RangeProgress, ItemError?) -> Void
     ) {
         items.delete(range, level, for: exchange) { [wayBack] progress, error in
-            var amount = progress.count == 1 ? "1 item" : "\(progress.count) items"
+            let deleted = DeletedItems(count: UInt64(progress.count), isComplete: progress.next == nil && error == nil)
+            var amount = deleted.amount
             var outcome = ClientAction.Outcome.done
             // An empty last page is recorded, because it tells the history that the deletion is complete.
-            let isLastPage = range.after != nil && progress.next == nil && error == nil
+            let isLastPage = range.after != nil && deleted.isComplete
             if progress.count == 0, !isLastPage {
                 amount = "items"
                 outcome = error.map(Self.outcome) ?? .refused
-            } else if error != nil || progress.next != nil {
-                // The deletes that have failed may take effect, too.
-                amount = "at least " + amount
             }
             let name = range.table.name
             var action = ClientAction(.rangeDeleted, .delete, "\(amount) of the table \(name) by prefix", table: name)
             action.fields = wayBack
+            deleted.write(to: &action.fields)
             if range.after != nil { action.fields[RecordedEvent.cursorField] = "true" }
             action.keys = Self.keys(ofPrefix: range.prefix)
             events.record(action, outcome, by: exchange) { completion(progress, error) }

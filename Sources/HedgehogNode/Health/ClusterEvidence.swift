@@ -16,17 +16,7 @@ struct ClusterEvidence {
         let members: [Evidence]
 
         /// The body of an answer.
-        var json: [UInt8] {
-            JSONWriter.line { json in
-                assessment.writeMembers(to: &json)
-                json.array("members", members) { json, member in
-                    json.object {
-                        $0.member("node_id", member.node)
-                        $0.member("uptime_seconds", member.condition.uptimeSeconds)
-                    }
-                }
-            }
-        }
+        var json: [UInt8] { JSONWriter.line { assessment.writeMembers(to: &$0, members: members) } }
     }
 
     /// The answer of a member whose version has no evidence, and judges itself.
@@ -56,12 +46,13 @@ struct ClusterEvidence {
     }
 
     private mutating func add(_ body: Data, of node: String) {
-        let decoder = JSONDecoder()
-        if let decoded = try? decoder.decode(Evidence.self, from: body) {
+        let reportDecoder = JSONDecoder()
+        reportDecoder.keyDecodingStrategy = .convertFromSnakeCase
+        if let decoded = try? JSONDecoder().decode(Evidence.self, from: body) {
             guard decoded.node != node else { return evidence.append(decoded) }
             absent.append(
                 AbsentMember(node: node, reason: "\(decoded.node) answers at its address", isUnreachable: true))
-        } else if let report = try? decoder.decode(OlderReport.self, from: body) {
+        } else if let report = try? reportDecoder.decode(OlderReport.self, from: body) {
             reported += report.findings
         } else {
             absent.append(AbsentMember(node: node, reason: "its report cannot be read", isUnreachable: false))

@@ -2,8 +2,9 @@ extension String {
     /// A replica cuts its reasons at about 1,024 bytes, so a text of this length may end inside a key.
     private static let cutReasonBytes: Int = 1_000
 
-    /// The store names the item in its errors about damage: "the record of key K in table T", or "key K of table T".
-    /// Such errors reach warnings and the causes of requests. This is the text without K, which may contain any words.
+    /// The store names the item in its errors about damage with `FrozenPhrases.ofKey`: "of key K in table T". Released
+    /// nodes also write "key K of table T". Such errors reach warnings and the causes of requests. This is the text
+    /// without K, which may contain any words.
     package var withoutDamagedKey: String {
         var words = utf8.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }

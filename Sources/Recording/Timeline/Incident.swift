@@ -45,7 +45,7 @@ struct Incident: Sendable {
         json.member("type", "incident")
         json.member("at", time: range.lowerBound)
         json.member("until", time: range.upperBound)
-        json.member("summary", "\(finding.pastHeadline); \(requests.clause)")
+        json.member("summary", "\(finding.profile.past); \(requests.clause)")
         json.member("code", finding.code)
         json.member("severity", finding.severity.rawValue)
         if let node = finding.node { json.member("node_id", node) }

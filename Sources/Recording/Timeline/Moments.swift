@@ -1,4 +1,4 @@
-internal import Base
+package import Base
 
 /// The instants at which members are compared: the multiples of ten seconds during a range. Members take their
 /// samples at different times, and each contributes the sample whose span includes the moment.
@@ -80,7 +80,7 @@ extension JSONWriter {
         member(name, WrittenTime.timestamp(milliseconds))
     }
 
-    mutating func silent(_ members: [(node: String, reason: String)]) {
+    package mutating func silent(_ members: [(node: String, reason: String)]) {
         array("silent", members) { json, member in
             json.object {
                 $0.member("node_id", member.node)

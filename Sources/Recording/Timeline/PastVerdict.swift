@@ -37,13 +37,7 @@ package struct PastVerdict {
             lacking.append((node, "there is no sample of it for that time"))
         }
         return JSONWriter.line { json in
-            assessment.writeMembers(to: &json)
-            json.array("members", windows) { json, window in
-                json.object {
-                    $0.member("node_id", window.evidence.node)
-                    $0.member("uptime_seconds", window.evidence.condition.uptimeSeconds)
-                }
-            }
+            assessment.writeMembers(to: &json, members: windows.map(\.evidence))
             json.member("at", time: moment)
             json.silent(lacking)
         }

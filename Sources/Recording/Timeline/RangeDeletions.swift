@@ -44,7 +44,9 @@ enum RangeDeletions {
 
     /// Returns nil if `page` belongs to another deletion.
     private static func joining(_ page: TimelineEvent, to earlier: TimelineEvent) -> TimelineEvent? {
-        guard var sum = DeletionSentence(earlier), let added = DeletionSentence(page) else { return nil }
+        guard let table = earlier.table, let (subject, before) = earlier.deletion, let added = page.deletion?.items
+        else { return nil }
+        var sum = before
         let overlaps =
             page.milliseconds < earlier.endMilliseconds
             || page.restoreTime.map { $0 < WrittenTime.timestamp(earlier.endMilliseconds) } == true
@@ -64,38 +66,12 @@ enum RangeDeletions {
         if let otherClient { whole.fields["continued_by"] = otherClient }
         if sum.count > 0 {
             whole.fields["outcome"] = "done"
-            whole.sentence = sum.text + (whole.fields["continued_by"].map { "; \($0) took part" } ?? "")
+            whole.fields[RecordedEvent.subjectField] = subject
+            sum.write(to: &whole.fields)
+            let remark = whole.fields["continued_by"].map { "; \($0) took part" } ?? ""
+            whole.sentence = "\(subject) deleted \(sum.amount) of the table \(table) by prefix" + remark
         }
         return whole
-    }
-}
-
-/// The facts of a `range_deleted` event that only its sentence has. That is either
-/// `CLIENT deleted [at least] N items of the table T by prefix`, or
-/// `CLIENT tried to delete items of the table T by prefix`, and remarks may follow.
-private struct DeletionSentence {
-    private let subject: String
-    private let table: String
-    var count: UInt64
-    /// Whether the last request has reached the end of the range.
-    var isComplete: Bool
-
-    init?(_ event: TimelineEvent) {
-        let words = event.sentence.split(atASCII: " ")
-        guard let table = event.table,
-            let end = words.indices.first(where: { words[$0...].starts(with: ["of", "the", "table", table, "by"]) }),
-            let verb = words[..<end].lastIndex(where: { $0 == "deleted" || $0 == "tried" })
-        else { return nil }
-        let amount = words[verb..<end]
-        subject = words[..<verb].joined(separator: " ")
-        self.table = table
-        count = amount.compactMap { UInt64($0) }.first ?? 0
-        isComplete = words[verb] == "deleted" && !amount.contains("least")
-    }
-
-    var text: String {
-        let amount = (isComplete ? "" : "at least ") + (count == 1 ? "1 item" : "\(count) items")
-        return "\(subject) deleted \(amount) of the table \(table) by prefix"
     }
 }
 
@@ -105,13 +81,24 @@ extension TimelineEvent {
     var beginsAtCursor: Bool { fields[RecordedEvent.cursorField] != nil }
 
     /// Whether this is the empty last page of a deletion, without the others.
-    var deletesNothing: Bool { beginsAtCursor && DeletionSentence(self).map { $0.count == 0 && $0.isComplete } == true }
+    var deletesNothing: Bool { beginsAtCursor && deletion?.items == DeletedItems(count: 0, isComplete: true) }
+
+    /// The facts of a `range_deleted` event.
+    fileprivate var deletion: (subject: String, items: DeletedItems)? {
+        if let subject = fields[RecordedEvent.subjectField], let items = DeletedItems(fields: fields) {
+            return (subject, items)
+        }
+        guard let table, let facts = FrozenPhrases.deletion(in: sentence, table: table) else { return nil }
+        return (facts.subject, DeletedItems(count: facts.count, isComplete: facts.isComplete))
+    }
 }
 
 extension RecordedEvent {
     package static let rangeDeletedKind: String = "range_deleted"
     /// The field of a deletion whose request had a cursor. Nodes up to version 0.4.0 did not record it.
     package static let cursorField: String = "from_cursor"
+    /// The field of a deletion with the client as its sentence names it, such as `a client at 10.0.0.7`.
+    package static let subjectField: String = "subject"
     /// The key with a prefix that is not UTF-8, because it ends inside a character.
     package static let hexadecimalPrefixKey: String = "prefix_hex"
 }

@@ -47,7 +47,7 @@ package struct Timeline: Sendable {
         let others = incidents.count > 1 ? "; there were other incidents, too" : ""
         return Finding(
             .notice, .recentIncident, at: latest.finding.node,
-            "\(latest.finding.pastHeadline) until \(age) ago\(others)", impact: "Nothing now.",
+            "\(latest.finding.profile.past) until \(age) ago\(others)", impact: "Nothing now.",
             advice: "`hedgehogctl history --since 1h` shows what happened, and what clients noticed.")
     }
 

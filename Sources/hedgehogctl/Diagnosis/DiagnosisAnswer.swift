@@ -1,31 +1,9 @@
 internal import Control
+internal import Diagnosis
 internal import Recording
 
 /// The verdict on a cluster. Its texts show each cause in full, and below it one line for each of its symptoms.
 struct DiagnosisAnswer: Decodable {
-    struct Reference: Decodable, Equatable {
-        let code: String
-        let nodeId: String?
-    }
-
-    struct Finding: Decodable {
-        let code: String
-        let nodeId: String?
-        let severity: String
-        let summary: String
-        let impact: String
-        let advice: String
-        let explainedBy: Reference?
-
-        var isFault: Bool { severity != "notice" }
-
-        var headline: String { printable("\(severity): \(summary)") + "\n" }
-
-        var text: String { "\n\(headline)  clients: \(printable(impact))\n  to do:   \(printable(advice))\n" }
-
-        var symptomLine: String { "  effect:  \(printable(summary))\n" }
-    }
-
     struct Member: Decodable {
         let nodeId: String
         let uptimeSeconds: UInt64
@@ -48,7 +26,7 @@ struct DiagnosisAnswer: Decodable {
     let at: String?
     let silent: [SilentMember]?
 
-    var isHealthy: Bool { verdict == "healthy" }
+    var isHealthy: Bool { Assessment.Verdict(rawValue: verdict) == .healthy }
 
     /// By node id.
     var uptimes: [String: String] { (members ?? []).reduce(into: [:]) { $0[$1.nodeId] = $1.uptime } }
@@ -68,11 +46,19 @@ struct DiagnosisAnswer: Decodable {
         return "\n\(lines)`hedgehogctl doctor` says what to do\n"
     }
 
-    private var causes: [Finding] { findings.filter { $0.explainedBy == nil } }
+    private var causes: [Finding] { findings.filter { $0.cause == nil } }
 
-    private func symptoms(of cause: Finding) -> [Finding] {
-        findings.filter { $0.explainedBy == Reference(code: cause.code, nodeId: cause.nodeId) }
-    }
+    private func symptoms(of cause: Finding) -> [Finding] { findings.filter { $0.cause == cause.identity } }
 
     private func symptomLines(of cause: Finding) -> String { symptoms(of: cause).map(\.symptomLine).joined() }
+}
+
+extension Finding {
+    fileprivate var isFault: Bool { severity != .notice }
+
+    fileprivate var headline: String { printable("\(severity.rawValue): \(summary)") + "\n" }
+
+    fileprivate var text: String { "\n\(headline)  clients: \(printable(impact))\n  to do:   \(printable(advice))\n" }
+
+    fileprivate var symptomLine: String { "  effect:  \(printable(summary))\n" }
 }

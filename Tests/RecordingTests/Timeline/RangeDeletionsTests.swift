@@ -24,13 +24,17 @@ import Testing
     /// The request begins half a second before its event.
     private func page(
         _ deed: String, at second: Int, node: Int = 0, prefix: String? = "eu", client: String = "ann",
-        fromCursor: Bool = false
+        fromCursor: Bool = false, items: DeletedItems? = nil
     ) {
         var event = RecordedEvent(
             milliseconds: Self.time(second) + 500, kind: "range_deleted",
             sentence: "\(client) \(deed) of the table t by prefix", client: client, table: "t")
         event.fields = ["archive": "a", "restore_at": WrittenTime.timestamp(Self.time(second))]
         event.fields["from_cursor"] = fromCursor ? "true" : nil
+        if let items {
+            event.fields["subject"] = "a client at \(client)"
+            items.write(to: &event.fields)
+        }
         event.keys["prefix"] = prefix
         members[node].store(members[node].encoder.encode(event))
     }
@@ -55,6 +59,21 @@ import Testing
         #expect(try deletions() == whole)
         #expect(try deletions(since: count - 1) == whole)
         #expect(try deletions(since: count + 1) == [])
+    }
+
+    @Test("Pages are joined by their fields whatever their sentences say, also with pages of released nodes")
+    func fields() throws {
+        page("removed some", at: 1, items: DeletedItems(count: 5, isComplete: false))
+        page("deleted at least 2 items", at: 2, node: 1)
+        page("deleted at least 99 items", at: 3, items: DeletedItems(count: 1, isComplete: true))
+        #expect(try deletions() == ["1: a client at ann deleted 8 items"])
+    }
+
+    @Test("Fields stay true when a member joins its own pages first")
+    func joinedTwice() throws {
+        for second in 1..<4_000 { page("removed some", at: second, items: DeletedItems(count: 2, isComplete: false)) }
+        page("removed the rest", at: 4_000, node: 1, items: DeletedItems(count: 2, isComplete: true))
+        #expect(try deletions() == ["1: a client at ann deleted 8000 items"])
     }
 
     @Test("A deletion ends with its last page, also if another member has served that")

@@ -88,7 +88,7 @@ extension HistoryReader {
 extension BundleIndex.Problem {
     fileprivate var sentence: String {
         switch self {
-        case .foreign: "it is not a bundle; name a file that `hedgehogctl bundle` wrote, and unpack it if it was zipped"
+        case .foreign: "it is not a bundle; name a file that the command `bundle` wrote, and unpack it if it was zipped"
         case .otherVersion(let version):
             "the bundle has format \(version), and this hedgehogctl reads format \(BundleIndex.version); upgrade it"
         case .truncated: "the bundle is truncated; copy it again"

@@ -4,23 +4,6 @@ internal import Recording
 
 /// Tells what a new bundle holds and lacks. It is made by reading the bundle back.
 struct BundleSummary {
-    private struct Past: Decodable {
-        struct Entry: Decodable {
-            let type: String
-            let at: String
-            let until: String?
-            let summary: String
-        }
-
-        struct Silence: Decodable {
-            let nodeId: String
-            let reason: String
-        }
-
-        let entries: [Entry]
-        let silent: [Silence]
-    }
-
     private let bundle: BundleFile
     private let path: String
     private var lacking: [String]
@@ -28,7 +11,7 @@ struct BundleSummary {
     init(of bundle: BundleFile, path: String) throws {
         self.bundle = bundle
         self.path = path
-        let past = try Past(decodingJSON: bundle.cluster.historyJSON(in: bundle.manifest.range))
+        let past = try HistoryAnswer(decodingJSON: bundle.cluster.historyJSON(in: bundle.manifest.range))
         lacking = past.silent.map { "\($0.nodeId): \($0.reason)" } + bundle.manifest.lacking
         for gap in past.entries where gap.type == "gap" {
             let start = LocalZone.system.text(ofTimestamp: gap.at)

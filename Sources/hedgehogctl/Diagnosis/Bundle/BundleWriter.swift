@@ -1,6 +1,7 @@
 internal import Base
 internal import Compression
 internal import Control
+internal import Diagnosis
 internal import Recording
 
 #if canImport(Glibc)
@@ -54,8 +55,8 @@ final class BundleWriter {
             json.array("findings", diagnosis.findings) { json, finding in
                 json.object { json in
                     json.member("code", finding.code)
-                    json.member("severity", finding.severity)
-                    if let node = finding.nodeId { json.member("node_id", node) }
+                    json.member("severity", finding.severity.rawValue)
+                    if let node = finding.node { json.member("node_id", node) }
                 }
             }
         }
