@@ -287,9 +287,9 @@ extension Node {
         guard case .serving(let services, _) = state else { return }
         var new = read
         new.nodeID = configuration.nodeID
+        let peers = services.member.members.filter { !$0.isSelf }
         let reload = Reload(
-            started: configuration, current: reloadedConfiguration ?? configuration, new: new,
-            peers: services.member.members.filter { !$0.isSelf })
+            started: configuration, current: reloadedConfiguration ?? configuration, new: new, hasPeers: !peers.isEmpty)
         reloads.begun += 1
         let finish = { [self, number = reloads.begun] (refusal: String?) in
             guard case .serving = state, number > reloads.applied else { return }
@@ -301,7 +301,7 @@ extension Node {
             events.reloaded(changed: changed, postponed: reload.postponed)
         }
         if let refusal = reload.refusal { return finish(refusal) }
-        reload.tryPeers(over: services.transport, completion: finish)
+        reload.tryPeers(peers, over: services.transport, completion: finish)
     }
 
     private func refuseReload(_ reason: String) {
@@ -464,6 +464,7 @@ extension Node {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
         services?.lateWrites.tick()
         services?.workers.reclaimUrgentJobs(nowNanoseconds: nowNanoseconds)
+        services?.workers.startBulkJobs(nowNanoseconds: nowNanoseconds)
         if let services { store.paceCompactions(pauseFactor: services.member.pacer.pauseFactor) }
         if case .serving(let services, let service) = state {
             let damage = store.takeNewDamage()

@@ -149,12 +149,18 @@ import Testing
             ("run `hedgehogctl doctor`, or `top`", "run `hedgehogctl doctor --url b:1`, or `top`"),
             ("`\(ShellCommand.acceptDataLoss(of: "-n"))`", "`hedgehogctl accept-data-loss --yes --url b:1 -- -n`"),
             ("`hedgehogctl abort-bootstrap` there", "`hedgehogctl abort-bootstrap --url URL` there"),
+            ("run `hedgehogctl bundle`", "run `hedgehogctl bundle --url b:1`"),
             ("`hedgehogctl token` makes one", "`hedgehogctl token` makes one"),
             ("hedgehogctl is old: `hedgehogctl ready", "hedgehogctl is old: `hedgehogctl ready"),
         ] as [(String, String)])
     func advice(message: String, printed: String) {
         #expect(ConnectionOptions(url: "b:1").added(toCommandsIn: message) == printed)
         #expect(ConnectionOptions().added(toCommandsIn: message) == message)
+    }
+
+    @Test("A command line that gets no options cannot be run", arguments: ConnectionOptions.incomplete)
+    func incomplete(line: String) {
+        #expect(throws: (any Error).self) { try ControlCommand.parseAsRoot(line.split(atASCII: " ")) }
     }
 
     @Test("A combining mark hides no quote, blank or separator")

@@ -3,10 +3,8 @@ package import Base
 /// The options by which hedgehogctl reaches a cluster. A command that it prints repeats them. [Otherwise: the advice
 /// about one cluster is carried out in the default one.]
 package struct ConnectionOptions {
-    /// A message only mentions these commands, or they ask no node.
-    private static let mentioned: Set<String> = [
-        "--help", "archive", "archive list", "bundle", "import", "put", "scan", "token",
-    ]
+    /// These command lines lack an operand, so they ask no node, whatever a message says about them.
+    package static let incomplete: Set<String> = ["archive", "archive list", "import", "put", "scan", "token"]
     /// A message asks for these commands at a node that it describes, which need not be the one that was asked.
     private static let forOtherNodes: Set<String> = ["abandon-formation", "abort-bootstrap"]
     /// A placeholder that hedgehogctl refuses as an address.
@@ -38,7 +36,7 @@ package struct ConnectionOptions {
     private func added(toCode code: String) -> String {
         let words = code.split(atASCII: " ")
         let name = words.dropFirst().joined(separator: " ")
-        guard !Self.mentioned.contains(name) else { return code }
+        guard name != "--help", !Self.incomplete.contains(name) else { return code }
         var options = self
         if url != nil, Self.forOtherNodes.contains(name) { options.url = Self.unknownURL }
         let end = words.firstIndex(of: "--") ?? words.endIndex

@@ -1,3 +1,5 @@
+internal import Base
+
 /// The text of `haproxy.cfg` for a cluster of `init-cluster`. packaging/haproxy.cfg has the same rules without TLS.
 struct BalancerSettings {
     let address: NodeHost
@@ -36,7 +38,7 @@ struct BalancerSettings {
         # A node that is not ready gets no new requests. A node that does not answer also loses its running ones.
         backend nodes
         \(Self.check)
-            http-check expect error-status L7OKC ! string "cut off"
+            http-check expect error-status L7OKC ! string "\(FrozenPhrases.cutOff)"
         \(servers)
 
         # Without a majority, nodes still serve eventual requests.

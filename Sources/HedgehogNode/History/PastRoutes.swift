@@ -26,7 +26,7 @@ final class PastRoutes {
 
     var now: UInt64 { node.member.clusterMilliseconds }
 
-    private var name: String { node.configuration.nodeID.description }
+    var name: String { node.configuration.nodeID.description }
 
     func inquiry(for exchange: Exchange, asksMembers: Bool) -> PastInquiry {
         PastInquiry(node: node, relay: relay, exchange: exchange, asksMembers: asksMembers, showsKeys: showsKeys)

@@ -10,13 +10,12 @@ extension PastRoutes {
         let range = try query.pastRange(now: present, defaultMilliseconds: Self.standardMilliseconds)
         let wanted: String? = try query.single("history_file").map { String(decoding: $0, as: UTF8.self) }
         let withKeys = try query.flag("with_keys") && showsKeys
-        let nodeID = node.configuration.nodeID.description
         let isRecording = node.history.isEnabled
-        let makeBody: @Sendable (HistoryReader) -> [UInt8] = { reader in
+        let makeBody: @Sendable (HistoryReader) -> [UInt8] = { [name] reader in
             let names = reader.names(in: range).filter { wanted == nil || $0 == wanted }
             let content = wanted.flatMap { reader.copy(of: $0, in: range, withKeys: withKeys) }
             return JSONWriter.line { json in
-                json.member("node_id", nodeID)
+                json.member("node_id", name)
                 json.member("now_ms", present)
                 json.member("recording", isRecording)
                 json.array("files", names) { $0.text($1) }

@@ -23,11 +23,10 @@ extension PastRoutes {
                 selection.includes(request) && id.map(request.isKnown) != false
             }
         }
-        let name = node.configuration.nodeID.description
         let isRecording = node.history.isEnabled
         inquiry(for: exchange, asksMembers: asksMembers).gather(
-            .requests, query: nil, own: read,
-            combine: { selection.json(of: $0, $1, incomplete: isRecording && $0.isIntact ? [] : [name]) },
+            .report(.requests), query: nil, own: read,
+            combine: { [name] in selection.json(of: $0, $1, incomplete: isRecording && $0.isIntact ? [] : [name]) },
             completion: exchange.answerUnlessBusy)
     }
 }

@@ -14,13 +14,12 @@ extension PastRoutes {
         let moment: UInt64 = min(time, now.subtractingToZero(Self.topMilliseconds))
         let range: TimeRange = moment...(moment + Self.topMilliseconds)
         let timestamp: String = WrittenTime.timestamp(moment)
-        let name: String = node.configuration.nodeID.description
         let read: @Sendable (HistoryReader) -> [[UInt8]] = { [showsKeys] reader in
             var heads: [RecordedTop] = []
             reader.tops(in: range) { if heads.isEmpty { heads.append($0) } }
             return heads.map { showsKeys ? $0.jsonWithKeys ?? $0.json : $0.json }
         }
-        let combine: @Sendable ([[UInt8]], MemberReports) -> [UInt8] = { own, others in
+        let combine: @Sendable ([[UInt8]], MemberReports) -> [UInt8] = { [name] own, others in
             var report = TrafficReport([], by: .requests, showsKeys: false, oldestIntentSeconds: 0)
             for body in own + others.bodies { report.add(report: body) }
             return JSONWriter.line { json in
@@ -36,7 +35,7 @@ extension PastRoutes {
             }
         }
         inquiry(for: exchange, asksMembers: asksMembers).gather(
-            .top, query: "?limit=\(TrafficReport.maximumRows)&at=\(timestamp)", own: read, combine: combine,
+            .report(.top), query: "?limit=\(TrafficReport.maximumRows)&at=\(timestamp)", own: read, combine: combine,
             completion: exchange.answerUnlessBusy)
     }
 }

@@ -1,0 +1,37 @@
+internal import ArgumentParser
+internal import Base
+internal import Control
+
+struct TableDefaults: ParsableArguments {
+    @Option(
+        help: "The default time after which items expire, such as 90, 30m, 12h or 7d; none for never.",
+        transform: TTLOption.parsing)
+    var ttl: TTLOption?
+    @Option(help: "The default consistency of requests: strong or eventual.") var consistency: ConsistencyOption?
+    @OptionGroup var feed: FeedOptions
+
+    func write(to json: inout JSONWriter) {
+        if let ttl { json.member("ttl", Int(ttl.seconds ?? 0)) }
+        if let consistency { json.member("consistency", consistency.rawValue) }
+        feed.write(to: &json)
+    }
+}
+
+struct UpdateTableCommand: ShowingCommand {
+    typealias Answer = Confirmation
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "update-table", abstract: "Change the default TTL, consistency or changes feed of a table.",
+        discussion: "A new TTL applies to later writes. Stored items keep their expiry.")
+
+    @OptionGroup var place: TablePlace
+    @OptionGroup var defaults: TableDefaults
+    @OptionGroup var server: ServerOptions
+
+    func validate() throws {
+        if defaults.ttl == nil, defaults.consistency == nil, defaults.feed.isEmpty {
+            throw ValidationError("give --ttl, --consistency, --changes, --changes-retention or --changes-max-bytes")
+        }
+    }
+
+    func call() -> Call { Call(.patch, Call.tables + [place.table], body: JSONWriter.line(defaults.write)) }
+}
