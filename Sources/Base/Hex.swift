@@ -120,3 +120,16 @@ private func nibble(_ digit: UInt8) -> UInt8? {
     default: nil
     }
 }
+
+extension UInt8 {
+    /// The value of this character as a hexadecimal digit, in upper or lower case; nil if it is none.
+    @inlinable
+    package var hexDigitValue: UInt8? {
+        switch self {
+        case UInt8(ascii: "0")...UInt8(ascii: "9"): self - UInt8(ascii: "0")
+        case UInt8(ascii: "a")...UInt8(ascii: "f"): self - UInt8(ascii: "a") + 10
+        case UInt8(ascii: "A")...UInt8(ascii: "F"): self - UInt8(ascii: "A") + 10
+        default: nil
+        }
+    }
+}

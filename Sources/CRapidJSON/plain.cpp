@@ -1,10 +1,12 @@
 #include "hedgehog_json.h"
 
+#include <bit>
+#include <charconv>
 #include <cstdint>
 #include <cstring>
 
-// A fast reader for the simple JSON that most items consist of: ASCII text without Unicode escapes, exponents or deep
-// nesting. RapidJSON decodes and copies every character, and takes about ten times as long.
+// A fast reader for the simple JSON that most items consist of: text without exponents or deep nesting.
+// RapidJSON decodes and copies every character, and takes about ten times as long.
 
 namespace {
 
@@ -12,16 +14,19 @@ namespace {
 /// the reader calls itself for each level.
 constexpr unsigned kLevels = 32;
 
-/// Tests eight bytes of a JSON string at once. Returns true if any of them is a quote, a backslash, a control character
-/// or not ASCII. The caller must then examine the bytes one by one.
-bool hasSpecialByte(uint64_t bytes) {
+/// Tests eight bytes of a JSON string at once, and returns how many of them come before the first quote, backslash,
+/// control character or byte that is not ASCII. A borrow can only disturb the test of later bytes.
+int ordinaryBytes(const char *text) {
+    static_assert(std::endian::native == std::endian::little);
     constexpr uint64_t ones = 0x0101010101010101;
-    return ((bytes - ones * 0x20) | ((bytes ^ ones * '"') - ones) | ((bytes ^ ones * '\\') - ones) | bytes) &
-           ones * 0x80;
+    uint64_t bytes;
+    std::memcpy(&bytes, text, 8);
+    const uint64_t special = (bytes - ones * 0x20) | ((bytes ^ ones * '"') - ones) | ((bytes ^ ones * '\\') - ones);
+    return std::countr_zero((special | bytes) & ones * 0x80) / 8;
 }
 
-/// A fast reader for a common subset of JSON: ASCII only, no \u escapes, no numbers with exponents, and limited
-/// nesting. The methods that read a value return false for anything else, even if it is valid JSON.
+/// A fast reader for a common subset of JSON: no numbers with exponents, and limited nesting. The methods that read a
+/// value return false for anything else, even if it is valid JSON.
 class PlainReader {
 public:
     PlainReader(const char *text, size_t length, hedgehog_json_member *members, int capacity)
@@ -71,18 +76,46 @@ private:
         return next - start <= 308 && (next == end || (*next != 'e' && *next != 'E'));
     }
 
-    /// Moves past a JSON string. Returns false if it contains a \u escape or a character that is not ASCII.
     bool takeString() {
         if (!take('"')) return false;
         while (true) {
-            uint64_t bytes;
-            while (end - next >= 8 && (std::memcpy(&bytes, next, 8), !hasSpecialByte(bytes))) next += 8;
+            for (int ordinary = 8; ordinary == 8 && end - next >= 8; next += ordinary) ordinary = ordinaryBytes(next);
             if (next == end) return false;
             const unsigned char character = *next++;
             if (character == '"') return true;
-            if (character < 0x20 || character >= 0x80) return false;
-            if (character == '\\' && (next == end || !std::memchr("\"\\/bfnrt", *next++, 8))) return false;
+            if (character < 0x20 || (character >= 0x80 && !takeContinuation(character))) return false;
+            if (character == '\\' && !takeEscape()) return false;
         }
+    }
+
+    bool takeByte(unsigned low, unsigned high) {
+        if (next == end || static_cast<unsigned char>(*next) - low > high - low) return false;
+        ++next;
+        return true;
+    }
+
+    /// Moves past the bytes that follow `lead` in well-formed UTF-8 (RFC 3629, 4).
+    bool takeContinuation(unsigned char lead) {
+        if (lead < 0xC2 || lead > 0xF4) return false;
+        const unsigned low = lead == 0xE0 ? 0xA0 : lead == 0xF0 ? 0x90 : 0x80;
+        const unsigned high = lead == 0xED ? 0x9F : lead == 0xF4 ? 0x8F : 0xBF;
+        return takeByte(low, high) && (lead < 0xE0 || takeByte(0x80, 0xBF)) && (lead < 0xF0 || takeByte(0x80, 0xBF));
+    }
+
+    /// Moves past what follows a backslash. A surrogate must be a part of a pair.
+    bool takeEscape() {
+        if (!take('u')) return next < end && std::memchr("\"\\/bfnrt", *next++, 8);
+        const int unit = takeHexUnit();
+        if (unit < 0xD800 || unit > 0xDFFF) return unit >= 0;
+        return unit < 0xDC00 && takeWord("\\u", 2) && (takeHexUnit() & ~0x3FF) == 0xDC00;
+    }
+
+    /// Returns -1 unless four hexadecimal digits follow.
+    int takeHexUnit() {
+        uint16_t unit = 0;
+        if (end - next < 4 || std::from_chars(next, next + 4, unit, 16).ptr != next + 4) return -1;
+        next += 4;
+        return unit;
     }
 
     bool takeValue(unsigned levels) {

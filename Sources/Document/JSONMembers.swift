@@ -1,3 +1,5 @@
+internal import Base
+
 /// Finds members of a JSON object in its text and returns each value as its original bytes. A JSON parser would lose
 /// large numbers and the order of names, but an item must be stored and printed exactly as it was sent. The text must
 /// have been validated before. Invalid text yields nil or a wrong value, but never crashes the process.
@@ -15,34 +17,67 @@ package struct JSONMembers {
 
     package func first(_ count: Int) -> [Member] {
         var members: [Member] = []
-        forEach { if members.count < count { members.append($0) } }
+        members.reserveCapacity(min(count, 6))
+        forEach { name, value in if members.count < count { members.append((slice(name), slice(value))) } }
+        return members
+    }
+
+    /// The members that have one of these names, in their order. The others are only skipped.
+    package func named(_ names: [ArraySlice<UInt8>]) -> [Member] {
+        var members: [Member] = []
+        members.reserveCapacity(names.count)
+        let bytes = text.span
+        forEach { name, value in
+            for wanted in names {
+                guard bytes.extracting(name).isJSONString(of: wanted.span) else { continue }
+                return members.append((slice(name), slice(value)))
+            }
+        }
         return members
     }
 
     /// Whether the object has no other members than those with these names.
     package func hasOnly(_ names: [String]) -> Bool {
         var hasOther = false
-        forEach { member in hasOther = hasOther || !names.contains { isJSONString(member.quotedName, of: $0.utf8) } }
+        forEach { name, _ in hasOther = hasOther || !names.contains { isJSONString(slice(name), of: $0.utf8) } }
         return !hasOther
     }
 
-    private func forEach(_ visit: (Member) -> Void) {
-        var scanner = JSONScanner(text)
-        guard scanner.take(UInt8(ascii: "{")) else { return }
-        while let name = scanner.takeValue(), scanner.take(UInt8(ascii: ":")), let value = scanner.takeValue() {
-            visit((name, value))
-            guard scanner.take(UInt8(ascii: ",")) else { break }
+    /// Passes the offsets of each member's name, with its quotes, and of its value.
+    @inline(__always)
+    private func forEach(_ visit: (_ name: Range<Int>, _ value: Range<Int>) -> Void) {
+        let bytes = text.span
+        var next = bytes.endOfJSONSpace(at: 0)
+        var sign = UInt8(ascii: "{")
+        while next < bytes.count, bytes[next] == sign {
+            let name = bytes.endOfJSONSpace(at: next + 1)
+            guard let nameEnd = bytes.endOfJSONValue(at: name) else { return }
+            let colon = bytes.endOfJSONSpace(at: nameEnd)
+            guard colon < bytes.count, bytes[colon] == UInt8(ascii: ":") else { return }
+            let value = bytes.endOfJSONSpace(at: colon + 1)
+            guard let valueEnd = bytes.endOfJSONValue(at: value) else { return }
+            visit(name..<nameEnd, value..<valueEnd)
+            next = bytes.endOfJSONSpace(at: valueEnd)
+            sign = UInt8(ascii: ",")
         }
+    }
+
+    private func slice(_ offsets: Range<Int>) -> ArraySlice<UInt8> {
+        text[text.startIndex + offsets.lowerBound..<text.startIndex + offsets.upperBound]
     }
 
     /// The value of the member `name`. If the object repeats the name, the last value counts, as it does in the JSON
     /// parsers of most clients.
-    package subscript(_ name: String) -> ArraySlice<UInt8>? { value(named: name.utf8) }
+    package subscript(_ name: String) -> ArraySlice<UInt8>? {
+        var name = name
+        return name.withUTF8 { value(named: $0.span) }
+    }
 
-    func value(named name: some Collection<UInt8>) -> ArraySlice<UInt8>? {
-        var found: ArraySlice<UInt8>?
-        forEach { if isJSONString($0.quotedName, of: name) { found = $0.value } }
-        return found
+    func value(named wanted: Span<UInt8>) -> ArraySlice<UInt8>? {
+        var found: Range<Int>?
+        let bytes = text.span
+        forEach { name, value in if bytes.extracting(name).isJSONString(of: wanted) { found = value } }
+        return found.map(slice)
     }
 }
 

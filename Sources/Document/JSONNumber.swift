@@ -1,3 +1,5 @@
+internal import Base
+
 /// A JSON number with all its digits. Numbers compare by their exact values: `20`, `20.0` and `2e1` are equal, and two
 /// integers that round to the same double are not.
 package struct JSONNumber: Hashable, Comparable, Sendable {
@@ -12,15 +14,22 @@ package struct JSONNumber: Hashable, Comparable, Sendable {
 
     /// `digits` may have zeros at either end.
     package init(isNegative: Bool, digits: ArraySlice<UInt8>, exponent: Int) {
-        var significant = digits.drop { $0 == UInt8(ascii: "0") }
-        self.exponent = significant.isEmpty ? 0 : exponent - (digits.count - significant.count)
-        while significant.last == UInt8(ascii: "0") { significant.removeLast() }
-        self.digits = Array(significant)
-        sign = significant.isEmpty ? 0 : isNegative ? -1 : 1
+        let given = digits.span
+        var first = 0
+        var end = given.count
+        while first < end, given[first] == UInt8(ascii: "0") { first += 1 }
+        while first < end, given[end - 1] == UInt8(ascii: "0") { end -= 1 }
+        self.exponent = first == end ? 0 : exponent - first
+        self.digits = Array(copying: given.extracting(first..<end))
+        sign = first == end ? 0 : isNegative ? -1 : 1
     }
 
     /// Returns nil unless `text` is a decimal number.
     package init?(_ text: ArraySlice<UInt8>) {
+        if !text.isEmpty, text.allSatisfy(\.isDigit) {
+            self.init(isNegative: false, digits: text, exponent: text.count)
+            return
+        }
         guard let parts = NumberParts(text) else { return nil }
         var power = 0
         for byte in parts.exponent where byte.isDigit {

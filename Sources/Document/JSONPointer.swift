@@ -54,9 +54,8 @@ package struct JSONPointer: Equatable, Sendable {
         var text = document
         for token in tokens {
             let isArray = text.first == UInt8(ascii: "[")
-            guard let inner = isArray ? Self.element(token, of: text) : JSONMembers(text).value(named: token) else {
-                return nil
-            }
+            let inner = isArray ? Self.element(token, of: text) : JSONMembers(text).value(named: token.span)
+            guard let inner else { return nil }
             text = inner
         }
         return text

@@ -22,7 +22,8 @@ package struct JSONProjection: Sendable {
             }
             return enclose(kept, "[", "]")
         }
-        let kept = JSONMembers(text).all.compactMap { name, value -> [UInt8]? in
+        let names: [ArraySlice<UInt8>] = paths.map { $0[$0.startIndex][...] }
+        let kept = JSONMembers(text).named(names).compactMap { name, value -> [UInt8]? in
             keep(below { isJSONString(name, of: $0) }, of: value).map { Array(name) + [UInt8(ascii: ":")] + $0 }
         }
         return enclose(kept, "{", "}")

@@ -85,6 +85,9 @@ extension JSONScalar {
     /// Appends the bytes with which the encodings of all strings with this prefix begin.
     package static func appendOrdered(prefix: ArraySlice<UInt8>, to bytes: inout [UInt8]) {
         bytes.append(Tag.string.rawValue)
+        if prefix.count <= exactBytes, prefix.firstIndex(of: 0, from: prefix.startIndex) == nil {
+            return bytes.append(prefix.span)
+        }
         for byte in prefix.prefix(exactBytes + 1) {
             bytes.append(byte)
             if byte == 0 { bytes.append(0xFF) }

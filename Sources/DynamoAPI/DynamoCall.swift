@@ -2,6 +2,18 @@ internal import Compression
 
 /// One request of the DynamoDB API on its way to an answer. Loop thread only.
 package final class DynamoCall {
+    typealias Members = @Sendable (inout JSONWriter) throws(DynamoError) -> Void
+
+    private struct Body: Sendable {
+        let bytes: [UInt8]
+        let checksum: UInt32
+
+        init(_ bytes: [UInt8]) {
+            self.bytes = bytes
+            checksum = Gzip.checksum(bytes)
+        }
+    }
+
     private static var contentType: StaticString { "application/x-amz-json-1.0" }
 
     let exchange: Exchange
@@ -58,10 +70,11 @@ package final class DynamoCall {
 
     /// Runs `work` on a worker thread if it looks at many bytes, and otherwise at once.
     func compute<Value: Sendable>(
-        bytes: Int, _ work: @escaping @Sendable () -> Value, then proceed: @escaping (Value) -> Void
+        bytes: Int, isBulk: Bool = false, _ work: @escaping @Sendable () -> Value,
+        then proceed: @escaping (Value) -> Void
     ) {
         guard bytes > DynamoLimits.loopBytes else { return proceed(work()) }
-        if !items.offload(work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
+        if !items.offload(isBulk: isBulk, work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
             fail(Failure.tooBusy)
         }
     }
@@ -69,18 +82,23 @@ package final class DynamoCall {
     func answer(_ members: (inout JSONWriter) -> Void) { send(nil, members) }
 
     /// Sends an answer for which items are parsed, on a worker thread if they have many bytes.
-    func answer(parsing bytes: Int, _ members: @escaping @Sendable (inout JSONWriter) throws(DynamoError) -> Void) {
-        compute(bytes: bytes) { () -> Result<[UInt8], DynamoError> in
+    func answer(parsing bytes: Int, isBulk: Bool = false, _ members: @escaping Members) {
+        compute(bytes: bytes, isBulk: isBulk) { () -> Result<Body, DynamoError> in
             var json = JSONWriter()
             var failure: DynamoError?
             json.object { do throws(DynamoError) { try members(&$0) } catch { failure = error } }
-            return failure.map { .failure($0) } ?? .success(json.bytes)
+            return failure.map { .failure($0) } ?? .success(Body(json.bytes))
         } then: { [self] in
             switch $0 {
             case .success(let body): send(nil, body: body)
             case .failure(let error): fail(error)
             }
         }
+    }
+
+    /// Like `answer(parsing:)`, for stored items that are read in place or only copied.
+    func answer(copying bytes: Int, isBulk: Bool = false, _ members: @escaping Members) {
+        answer(parsing: bytes / DynamoLimits.inPlaceFactor, isBulk: isBulk, members)
     }
 
     func fail(_ error: DynamoError) {
@@ -122,15 +140,15 @@ package final class DynamoCall {
         var json = JSONWriter()
         json.bytes.reserveCapacity(480)
         json.object(members)
-        send(error, body: json.bytes)
+        send(error, body: Body(json.bytes))
     }
 
     /// Answers are never compressed. [boto3 checks the sum after unpacking, and repeats the write if it differs.]
-    private func send(_ error: DynamoError?, body: [UInt8]) {
+    private func send(_ error: DynamoError?, body: Body) {
         guard exchange.isOpen else { return }
         routes.metrics.count(head.operation, error?.kind)
-        exchange.answer(error?.status ?? .ok, body, contentType: Self.contentType, isCompressible: false) {
-            appendFields(checksum: Gzip.checksum(body), to: &$0)
+        exchange.answer(error?.status ?? .ok, body.bytes, contentType: Self.contentType, isCompressible: false) {
+            appendFields(checksum: body.checksum, to: &$0)
         }
     }
 

@@ -1,8 +1,10 @@
-/// The limits of requests. All but the first four are DynamoDB's.
+/// The limits of requests. All but the first five are DynamoDB's.
 enum DynamoLimits {
     /// Larger bodies and pages are parsed on a worker thread.
     static let loopBytes: Int = 16 << 10
-    /// The same for the item of a write. Writes that decide on a worker share no rounds, so the limit is higher.
+    /// The factor by which that limit is higher for stored items that are read in place or only copied.
+    static let inPlaceFactor: Int = 4
+    /// The limit for the item of a write. Writes that decide on a worker share no rounds, so the limit is higher.
     static let sharedLoopBytes: Int = 32 << 10
     /// The largest body that is read for a request whose head fails the checks of access.
     static let refusedBodyBytes: Int = 64 << 10

@@ -22,7 +22,7 @@ private func flagBelow(_ bound: UInt8, in word: UInt64) -> UInt64 {
 
 extension Span where Element == UInt8 {
     @inline(__always)
-    func firstIndex(of byte: UInt8, in range: Range<Int>) -> Int? {
+    package func firstIndex(of byte: UInt8, in range: Range<Int>) -> Int? {
         first(in: range, flags: { flag(byte, in: $0) }, where: { $0 == byte })
     }
 

@@ -1,3 +1,5 @@
+internal import Base
+
 /// A parsed chunk-size line. Chunk extensions are checked and ignored: RFC 9112 defines none, and the server uses none.
 /// [Otherwise: a proxy that ends a malformed extension elsewhere finds another end of the body: request smuggling.]
 struct ChunkSize {

@@ -33,8 +33,10 @@ package struct AttributeIndex: Equatable, Sendable {
 
     /// Positions begin with the hash of the partition key, so that the segments of a scan are ranges.
     package static func positionPrefix(hash: UInt64) -> [UInt8] {
-        var (bytes, prefix): ([UInt8], [UInt8]) = ([], [])
+        var bytes: [UInt8] = []
         bytes.appendBigEndian(hash)
+        var prefix: [UInt8] = []
+        prefix.reserveCapacity(96)
         JSONScalar.string(bytes[...]).appendOrdered(to: &prefix)
         return prefix
     }
@@ -46,17 +48,23 @@ package struct AttributeIndex: Equatable, Sendable {
     }
 
     package func position(_ values: [JSONScalar], key item: ItemKey) -> [UInt8] {
-        positionPrefix(values) + [0] + item.bytes
+        var position: [UInt8] = positionPrefix(values)
+        position.append(0)
+        position += item.bytes
+        return position
     }
 
     /// An item that was stored before the index may have values that no key can have. It is left out.
     func position(among members: [JSONMembers.Member], key item: ItemKey) -> [UInt8]? {
         let values = key.attributes.compactMap { $0.value(among: members) }
-        guard values.count == key.attributes.count, item.isComposite,
-            KeySchema.bytes(of: values[..<key.partitionCount]).count <= KeySchema.maximumPartitionBytes,
+        guard values.count == key.attributes.count, item.isComposite else { return nil }
+        let position: [UInt8] = position(values, key: item)
+        // A value that exceeds a limit makes the position longer than the smaller limit.
+        guard position.count > KeySchema.maximumSortBytes else { return position }
+        guard KeySchema.bytes(of: values[..<key.partitionCount]).count <= KeySchema.maximumPartitionBytes,
             KeySchema.bytes(of: values[key.partitionCount...]).count <= KeySchema.maximumSortBytes
         else { return nil }
-        return position(values, key: item)
+        return position
     }
 }
 

@@ -54,11 +54,14 @@ package struct IndexDefinition: Equatable, Sendable {
     package let id: IndexID
     let encoded: [UInt8]
     private let pointers: [JSONPointer]
+    /// The members of an item on which its position depends.
+    private let memberNames: [ArraySlice<UInt8>]
     /// Nil for an index on `fields`.
     package let attributes: AttributeIndex?
 
     package init(_ index: AttributeIndex) {
         (name, fields, pointers, encoded, attributes) = (index.shortName, [], [], index.encoded, index)
+        memberNames = index.key.attributes.map(\.name)
         id = IndexID(hash: xxh3(encoded))
     }
 
@@ -71,6 +74,7 @@ package struct IndexDefinition: Equatable, Sendable {
         var encoded = [Self.pointersKind]
         for field in fields { encoded.appendText(field, limit: Self.maximumFieldBytes) }
         (self.name, self.fields, self.encoded, attributes) = (name, fields, encoded, nil)
+        memberNames = pointers.compactMap { $0.tokens.first?[...] }
         let hash = xxh3(Array(name.utf8) + (PlantedFault.indexIDOfName.isPlanted ? [] : encoded))
         id = IndexID(hash: hash)
     }
@@ -94,25 +98,27 @@ package struct IndexDefinition: Equatable, Sendable {
 
     /// Returns nil unless each field of the item is a scalar. The empty value of a tombstone has no position.
     package func position(of value: [UInt8], key: ItemKey) -> [UInt8]? {
-        if let attributes { return attributes.position(among: JSONMembers(value[...]).all, key: key) }
-        return value.isEmpty ? nil : position(key) { $0.value(in: value[...]) }
+        position(among: JSONMembers(value[...]).named(memberNames), key: key)
     }
 
-    /// Returns the position of an item in each of the indexes.
-    package static func positions(of value: [UInt8], key: ItemKey, in indexes: [IndexDefinition]) -> [[UInt8]?] {
-        if indexes.count == 1 { return [indexes[0].position(of: value, key: key)] }
-        let members = JSONMembers(value[...]).all
-        return indexes.map { index in
-            if let attributes = index.attributes { return attributes.position(among: members, key: key) }
-            return index.position(key) { $0.value(among: members) }
-        }
+    /// Returns the positions of an item before and after a write, for each of the indexes in which these may differ,
+    /// and for that on the TTL attribute, whose reader needs to learn of each write.
+    package static func moves(
+        from old: [UInt8]?, to new: [UInt8], key: ItemKey, in indexes: [IndexDefinition]
+    ) -> [(index: IndexDefinition, from: [UInt8]?, to: [UInt8]?)] {
+        let names = indexes.count == 1 ? indexes[0].memberNames : indexes.flatMap(\.memberNames)
+        let before = old.map { JSONMembers($0[...]).named(names) } ?? []
+        let after = JSONMembers(new[...]).named(names)
+        let affected = before.elementsEqual(after, by: ==) ? indexes.filter(\.isOnTTLAttribute) : indexes
+        return affected.map { ($0, $0.position(among: before, key: key), $0.position(among: after, key: key)) }
     }
 
-    private func position(_ key: ItemKey, _ value: (JSONPointer) -> ArraySlice<UInt8>?) -> [UInt8]? {
+    private func position(among members: [JSONMembers.Member], key: ItemKey) -> [UInt8]? {
+        if let attributes { return attributes.position(among: members, key: key) }
         var position: [UInt8] = []
         position.reserveCapacity(64 + key.bytes.count)
         for pointer in pointers {
-            guard let scalar = value(pointer).flatMap(JSONScalar.init) else { return nil }
+            guard let scalar = pointer.value(among: members).flatMap(JSONScalar.init) else { return nil }
             scalar.appendOrdered(to: &position)
         }
         position.append(0)

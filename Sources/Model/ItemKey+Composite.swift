@@ -8,9 +8,14 @@ extension ItemKey {
     private static let headerBytes: Int = 11
 
     package init(partitionKey: [UInt8], sortKey: [UInt8]) {
-        var bytes = Self.compositePrefix(hash: xxh3(partitionKey))
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(Self.headerBytes + partitionKey.count + sortKey.count)
+        bytes.append(Self.compositeTag)
+        bytes.appendBigEndian(xxh3(partitionKey))
         bytes.appendBigEndian(UInt16(partitionKey.count))
-        self.init(stored: bytes + partitionKey + sortKey)
+        bytes += partitionKey
+        bytes += sortKey
+        self.init(stored: bytes)
         precondition(self.bytes.count <= Self.maximumStoredBytes, "a composite key is too long")
     }
 
@@ -26,7 +31,7 @@ extension ItemKey {
     package var text: [UInt8] { isComposite ? bytes.hexDigits : bytes }
 
     /// Nil for a plain key.
-    package var sortKey: ArraySlice<UInt8>? { partitionKey.map { bytes[(Self.headerBytes + $0.count)...] } }
+    package var sortKey: ArraySlice<UInt8>? { partitionKeyRange.map { bytes[$0.upperBound...] } }
 
     /// Returns nil unless the bytes are a valid key, plain or composite.
     package init?(ofAnyForm bytes: [UInt8]) {
@@ -35,17 +40,19 @@ extension ItemKey {
             return
         }
         self.init(stored: bytes)
-        guard bytes.count <= Self.maximumStoredBytes, let partitionKey, xxh3(partitionKey) == partitionHash else {
-            return nil
-        }
+        guard bytes.count <= Self.maximumStoredBytes, let range = partitionKeyRange,
+            xxh3(bytes.span.extracting(range)) == partitionHash
+        else { return nil }
     }
 
     /// Nil for a plain key.
-    package var partitionKey: [UInt8]? {
+    package var partitionKey: [UInt8]? { partitionKeyRange.map { Array(bytes[$0]) } }
+
+    private var partitionKeyRange: Range<Int>? {
         guard bytes.first == Self.compositeTag, let length = bytes.span.bigEndian(at: 9, as: UInt16.self),
             Self.headerBytes + Int(length) <= bytes.count
         else { return nil }
-        return Array(bytes[Self.headerBytes..<Self.headerBytes + Int(length)])
+        return Self.headerBytes..<Self.headerBytes + Int(length)
     }
 
     /// Nil for a plain key.

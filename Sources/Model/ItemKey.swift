@@ -21,7 +21,7 @@ package struct ItemKey: Hashable, Comparable, Sendable {
     package func hash(into hasher: inout Hasher) { hasher.combine(xxh3(bytes)) }
 
     package static func < (left: ItemKey, right: ItemKey) -> Bool {
-        left.bytes.lexicographicallyPrecedes(right.bytes)
+        left.bytes.span.compare(with: right.bytes.span) < 0
     }
 }
 

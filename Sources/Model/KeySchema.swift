@@ -49,9 +49,16 @@ package struct KeySchema: Hashable, Sendable {
     /// Returns the bytes that stand for these values in an item's key. [With the text of numbers: `1` and `1.0` are two
     /// items, and 10 comes before 9.]
     package static func bytes(of values: ArraySlice<JSONScalar>) -> [UInt8] {
-        values.reduce(into: []) { bytes, value in
-            if case .string(let content) = value { bytes += content } else { value.appendOrdered(to: &bytes) }
+        var bytes: [UInt8] = []
+        for value in values {
+            if case .string(let content) = value {
+                bytes += content
+            } else {
+                bytes.reserveCapacity(bytes.count + 24)
+                value.appendOrdered(to: &bytes)
+            }
         }
+        return bytes
     }
 }
 

@@ -147,7 +147,7 @@ struct ImportReader: Sendable {
     /// Checks an item as PutItem does. Its key follows from its attributes.
     private func typedRow(_ text: ArraySlice<UInt8>, _ schema: KeySchema) throws(Failure) -> Row {
         do {
-            let item = try AttributeMap(item: text)
+            let item = try TypedItem(given: text)
             return Row(line: lineCount, key: try schema.key(of: item, indexes: indexes), value: item.json)
         } catch {
             throw Failure(.invalidBody, error.message)

@@ -12,6 +12,15 @@ import Testing
         #expect(try AttributeMap(item: "{'a':{'N':'\(given)'}}".json).json[...] == "{'a':{'N':'\(stored)'}}".json)
     }
 
+    @Test("An error is about the size of an item because of where it is made, not because of its words")
+    func itemSize() {
+        let value = String(repeating: "x", count: AttributeLimits.itemBytes)
+        let error = #expect(throws: DynamoError.self) { try AttributeMap(item: "{'a':{'S':'\(value)'}}".json) }
+        #expect(error?.ofWrite.isAboutItemSize == true)
+        #expect(DynamoError.aboutItemSize("other words").isAboutItemSize)
+        #expect(!DynamoError.invalid("A name has exceeded the maximum allowed size").isAboutItemSize)
+    }
+
     @Test("Chosen attributes are read, and members of the same name within others are skipped")
     func chosenAttributes() throws {
         let text = "{'a':{'M':{'b':{'S':'}'}}},'b':{'L':[{'N':'1'}]},'c':{'SS':['b']},'d':{'NULL':true}}".json

@@ -36,13 +36,32 @@ import Testing
                 let condition = try parser("p = :v" + test, "{':v':\(value),':last':\(values[values.count - 1])}")
                     .condition()
                 var range = PageRequest(table: .claims)
+                range.index = index.map { IndexDefinition($0).id }
                 try KeyCondition(condition).narrow(&range, table: schema, index: index)
                 let found = positions.filter(KeyRange(of: range).contains).map {
                     schema.attributes(at: $0.bytes, in: index)
                 }
                 #expect(found == keys.filter(condition.holds), "\(test) \(value)")
+                #expect(range.isNarrow && !range.isBulk, "\(test) \(value)")
+                range.after = range.start
+                #expect(!range.isBulk, "\(test) \(value)")
             }
         }
+    }
+
+    @Test("Long pages of a segment, and the later ones of a plain prefix, are parts of long scans")
+    func longScans() {
+        var segment = PageRequest(table: .claims)
+        segment.start = ItemKey.compositePrefix(hash: 0)
+        segment.end = ItemKey.compositePrefix(hash: UInt64.max / UInt64(DynamoLimits.segments))
+        #expect(segment.isBulk)
+        segment.limit = ScanLimits.rowsOfLookup
+        #expect(!segment.isBulk)
+        var plain = PageRequest(table: .claims)
+        plain.prefix = Array("users/".utf8)
+        #expect(!plain.isBulk)
+        plain.after = Array("users/ann".utf8)
+        #expect(plain.isBulk)
     }
 
     @Test("Windows of a scanned table give a local index in its order", arguments: 1...10 as ClosedRange<UInt64>)

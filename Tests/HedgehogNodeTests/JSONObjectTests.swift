@@ -88,7 +88,7 @@ import Testing
     }
 
     /// The test compares two JSON parsers: a fast one for simple text, and the full one. To force a text through the
-    /// full parser, the test wraps it in an object with the escape \u0061 in a field name, which the fast parser does
+    /// full parser, the test wraps it in an object with a number that has an exponent, which the fast parser does
     /// not handle.
     @Test("Random texts are accepted by the reader of plain text only if the full reader accepts them, too")
     func plainText() {
@@ -104,7 +104,26 @@ import Testing
             let value = (0..<count).compactMap { _ in parts.randomElement(using: &random) }.joined()
             let text = #"{"k":\#(value)}"#
             let isValid = (try? check(text)) != nil
-            #expect(isValid == ((try? check(#"{"\u0061":\#(text)}"#)) != nil), "\(text)")
+            #expect(isValid == ((try? check(#"{"e":1e0,"a":\#(text)}"#)) != nil), "\(text)")
+            accepted += isValid ? 1 : 0
+        }
+        #expect(accepted > 1000)
+    }
+
+    @Test("Both readers accept the same escapes and the same bytes outside ASCII")
+    func plainStrings() {
+        let escapes = ["00e4", "0000", "D7FF", "d800", "DBFF", "dc00", "DFFF", "E000", "00g0", "+123", "-123", "12", ""]
+        let edges: [UInt8] = [0x7F, 0x80, 0x8F, 0x90, 0x9F, 0xA0, 0xBF, 0xC1, 0xC2, 0xE0, 0xED, 0xEF, 0xF0, 0xF4, 0xF5]
+        let kinds: [[[UInt8]]] = [
+            escapes.map { Array(#"\u\#($0)"#.utf8) } + [Array("seven b".utf8)], edges.map { [$0] },
+        ]
+        var random = SplitMix(state: 6)
+        var accepted = 0
+        for round in 0..<30_000 {
+            let parts = (0...round % 4).compactMap { _ in kinds[round / 4 % 2].randomElement(using: &random) }
+            let rest = Array(#""k":""#.utf8) + parts.joined() + Array(#""}"#.utf8)
+            let isValid = (try? JSONObject.check(Array("{".utf8) + rest)) != nil
+            #expect(isValid == ((try? JSONObject.check(Array(#"{"e":1e0,"#.utf8) + rest)) != nil), "\(rest)")
             accepted += isValid ? 1 : 0
         }
         #expect(accepted > 1000)

@@ -26,10 +26,34 @@ package struct AttributeUpdate: Sendable {
             }
     }
 
+    package func changes(_ attribute: ArraySlice<UInt8>) -> Bool { actions.contains { $0.path.attribute == attribute } }
+
+    /// Returns the parts of an item to which the paths of the update lead.
+    package func changedParts(of item: TypedItem) -> AttributeMap {
+        paths.project(item.attributes(AttributeNames(paths.attributes)))
+    }
+
     package func applied(to item: AttributeMap) throws(DynamoError) -> AttributeMap {
         let result = try replace(paths, in: item, by: try results(on: item))
         guard result.sizeBytes <= AttributeLimits.itemBytes else { throw .updateTooLarge }
         return result
+    }
+
+    /// Decodes only the attributes that the update names, and copies the others as text.
+    package func applied(to item: TypedItem) throws(DynamoError) -> TypedItem {
+        var named: [ArraySlice<UInt8>] = []
+        named.reserveCapacity(2 * actions.count)
+        for (path, action) in actions {
+            named.append(path.attribute)
+            if case .set(let operand) = action { operand.appendAttributes(to: &named) }
+        }
+        let names = AttributeNames(named)
+        let before = item.attributes(names)
+        let after = try applied(to: before)
+        guard item.sizeBytes - before.sizeBytes + after.sizeBytes <= AttributeLimits.itemBytes else {
+            throw .updateTooLarge
+        }
+        return try item.replacing(names, by: after)
     }
 
     /// Returns the new value at each path; nil removes it.
@@ -95,7 +119,7 @@ extension AttributeUpdate.Action {
 
 extension DynamoError {
     static let wrongOperand: DynamoError = .invalid("An operand in the update expression has an incorrect data type")
-    static let updateTooLarge: DynamoError = .invalid("Item size to update has exceeded the maximum allowed size")
+    static let updateTooLarge: DynamoError = .aboutItemSize("Item size to update has exceeded the maximum allowed size")
     fileprivate static let invalidPath: DynamoError = .invalid(
         "The document path provided in the update expression is invalid for update")
 }

@@ -20,6 +20,21 @@ package indirect enum Operand: Equatable, Sendable {
         }
     }
 
+    /// Appends the attributes that an operand of an update reads.
+    func appendAttributes(to names: inout [ArraySlice<UInt8>]) {
+        switch self {
+        case .value: break
+        case .path(let path): names.append(path.attribute)
+        case .size(let operand): operand.appendAttributes(to: &names)
+        case .ifNotExists(let path, let fallback):
+            names.append(path.attribute)
+            fallback.appendAttributes(to: &names)
+        case .listAppend(let left, let right), .sum(let left, let right, _):
+            left.appendAttributes(to: &names)
+            right.appendAttributes(to: &names)
+        }
+    }
+
     /// Evaluates an operand of a condition; nil if the item has no such value.
     func value(in item: AttributeMap) -> AttributeValue? {
         switch self {

@@ -8,6 +8,17 @@ extension KeySchema {
         return itemKey(try values(in: key))
     }
 
+    /// Decodes the attributes of an item that belong to its key or to that of an index.
+    package func keyAttributes(of item: TypedItem, indexes: [IndexDefinition] = []) -> AttributeMap {
+        var all: [ArraySlice<UInt8>] = names
+        for index in indexes { all += index.attributes?.key.names ?? [] }
+        return item.attributes(AttributeNames(all))
+    }
+
+    package func key(of item: TypedItem, indexes: [IndexDefinition]) throws(DynamoError) -> ItemKey {
+        try key(of: keyAttributes(of: item, indexes: indexes), indexes: indexes)
+    }
+
     /// Returns the key of an item that is to be stored, and checks its values for the keys of indexes.
     package func key(of item: AttributeMap, indexes: [IndexDefinition]) throws(DynamoError) -> ItemKey {
         for key in attributes where key.scalar(item[key.name]) == nil {

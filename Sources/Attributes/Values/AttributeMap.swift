@@ -3,6 +3,8 @@ package struct AttributeMap: Equatable, Sendable {
     package struct Entry: Equatable, Sendable {
         package let name: ArraySlice<UInt8>
         package var value: AttributeValue
+
+        fileprivate func compare(with other: ArraySlice<UInt8>) -> Int { name.span.compare(with: other.span) }
     }
 
     /// In the order of their names, which differ.
@@ -10,14 +12,16 @@ package struct AttributeMap: Equatable, Sendable {
 
     package init() {}
 
+    init(ascending entries: [Entry]) { self.entries = entries }
+
     /// The last value of a repeated name counts.
     init(_ given: [Entry]) {
-        if given.indices.dropFirst().allSatisfy({ given[$0 - 1].name.lexicographicallyPrecedes(given[$0].name) }) {
+        if given.indices.dropFirst().allSatisfy({ given[$0 - 1].compare(with: given[$0].name) < 0 }) {
             entries = given
             return
         }
         var sorted: [Entry] = given
-        sorted.sort { $0.name.lexicographicallyPrecedes($1.name) }
+        sorted.sort { $0.compare(with: $1.name) < 0 }
         entries.reserveCapacity(given.count)
         for entry in sorted {
             if entries.last?.name == entry.name { entries.removeLast() }
@@ -55,8 +59,10 @@ package struct AttributeMap: Equatable, Sendable {
         var (low, high) = (0, entries.count)
         while low < high {
             let middle = (low + high) / 2
-            if entries[middle].name.lexicographicallyPrecedes(name) { low = middle + 1 } else { high = middle }
+            let order: Int = entries[middle].compare(with: name)
+            if order == 0 { return (middle, true) }
+            if order < 0 { low = middle + 1 } else { high = middle }
         }
-        return (low, low < entries.count && entries[low].name == name)
+        return (low, false)
     }
 }

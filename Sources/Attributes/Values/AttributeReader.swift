@@ -54,9 +54,10 @@ struct AttributeReader {
     }
 
     private mutating func value(ofType type: ArraySlice<UInt8>, depth: Int) throws(DynamoError) -> AttributeValue {
+        // The most frequent types need no `String`.
+        if type.count == 1, type.first == UInt8(ascii: "S") { return .scalar(.string, try scalar(.string)) }
+        if type.count == 1, type.first == UInt8(ascii: "N") { return .scalar(.number, try scalar(.number)) }
         switch type.shown {
-        case "S": return .scalar(.string, try scalar(.string))
-        case "N": return .scalar(.number, try scalar(.number))
         case "B": return .scalar(.binary, try scalar(.binary))
         case "M" where depth < AttributeLimits.depth: return .map(try map(depth: depth + 1))
         case "L" where depth < AttributeLimits.depth:
@@ -79,6 +80,8 @@ struct AttributeReader {
     private mutating func set(of kind: KeyAttribute.Kind) throws(DynamoError) -> AttributeValue {
         try open("[")
         var elements: [JSONScalar] = []
+        // One element may be empty, and so have no byte.
+        valuesLeft += 1
         while try hasMore(before: "]") { elements.append(try scalar(kind)) }
         guard !elements.isEmpty else {
             let message = kind == .binary ? "Binary sets should not be empty" : "An \(kind) set  may not be empty"

@@ -28,17 +28,25 @@ extension AttributeMap {
     }
 
     package func append(to bytes: inout [UInt8]) {
-        bytes.append("{", entries, "}") { bytes, entry in
-            bytes.appendJSONString(entry.name.span)
-            bytes.append(":")
-            entry.value.append(to: &bytes)
-        }
+        bytes.append("{", entries, "}") { $1.append(to: &$0) }
+    }
+}
+
+extension AttributeMap.Entry {
+    func append(to bytes: inout [UInt8]) {
+        bytes.appendJSONString(name.span)
+        bytes.append(":")
+        value.append(to: &bytes)
     }
 }
 
 extension AttributeValue {
     /// Requires: the text is valid JSON.
     package init(json text: ArraySlice<UInt8>) throws(DynamoError) {
+        if let (kind, content) = text.plainScalar {
+            self = .scalar(kind, kind == .string ? .string(content) : .number(try JSONNumber(attribute: content)))
+            return
+        }
         var reader = AttributeReader(text)
         self = try reader.value(depth: 0)
     }
@@ -67,6 +75,18 @@ extension AttributeValue {
         case .map(let map): map.append(to: &bytes)
         }
         bytes.append("}")
+    }
+}
+
+extension ArraySlice<UInt8> {
+    /// The content of a string or a number that has neither white space nor escapes, as most values have.
+    fileprivate var plainScalar: (KeyAttribute.Kind, ArraySlice<UInt8>)? {
+        let bytes: Span<UInt8> = span
+        let isString: Bool = bytes.has(word: #"{"S":""#, at: 0)
+        guard isString || bytes.has(word: #"{"N":""#, at: 0), bytes.endOfPlainText(from: 6) == count - 2,
+            bytes.has("\"", at: count - 2), bytes.has("}", at: count - 1)
+        else { return nil }
+        return (isString ? .string : .number, self[startIndex + 6..<endIndex - 2])
     }
 }
 

@@ -66,7 +66,7 @@ extension JSONScalar {
     var sizeBytes: Int {
         switch self {
         case .string(let bytes): bytes.count
-        case .number(let number): 1 + (number.digits.count + 1) / 2
+        case .number(let number): JSONNumber.sizeBytes(digits: number.digits.count)
         case .null, .flag: 1
         }
     }

@@ -2,6 +2,9 @@
 extension JSONNumber {
     private static let zero: UInt8 = UInt8(ascii: "0")
 
+    /// The size that DynamoDB counts for a number with so many significant digits.
+    static func sizeBytes(digits: Int) -> Int { 1 + (digits + 1) / 2 }
+
     init(attribute text: ArraySlice<UInt8>) throws(DynamoError) {
         guard let number = JSONNumber(text) else {
             throw .invalid("The parameter cannot be converted to a numeric value: \(text.shown)")

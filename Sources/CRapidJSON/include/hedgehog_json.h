@@ -28,9 +28,9 @@ typedef struct {
     size_t name_start, name_end, value_start, value_end;
 } hedgehog_json_member;
 
-/// Finds the members of a JSON object quickly, if its text is plain: in ASCII, without \u escapes and exponents, and
-/// nested at most 32 deep. Returns their number, and stores the positions of the first `capacity` of them. Returns -1
-/// for any other text, even if it is valid JSON. May be called on any thread.
+/// Finds the members of a JSON object quickly, if its text is plain: without exponents, and nested at most 32 deep.
+/// Returns their number, and stores the positions of the first `capacity` of them. Returns -1 for any other text, even
+/// if it is valid JSON. May be called on any thread.
 int hedgehog_json_plain_members(
     const char *bytes, size_t length, hedgehog_json_member *members, int capacity);
 

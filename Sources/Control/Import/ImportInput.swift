@@ -123,9 +123,13 @@ package final class ImportInput {
         guard let schema else { return nil }
         guard item.lifetime.isEmpty else { return ExportLine.typedLifetimeExplanation }
         do {
-            let attributes = try AttributeMap(item: item.value)
-            item.key = try (item.isDeletion ? schema.key(attributes) : schema.key(of: attributes, indexes: [])).text
-            item.value = attributes.json[...]
+            let typed = try TypedItem(given: item.value)
+            if item.isDeletion {
+                item.key = try schema.key(AttributeMap(item: item.value)).text
+            } else {
+                item.key = try schema.key(of: typed, indexes: []).text
+            }
+            item.value = typed.json[...]
             return nil
         } catch {
             return error.message + (error.kind == .serialization ? "; " + ExportLine.untypedExplanation : "")

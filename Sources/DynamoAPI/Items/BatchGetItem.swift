@@ -37,7 +37,7 @@ struct BatchGetItem: DynamoRequest {
 
     private func answer(_ results: [TableBatch.Results], _ call: DynamoCall) {
         let bytes = results.flatMap(\.found.values).reduce(0) { $0 + $1.value.count }
-        call.answer(parsing: bytes) { json throws(DynamoError) in try write(results, to: &json) }
+        call.answer(copying: bytes) { json throws(DynamoError) in try write(results, to: &json) }
     }
 
     private func write(_ results: [TableBatch.Results], to json: inout JSONWriter) throws(DynamoError) {

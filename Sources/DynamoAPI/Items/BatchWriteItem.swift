@@ -1,30 +1,38 @@
 /// Puts and deletes items of several tables with plain strong writes. All are checked before the first is written.
 struct BatchWriteItem: DynamoRequest {
+    private enum Action {
+        case put(TypedItem)
+        case delete(key: AttributeMap)
+    }
+
     private struct Write {
         let text: ArraySlice<UInt8>
-        /// The item of a put, or the key of a delete.
-        let attributes: AttributeMap
-        /// Nil for a delete.
-        let value: [UInt8]?
+        let action: Action
+
+        var item: TypedItem? { if case .put(let item) = action { item } else { nil } }
 
         init(_ text: ArraySlice<UInt8>) throws(DynamoError) {
             self.text = text
-            (attributes, value) = try Parameters.read(text) { given throws(DynamoError) in
+            action = try Parameters.read(text) { given throws(DynamoError) in
                 let item = try given.object("PutRequest") { put throws(DynamoError) in
-                    try put.required("Item", put.attributes)
+                    try put.required("Item", put.item)
                 }
                 let key = try given.object("DeleteRequest") { delete throws(DynamoError) in
                     try delete.required("Key", delete.attributes)
                 }
-                guard let attributes = item ?? key, item == nil || key == nil else {
-                    throw .invalid("A WriteRequest has either a PutRequest or a DeleteRequest")
+                switch (item, key) {
+                case (let item?, nil): return .put(item)
+                case (nil, let key?): return .delete(key: key)
+                default: throw .invalid("A WriteRequest has either a PutRequest or a DeleteRequest")
                 }
-                return (attributes, item?.json)
             }
         }
 
         func operation(in table: DynamoTable) throws(DynamoError) -> BatchOperation {
-            BatchOperation(.write(value), try value == nil ? table.schema.key(attributes) : table.key(of: attributes))
+            switch action {
+            case .put(let item): BatchOperation(.write(item.json), try table.key(of: item))
+            case .delete(let key): BatchOperation(.write(nil), try table.schema.key(key))
+            }
         }
     }
 
@@ -57,7 +65,7 @@ struct BatchWriteItem: DynamoRequest {
         }
     }
 
-    /// Checks the size and the keys of each item, which looks at all its values.
+    /// Checks the keys of each item.
     private func operations(in tables: [DynamoTable]) throws(DynamoError) -> [[BatchOperation]] {
         try zip(tables, parts).map { table, part throws(DynamoError) in
             try part.writes.map { write throws(DynamoError) in try write.operation(in: table) }
@@ -77,7 +85,7 @@ struct BatchWriteItem: DynamoRequest {
         var unprocessed = JSONWriter()
         for (place, (part, batch)) in zip(parts, batches).enumerated() {
             for (index, write) in part.writes.enumerated() where batch.failures[index] == nil {
-                capacities[place]?.addWrite(from: nil, to: write.value == nil ? nil : write.attributes)
+                capacities[place]?.addWrite(from: nil, to: write.item)
             }
             let rest = batch.failures.keys.sorted().map { part.writes[$0].text }
             if !rest.isEmpty { unprocessed.member(named: part.label) { $0.array(json: rest) } }

@@ -25,19 +25,22 @@ struct ConsumedCapacity: Sendable {
         halves[index ?? "", default: 0] += max(1, (bytes + 4_095) / 4_096) * (isConsistent ? 2 : 1)
     }
 
-    mutating func addWrite(from old: AttributeMap?, to new: AttributeMap?) {
+    mutating func addWrite(from old: TypedItem?, to new: TypedItem?) {
         addWrite(of: [old, new], "")
         for index in table.indexes {
-            let keys = [old, new].map { item in item.flatMap { try? index.key.values(in: $0) } }
+            let keys = [old, new].map { item in
+                item.flatMap { try? index.key.values(in: index.key.keyAttributes(of: $0)) }
+            }
+            let projected = table.projectedNames(of: index).map { AttributeNames($0) }
             let rows = zip(keys, [old, new]).map { key, item in
-                key == nil ? nil : table.projectedNames(of: index).flatMap { item?.keeping($0) } ?? item
+                key == nil ? nil : projected.flatMap { item?.keeping($0) } ?? item
             }
             if keys[0] == keys[1], rows[0] != rows[1] { addWrite(of: rows, index.name) }
             for row in rows where row != nil && keys[0] != keys[1] { addWrite(of: [row], index.name) }
         }
     }
 
-    private mutating func addWrite(of items: [AttributeMap?], _ name: String) {
+    private mutating func addWrite(of items: [TypedItem?], _ name: String) {
         halves[name, default: 0] += 2 * ((items.reduce(1) { max($0, $1?.sizeBytes ?? 0) } + 1_023) / 1_024)
     }
 

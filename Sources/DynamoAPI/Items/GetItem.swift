@@ -33,7 +33,7 @@ struct GetItem: DynamoRequest {
         ItemRule(loopBytes: loopBytes) { item in
             let answer = Result { () throws(DynamoError) in
                 var answer = try result(for: item, in: table)
-                answer.itemBytes = try item?.attributes().sizeBytes ?? 0
+                answer.itemBytes = try item?.sizeBytes() ?? 0
                 return answer
             }
             return (.nothing, answer)
@@ -56,7 +56,7 @@ struct GetItem: DynamoRequest {
     ) throws(DynamoError) {
         func answer(_ item: StoredItem?) {
             guard view.parses || detail != .nothing else { return call.answer { show(&$0, item?.value) } }
-            call.answer(parsing: item?.value.count ?? 0) { json throws(DynamoError) in
+            call.answer(copying: item?.value.count ?? 0) { json throws(DynamoError) in
                 let result = try result(for: item, in: table)
                 show(&json, result.values)
                 json.capacity(result.capacity)
@@ -77,44 +77,56 @@ struct GetItem: DynamoRequest {
 
 /// How GetItem and BatchGetItem show an item.
 struct ItemView: Sendable {
-    private let projection: Projection?
+    private let projector: ItemProjector?
     /// Only a statement has one.
-    private var filter: AttributeCondition?
+    private var filter: ItemTest?
     private let isConsistent: Bool
 
     init(_ given: Parameters, isConsistent: Bool = false) throws(DynamoError) {
         let expressions = try Expressions(given)
-        projection = try expressions.projection().map(Projection.paths)
+        projector = try expressions.projection().map { ItemProjector(.paths($0)) }
         self.isConsistent = try given.flag("ConsistentRead") ?? isConsistent
         try expressions.finish()
     }
 
     init(_ projection: Projection?, filter: AttributeCondition?, isConsistent: Bool) {
-        self.projection = projection
-        self.filter = filter
+        projector = projection.map(ItemProjector.init)
+        self.filter = filter.map(ItemTest.init)
         self.isConsistent = isConsistent
     }
 
-    var parses: Bool { projection != nil || filter != nil }
+    var parses: Bool { projector != nil || filter != nil }
 
     /// Usually the stored text is the answer, and is not parsed.
     func text(of stored: StoredItem?, _ capacity: inout ConsumedCapacity?) throws(DynamoError) -> [UInt8]? {
-        guard parses || capacity != nil else { return stored?.value }
-        let item = try stored?.attributes()
-        capacity?.addRead(bytes: item?.sizeBytes ?? 0, isConsistent: isConsistent)
-        guard let item, filter?.holds(for: item) ?? true else { return nil }
-        return projection?.project(item).json ?? stored?.value
+        guard parses, let stored else {
+            try capacity?.addRead(bytes: stored?.sizeBytes() ?? 0, isConsistent: isConsistent)
+            return stored?.value
+        }
+        let item = try stored.typed()
+        capacity?.addRead(bytes: item.sizeBytes, isConsistent: isConsistent)
+        guard filter?.holds(for: item) ?? true else { return nil }
+        return projector?.json(of: item) ?? stored.value
     }
 }
 
 extension StoredItem {
-    /// Returns all attributes, or only those with these names.
-    func attributes(named names: [ArraySlice<UInt8>]? = nil) throws(DynamoError) -> AttributeMap {
-        do throws(DynamoError) {
-            if let names { return try AttributeMap(json: value[...], keeping: names) }
-            return try AttributeMap(json: value[...])
-        } catch {
-            throw DynamoError(.unknownOutcome, "A stored item is not typed JSON: " + error.message)
-        }
+    func typed() throws(DynamoError) -> TypedItem {
+        do { return try TypedItem(stored: value) } catch { throw error.ofStoredItem }
+    }
+
+    func passes(_ test: ItemTest) throws(DynamoError) -> Bool {
+        do { return try test.holds(forStored: value) } catch { throw error.ofStoredItem }
+    }
+
+    /// The size that DynamoDB counts.
+    func sizeBytes() throws(DynamoError) -> Int {
+        do { return try TypedItem.sizeBytes(ofStored: value) } catch { throw error.ofStoredItem }
+    }
+}
+
+extension DynamoError {
+    fileprivate var ofStoredItem: DynamoError {
+        DynamoError(.unknownOutcome, "A stored item is not typed JSON: " + message)
     }
 }

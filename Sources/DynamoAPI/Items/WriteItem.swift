@@ -17,7 +17,7 @@ final class WriteItem: DynamoRequest {
     }
 
     enum Change {
-        case put(json: [UInt8])
+        case put(TypedItem)
         case update(AttributeUpdate)
         case delete
         /// Only the condition counts.
@@ -41,11 +41,14 @@ final class WriteItem: DynamoRequest {
         var itemBytes: Int = 0
     }
 
+    /// The key of the item, and its text for people, which an invalid key has, too.
+    private typealias Identity = (text: [UInt8], key: Result<ItemKey, DynamoError>)
+
     let name: TableName
     private let isInTransaction: Bool
-    /// The item of a put, and otherwise the key.
-    let attributes: AttributeMap
-    private let condition: AttributeCondition?
+    /// Empty for a put, whose item has the key.
+    private let givenKey: AttributeMap
+    private let condition: ItemTest?
     private let returnsItemOnFailure: Bool
     private let isInsert: Bool
     private let collectionMetrics: CollectionMetrics
@@ -72,23 +75,23 @@ final class WriteItem: DynamoRequest {
             throw .invalid("Return values set to invalid value")
         }
         returnsItemOnFailure = onFailure == .allOld
-        attributes = try given.required(kind == .put ? "Item" : "Key", given.attributes)
+        let item: TypedItem? = kind == .put ? try given.required("Item", given.item) : nil
+        givenKey = kind == .put ? AttributeMap() : try given.required("Key", given.attributes)
         let expressions = try Expressions(given)
-        switch kind {
-        case .put: change = .put(json: attributes.json)
-        case .update: change = .update(try expressions.update())
-        case .delete: change = .delete
-        case .check: change = .check
+        if let item {
+            change = .put(item)
+        } else {
+            change = kind == .update ? .update(try expressions.update()) : kind == .delete ? .delete : .check
         }
-        condition = try expressions.condition("ConditionExpression", or: "Expected")
+        condition = try expressions.condition("ConditionExpression", or: "Expected").map(ItemTest.init)
         try expressions.finish()
     }
 
     /// The write into which a statement is translated.
-    init(_ change: Change, _ attributes: AttributeMap, if condition: AttributeCondition?, for source: GivenStatement) {
+    init(_ change: Change, key: AttributeMap, if condition: AttributeCondition?, for source: GivenStatement) {
         self.change = change
-        self.attributes = attributes
-        self.condition = condition
+        givenKey = key
+        self.condition = condition.map(ItemTest.init)
         name = source.table
         detail = source.detail
         returned = source.returned
@@ -102,18 +105,25 @@ final class WriteItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(name) { [self] table throws(DynamoError) in
-            call.details.key = table.schema.text(ofKeyIn: attributes)
             let bytes = call.exchange.body.count
-            guard bytes > DynamoLimits.sharedLoopBytes else { return start(try key(in: table), table, call) }
+            guard bytes > DynamoLimits.sharedLoopBytes else { return try start(identity(in: table), table, call) }
             call.compute(bytes: bytes) { [self] in
-                Result { () throws(DynamoError) in try key(in: table) }
+                identity(in: table)
             } then: { [self] in
-                do throws(DynamoError) { start(try $0.get(), table, call) } catch { call.fail(error) }
+                do throws(DynamoError) { try start($0, table, call) } catch { call.fail(error) }
             }
         }
     }
 
-    private func start(_ key: ItemKey, _ table: DynamoTable, _ call: DynamoCall) {
+    private func identity(in table: DynamoTable) -> Identity {
+        let attributes = keyAttributes(in: table)
+        let result = Result { () throws(DynamoError) in try key(of: attributes, in: table) }
+        return (table.schema.text(ofKeyIn: attributes), result)
+    }
+
+    private func start(_ identity: Identity, _ table: DynamoTable, _ call: DynamoCall) throws(DynamoError) {
+        call.details.key = identity.text
+        let key = try identity.key.get()
         call.details.item = (table.state, key)
         collectionMetrics.estimate([(table, key)], call) { [self] estimates in
             let send = call.then { (verdict: WriteRun.Verdict) throws(DynamoError) in
@@ -129,23 +139,29 @@ final class WriteItem: DynamoRequest {
         }
     }
 
-    func key(in table: DynamoTable) throws(DynamoError) -> ItemKey {
+    /// The given key, or the attributes of a put's item that belong to some key.
+    func keyAttributes(in table: DynamoTable) -> AttributeMap {
+        guard case .put(let item) = change else { return givenKey }
+        return table.schema.keyAttributes(of: item, indexes: table.state.options.indexes)
+    }
+
+    func key(in table: DynamoTable) throws(DynamoError) -> ItemKey { try key(of: keyAttributes(in: table), in: table) }
+
+    private func key(of attributes: AttributeMap, in table: DynamoTable) throws(DynamoError) -> ItemKey {
         if case .put = change {
             // A transaction checks the keys of indexes in `decide`, which comes after its token. [Otherwise: an index
             // is added after the commit, and the repetition is cancelled.]
-            return isInTransaction ? try table.schema.key(of: attributes, indexes: []) : try table.key(of: attributes)
+            return try table.schema.key(of: attributes, indexes: isInTransaction ? [] : table.state.options.indexes)
         }
-        let key = try table.schema.key(attributes)
-        if case .update(let update) = change,
-            let name = update.paths.attributes.first(where: { attributes[$0] != nil })
-        {
+        let key = try table.schema.key(givenKey)
+        if case .update(let update) = change, let name = update.paths.attributes.first(where: { givenKey[$0] != nil }) {
             throw .invalidValue("Cannot update attribute \(name.shown). This attribute is part of the key")
         }
         return key
     }
 
     /// The size of the item of a put, and otherwise that of the key.
-    var givenBytes: Int { attributes.sizeBytes }
+    var givenBytes: Int { if case .put(let item) = change { item.sizeBytes } else { givenKey.sizeBytes } }
 
     /// If the stored item has more than `loopBytes`, the rule is applied on a worker thread.
     func rule(in table: DynamoTable, loopBytes: Int) -> ItemRule<Result<Answer, DynamoError>> {
@@ -169,33 +185,33 @@ final class WriteItem: DynamoRequest {
         if case .put = change { returned != .nothing || returnsItemOnFailure } else { true }
     }
 
-    /// Whether the stored item must be parsed.
+    /// Whether the stored item must be read.
     var readsItem: Bool { condition != nil || readsWholeItem }
 
     private var readsWholeItem: Bool {
         if case .update = change { true } else { detail != .nothing }
     }
 
-    private func conditionHolds(for stored: StoredItem?, parsed: AttributeMap?) throws(DynamoError) -> Bool {
+    private func conditionHolds(for stored: StoredItem?, typed: TypedItem?) throws(DynamoError) -> Bool {
         guard let condition else { return true }
-        if let parsed { return condition.holds(for: parsed) }
-        return condition.holds(for: try stored?.attributes(named: condition.attributes) ?? AttributeMap())
+        guard let stored, typed == nil else { return condition.holds(for: typed) }
+        return try stored.passes(condition)
     }
 
     /// Returns what becomes of the present item. Throws if the condition is false, or the update does not fit.
     func decide(on stored: StoredItem?, in table: DynamoTable) throws(DynamoError) -> (ItemChange.Decision, Answer) {
-        if isInTransaction, case .put = change {
-            for index in table.indexes { try index.check(attributes, updating: nil) }
+        if isInTransaction, case .put(let item) = change {
+            for index in table.indexes { try index.check(index.key.keyAttributes(of: item), updating: nil) }
         }
-        // A transaction tests its conditions first. [Otherwise: it parses 100 large items, and its deadline passes.]
-        var old = readsWholeItem && !isInTransaction ? try stored?.attributes() : nil
-        guard try conditionHolds(for: stored, parsed: old) else {
+        // A transaction tests its conditions first. [Otherwise: it checks 100 large items, and its deadline passes.]
+        var old = readsWholeItem && !isInTransaction ? try stored?.typed() : nil
+        guard try conditionHolds(for: stored, typed: old) else {
             var error = DynamoError(.conditionFailed, "The conditional request failed")
             if isInsert { error = DynamoError(.duplicateItem, "Duplicate primary key exists in table") }
             if returnsItemOnFailure { error.item = stored?.value }
             throw error
         }
-        if readsWholeItem, isInTransaction { old = try stored?.attributes() }
+        if readsWholeItem, isInTransaction { old = try stored?.typed() }
         let (decision, new) = try apply(to: old, exists: stored != nil, in: table)
         var answer = answer(old: old, new: new, in: table)
         if isInTransaction { answer.itemBytes = new?.sizeBytes ?? 0 }
@@ -207,27 +223,30 @@ final class WriteItem: DynamoRequest {
     /// Returns the answer to a retry, if the first attempt has left `stored`.
     func repeatedAnswer(_ stored: StoredItem?, in table: DynamoTable) throws(DynamoError) -> Answer {
         let isParsed = returned == .updatedNew || detail != .nothing
-        var answer = answer(old: nil, new: isParsed ? try stored?.attributes() : nil, in: table)
+        var answer = answer(old: nil, new: isParsed ? try stored?.typed() : nil, in: table)
         if returned == .allNew { answer.values = stored?.value }
         return answer
     }
 
     private func apply(
-        to old: AttributeMap?, exists: Bool, in table: DynamoTable
-    ) throws(DynamoError) -> (ItemChange.Decision, new: AttributeMap?) {
+        to old: TypedItem?, exists: Bool, in table: DynamoTable
+    ) throws(DynamoError) -> (ItemChange.Decision, new: TypedItem?) {
         switch change {
-        case .put(let json): return (.put(json), attributes)
+        case .put(let item): return (.put(item.json), item)
         case .check: return (.nothing, nil)
         case .delete: return (exists ? .delete : .nothing, nil)
         case .update(let update) where !exists && update.onlyRemoves: return (.nothing, nil)
         case .update(let update):
-            let new = try update.applied(to: old ?? attributes)
-            for index in table.indexes { try index.check(new, updating: old ?? AttributeMap()) }
+            let new = try update.applied(to: old ?? TypedItem(givenKey))
+            for index in table.indexes where old == nil || index.key.names.contains(where: update.changes) {
+                let before = old.map { index.key.keyAttributes(of: $0) } ?? AttributeMap()
+                try index.check(index.key.keyAttributes(of: new), updating: before)
+            }
             return (.put(new.json), new)
         }
     }
 
-    private func answer(old: AttributeMap?, new: AttributeMap?, in table: DynamoTable) -> Answer {
+    private func answer(old: TypedItem?, new: TypedItem?, in table: DynamoTable) -> Answer {
         var capacity = ConsumedCapacity(detail, of: table)
         if case .check = change {
             capacity?.addWrite(from: old, to: old)
@@ -236,8 +255,8 @@ final class WriteItem: DynamoRequest {
         }
         let part: AttributeMap? =
             switch (returned, change) {
-            case (.updatedOld, .update(let update)): old.map(update.paths.project)
-            case (.updatedNew, .update(let update)): new.map(update.paths.project)
+            case (.updatedOld, .update(let update)): old.map(update.changedParts)
+            case (.updatedNew, .update(let update)): new.map(update.changedParts)
             default: nil
             }
         return Answer(values: part?.entries.isEmpty == false ? part?.json : nil, capacity: capacity)

@@ -46,14 +46,12 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     var isOfStreams: Bool {
         switch self {
         case .listStreams, .describeStream, .getShardIterator, .getRecords: true
-        default: false
-        }
-    }
-
-    var isOfStatements: Bool {
-        switch self {
-        case .executeStatement, .batchExecuteStatement, .executeTransaction: true
-        default: false
+        case .getItem, .putItem, .updateItem, .deleteItem, .query, .scan, .batchGetItem, .batchWriteItem,
+            .transactGetItems, .transactWriteItems, .createTable, .describeTable, .updateTable, .deleteTable,
+            .listTables, .describeTimeToLive, .updateTimeToLive, .listTagsOfResource, .tagResource, .untagResource,
+            .describeLimits, .describeEndpoints, .describeContinuousBackups, .updateContinuousBackups,
+            .executeStatement, .batchExecuteStatement, .executeTransaction:
+            false
         }
     }
 
@@ -82,9 +80,16 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     }
 
     var role: Role {
-        switch counterpart {
-        case .getItem, .queryIndex, .scanItems, .listTables, .tableCount: .read
-        default: self == .batchGetItem || self == .transactGetItems || isOfStatements ? .read : .write
+        switch self {
+        case .getItem, .query, .scan, .batchGetItem, .transactGetItems, .describeTable, .listTables,
+            .describeTimeToLive, .listTagsOfResource, .describeLimits, .describeEndpoints, .describeContinuousBackups,
+            .listStreams, .describeStream, .getShardIterator, .getRecords:
+            .read
+        // A statement that writes needs more; see `DynamoRequest.writesByStatement`.
+        case .executeStatement, .batchExecuteStatement, .executeTransaction: .read
+        case .putItem, .updateItem, .deleteItem, .batchWriteItem, .transactWriteItems, .createTable, .updateTable,
+            .deleteTable, .updateTimeToLive, .tagResource, .untagResource, .updateContinuousBackups:
+            .write
         }
     }
 

@@ -96,6 +96,8 @@ extension Parameters {
         try self[name].map(AttributeMap.init(item:))
     }
 
+    func item(_ name: StaticString) throws(DynamoError) -> TypedItem? { try self[name].map(TypedItem.init(given:)) }
+
     func flag(_ name: StaticString) throws(DynamoError) -> Bool? {
         guard let text = self[name] else { return nil }
         guard case .flag(let flag)? = JSONScalar(text) else { throw .unexpected(text, wanted: "Boolean") }

@@ -73,12 +73,16 @@ final class RangeRun {
     }
 
     private func add(_ entries: ArraySlice<Page.Entry>, isLast: Bool, orElse proceed: @escaping () -> Void) {
-        call.compute(bytes: entries.valueBytes) { [result] in
+        call.compute(bytes: entries.valueBytes / DynamoLimits.inPlaceFactor, isBulk: true) { [result] in
             Result { () throws(DynamoError) in try result.adding(entries) }
         } then: { [self] in
             let before = result.textBytes
             do throws(DynamoError) { result = try $0.get() } catch { return call.fail(error) }
-            if isLast || result.end != nil { return answer(cursor: result.end) }
+            if isLast || result.end != nil {
+                // The text outlives its page while the answer waits for a worker.
+                call.exchange.account(result.textBytes - before)
+                return answer(cursor: result.end)
+            }
             // While memory is short, the answer ends early, as it does at 1 MB.
             guard let last = entries.last, result.textBytes > before, !call.exchange.reserve(result.textBytes - before)
             else { return proceed() }

@@ -56,9 +56,9 @@ final class ReadRange: DynamoRequest {
             call.details.key = condition.partitionText(in: definition?.attributes?.key ?? table.schema)
         }
         RangeRun([try range(of: table, definition)], options, table, definition, call) { result, stop in
-            call.answer {
-                result.write(to: &$0, cursor: stop?.cursor)
-                result.writeCounts(to: &$0)
+            call.answer(copying: result.textBytes, isBulk: true) { [cursor = stop?.cursor] json in
+                result.write(to: &json, cursor: cursor)
+                result.writeCounts(to: &json)
             }
         }.start()
     }

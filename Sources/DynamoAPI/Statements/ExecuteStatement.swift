@@ -59,10 +59,10 @@ struct ExecuteStatement: DynamoRequest {
             call.exchange.context.operation = isScan ? .scanItems : .queryIndex
             call.details.key = isScan ? nil : given.statement.partitionText(in: index?.attributes?.key ?? table.schema)
             RangeRun(try paging.rest(of: ranges), options, table, index, call) { result, stop in
-                call.answer {
-                    result.write(to: &$0, cursor: stop?.cursor)
-                    guard let token = stop.map({ paging.token(at: $0, call.items.featureLevel) }) else { return }
-                    $0.member("NextToken") { $0.plain { $0.appendBase64(token[...]) } }
+                let token = stop.map { paging.token(at: $0, call.items.featureLevel) }
+                call.answer(copying: result.textBytes, isBulk: true) { [cursor = stop?.cursor] json in
+                    result.write(to: &json, cursor: cursor)
+                    if let token { json.member("NextToken") { $0.plain { $0.appendBase64(token[...]) } } }
                 }
             }.start()
         }
@@ -75,7 +75,7 @@ struct ExecuteStatement: DynamoRequest {
             case .update, .check: .patchItem
             case .delete: .deleteItem
             }
-        call.details.key = table.schema.text(ofKeyIn: write.attributes)
+        call.details.key = table.schema.text(ofKeyIn: write.keyAttributes(in: table))
         call.details.item = (table.state, key)
         let send = call.then { (verdict: WriteRun.Verdict) throws(DynamoError) in
             let answer = try verdict.get()

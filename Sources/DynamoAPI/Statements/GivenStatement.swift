@@ -43,7 +43,7 @@ final class GivenStatement: Sendable {
     func action(in table: DynamoTable) -> Transact.Action? {
         var exists: AttributeCondition { .test(.exists, [.path(DocumentPath(table.schema.attributes[0].name))]) }
         switch (statement.action, statement.item(in: table.schema)) {
-        case (.insert(let item), _): return write(.put(json: item.json), item, if: .not(exists))
+        case (.insert(let item), _): return write(.put(TypedItem(toStore: item)), AttributeMap(), if: .not(exists))
         case (_, nil): return nil
         case (.select(let columns), let item?):
             return .get(GetItem(item.key, ItemView(columns, filter: item.rest, isConsistent: isConsistent), for: self))
@@ -63,9 +63,9 @@ final class GivenStatement: Sendable {
                 : "Select statements within a batch or transaction must specify the primary key in the where clause.")
     }
 
-    private func write(_ change: WriteItem.Change, _ attributes: AttributeMap, if condition: AttributeCondition?)
+    private func write(_ change: WriteItem.Change, _ key: AttributeMap, if condition: AttributeCondition?)
         -> Transact.Action
     {
-        .write(WriteItem(change, attributes, if: condition, for: self))
+        .write(WriteItem(change, key: key, if: condition, for: self))
     }
 }

@@ -22,7 +22,7 @@ struct DynamoTable: Sendable {
 
     func index(_ name: String) -> IndexDefinition? { state.options.indexes.first { $0.attributes?.name == name } }
 
-    func key(of item: AttributeMap) throws(DynamoError) -> ItemKey {
+    func key(of item: TypedItem) throws(DynamoError) -> ItemKey {
         try schema.key(of: item, indexes: state.options.indexes)
     }
 

@@ -31,10 +31,9 @@ extension CommitBatch {
             do { old = try database.item(item, tier: .disk)?.value } catch { damage.note(error) }
         }
         guard old != value else { return }
-        let before = old.map { IndexDefinition.positions(of: $0, key: item.key, in: indexes) }
-        for (number, position) in IndexDefinition.positions(of: value, key: item.key, in: indexes).enumerated() {
-            move(from: before?[number], to: position, IndexPlace(item.table, indexes[number].id), database)
-            if let position, indexes[number].isOnTTLAttribute { staged.noteTTLPosition(position, in: item.table) }
+        for (index, before, after) in IndexDefinition.moves(from: old, to: value, key: item.key, in: indexes) {
+            move(from: before, to: after, IndexPlace(item.table, index.id), database)
+            if let after, index.isOnTTLAttribute { staged.noteTTLPosition(after, in: item.table) }
         }
     }
 

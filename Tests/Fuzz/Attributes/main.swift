@@ -1,5 +1,8 @@
 import FuzzHarness
 
 fuzz { start, count in
-    withBytes(start, count, checkExpression)
+    withBytes(start, count) { bytes in
+        checkExpression(bytes)
+        checkInPlace(bytes)
+    }
 }
