@@ -125,6 +125,7 @@ let package = Package(
         .target(name: "CBuild", cSettings: revision),
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
+        .target(name: "CChecksum", dependencies: ["CZlib"]),
 
         // Values, protocols and libraries
         .target(name: "Base", dependencies: ["CXXHash"], swiftSettings: pureSettings),
@@ -140,7 +141,7 @@ let package = Package(
         .target(name: "Cluster", dependencies: ["Base", "Maintenance", "Transactions"], swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
         .target(name: "Diagnosis", dependencies: ["Base", "Observability"], swiftSettings: pureSettings + notOptimized),
-        .target(name: "Compression", dependencies: ["CZlib"], swiftSettings: edgeSettings),
+        .target(name: "Compression", dependencies: ["CZlib", "CChecksum"], swiftSettings: edgeSettings),
         .target(name: "Recording", dependencies: ["Compression", "Diagnosis"], swiftSettings: pureSettings),
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
         .target(name: "Backups", dependencies: ["Base", "Compression", "Model"], swiftSettings: compositionSettings),

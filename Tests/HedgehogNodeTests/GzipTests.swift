@@ -12,6 +12,19 @@ import Testing
     }()
     private static let bodies: [[UInt8]] = [[], [0x61], Array(repeating: 0x61, count: 300_000), noise]
 
+    @Test("The checksum is that of zlib, for every length and after any earlier sum")
+    func checksum() {
+        var random = SplitMix(state: 3)
+        var bytes: [UInt8] = []
+        for _ in 0..<600 {
+            bytes.append(UInt8.random(in: 0...255, using: &random))
+            for earlier in [0, UInt32.random(in: 0...UInt32.max, using: &random)] {
+                #expect(Gzip.checksum(bytes, after: earlier) == UInt32(crc32_z(UInt(earlier), bytes, bytes.count)))
+            }
+        }
+        #expect(Gzip.checksum([], after: 7) == 7)
+    }
+
     @Test("Compression is reversible for empty, short, long and random bodies", arguments: bodies)
     func roundTrip(_ bytes: [UInt8]) {
         #expect(unpacked(Gzip.compress(bytes), room: bytes.count + 64) == bytes)
