@@ -41,7 +41,7 @@ extension [MissingMember] {
         var missing = self
         // The "quorum not reached" message names each unavailable member only once. If `last` is just a text like
         // "node-2: dead", it is dropped, because `missing` has a more detailed reason for that member.
-        if missing.contains(where: { last == "\($0.nodeID): dead" }) { last = nil }
+        if missing.contains(where: { last == "\($0.nodeID): \(MemberState.dead.rawValue)" }) { last = nil }
         if let last { missing.removeAll { last.contains("\($0.nodeID): ") } }
         var causes = [last].compactMap(\.self) + missing.prefix(Self.named).map { "\($0.nodeID): \($0.reason)" }
         if missing.count > Self.named { causes.append("\(missing.count - Self.named) more members") }

@@ -49,6 +49,9 @@ package final class Pager {
         _ service: ItemService, _ range: PageRequest, _ level: Consistency, _ caller: any Caller, _ timed: Timed,
         _ transform: Transform?
     ) {
+        var range: PageRequest = range
+        // [Otherwise: in a healthy cluster, a query misses an eventual write that another node has just acknowledged.]
+        range.asksAllReplicas = range.table.options.consistency != .strong
         self.level = level
         notebook = service.host.coordinator.services.notebook
         ticket = caller.trace.ticket
@@ -132,7 +135,7 @@ package final class Pager {
         guard let transform else { return take(answer) }
         note(.processing)
         let work = { @Sendable in page.entries.compactMap(transform) }
-        let isAccepted = service.host.offload(work) { [self] in
+        let isAccepted = service.offload(isBulk: scan.round.isBulk, work) { [self] in
             examined += page.entries.count
             take(.page(Page(entries: $0, next: page.next)))
         }
@@ -193,11 +196,15 @@ extension ItemService {
     /// A range in one partition is admitted like the read of an item, without a queue.
     fileprivate func queue(for range: PageRequest, hasBegun: Bool) -> ScanQueue? {
         guard range.neighbour == nil else { return nil }
-        let isNarrow = range.index != nil || !range.prefix.isEmpty || range.limit <= ScanQueue.rowsOfLookup
+        let isNarrow = range.index != nil || !range.prefix.isEmpty || range.limit <= ScanLimits.rowsOfLookup
         return isNarrow && !hasBegun ? lookups : scans
     }
 }
 
-extension Collection<Page.Entry> {
-    package var valueBytes: Int { reduce(0) { $0 + $1.item.value.count } }
+extension ArraySlice<Page.Entry> {
+    package var valueBytes: Int { indices.reduce(0) { $0 + self[$1].item.value.count } }
+}
+
+extension [Page.Entry] {
+    package var valueBytes: Int { self[...].valueBytes }
 }

@@ -7,7 +7,6 @@ package final class ScanQueue {
     /// The number of scans that may wait for their turn to read a page; further ones are refused.
     package static let waitingScans = 64
     static let waitingLookups: Int = 4_096
-    static let rowsOfLookup: Int = 128
 
     private let capacity: Int
     private var reading = 0

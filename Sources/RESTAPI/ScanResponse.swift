@@ -76,6 +76,7 @@ final class ScanResponse {
 
     private func send(_ items: ArraySlice<Page.Entry>, _ progress: ClientScan.Progress) {
         var bytes: [UInt8] = []
+        if !query.countOnly { bytes.reserveCapacity(items.valueBytes + 64 * items.count) }
         if query.countOnly { sentCount += items.count } else { for item in items { append(item, to: &bytes) } }
         let mayExamine = !query.skipsItems || query.countOnly || pager.examined < Self.examinedItems
         guard progress == .unfinished, mayExamine else {

@@ -4,6 +4,10 @@ package enum ReactorLimits {
     static let reservedUrgentJobs: Int = 64
     /// How long an urgent job waits for a worker thread before the event loop runs it.
     static let urgentWaitNanoseconds: UInt64 = 500_000_000
+    /// The time after a small request for which the jobs of long scans still leave it a core.
+    static let yieldingNanoseconds: UInt64 = 250_000_000
+    /// A job of a long scan that has run for longer presumably waits for the disk, and so uses no core.
+    static let bulkComputingNanoseconds: UInt64 = 20_000_000
     /// Size of the one buffer into which an event loop reads the input of all its connections in turn.
     package static let readBufferBytes = 65_536
     /// The most connections that a listener accepts in one loop iteration; further ones wait in the kernel for the next

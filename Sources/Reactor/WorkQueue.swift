@@ -14,10 +14,12 @@ package final class WorkQueue {
     private let started = StartedJobs()
     /// The pending urgent jobs by their numbers, with the times at which the loop takes them back.
     private var urgentJobs: [Int: (job: Job, dueNanoseconds: UInt64)] = [:]
+    private var bulk: BulkJobs<(_ number: Int) -> Void>
 
     /// `maximumPending` bounds `pendingCount`, apart from a few urgent jobs.
     package init(loop: EventLoop, maximumPending: Int = ReactorLimits.pendingJobs) {
         self.loop = loop
+        bulk = BulkJobs(on: Machine.current)
         self.maximumPending = maximumPending
     }
 
@@ -30,6 +32,29 @@ package final class WorkQueue {
         loop.assertOnLoop()
         guard pendingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
         _ = start(work, then: complete)
+    }
+
+    /// Like `offload`, for a part of a long scan. While the node serves small requests, such jobs leave them a core.
+    package func offloadBulk<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
+    ) throws(ReactorError) {
+        loop.assertOnLoop()
+        guard pendingCount + bulk.waitingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
+        bulk.add { [self] number in
+            _ = start(work) { value in
+                self.bulk.end(number)
+                self.startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
+                complete(value)
+            }
+        }
+        startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
+    }
+
+    package func noteSmallRequest() { bulk.hasNewSmallRequest = true }
+
+    /// Must also be called on each tick, because a bulk job that hangs must not hold up the others.
+    package func startBulkJobs(nowNanoseconds: UInt64) {
+        while let (number, start) = bulk.takeNext(nowNanoseconds: nowNanoseconds) { start(number) }
     }
 
     /// Like `offload`, for a computation that shows the state of the node. If no worker thread begins it soon,
@@ -79,7 +104,7 @@ package final class WorkQueue {
 
     /// The number of jobs in this queue that no worker thread has started yet. A metric shows it: it grows while all
     /// worker threads are busy.
-    package var waitingCount: Int { submittedCount - started.count.load(ordering: .relaxed) }
+    package var waitingCount: Int { submittedCount - started.count.load(ordering: .relaxed) + bulk.waitingCount }
 }
 
 /// Counts the jobs of one queue that worker threads have started, to compute how many still wait. The worker threads

@@ -19,6 +19,10 @@ final class MemberRound<Value> {
     var lane: PeerLane = .bulk
     /// The members that get a call of their own.
     var ownOperations: [MemberIndex: PeerCall.Operation] = [:]
+    /// The members that are asked only if one of the others fails or is slow. Set before `start`.
+    var spares: Set<MemberIndex> = []
+    /// Whether the round waits for nobody once the answers are both `quorum` and a write quorum. Set before `start`.
+    var endsAtWriteQuorum: Bool = false
     private var answers: [Value?]
     private var holders: [Holder] = []
     /// The live members that are waited for only until a strong quorum of each partition has answered.
@@ -51,7 +55,10 @@ final class MemberRound<Value> {
 
     /// Sends the call, such as one for a table's item counts, to every member that is neither dead nor recovering from
     /// a lost disk. `completion` may be called before this method returns.
-    func start() {
+    func start() { start(after: nil) }
+
+    /// Like `start`, if one member has been asked already. `known` is its answer, and the disk from which that came.
+    func start(after known: (holder: Holder, answer: Result<PeerAnswer, PeerFailure>)?) {
         let roster = context.roster
         for member in roster.record.memberIndexes where replicas?.contains(member) ?? true {
             let liveness = roster.liveness(of: member)
@@ -59,13 +66,33 @@ final class MemberRound<Value> {
             if liveness == .alive { awaited.insert(member) }
             if isAllOrNothing, context.services.slowScanners.contains(member) { slow.insert(member) }
         }
+        spares.formIntersection(pending)
+        awaited.subtract(spares)
+        let asked = pending.filter { !spares.contains($0) && $0 != known?.holder.member }
         // If all members are dead or still recovering their data, the operation fails here, before it sends any
         // request.
-        finishIfDecided()
-        guard completion != nil else { return }
-        for member in pending.sorted() {
-            context.call(member, ownOperations[member] ?? operation, over: lane) { self.answered($0, by: member) }
+        if let known, pending.contains(known.holder.member) {
+            answered(known.answer, by: known.holder)
+        } else {
+            finishIfDecided()
         }
+        ask(asked)
+    }
+
+    private func ask(_ members: Set<MemberIndex>) {
+        guard completion != nil else { return }
+        for member in members.sorted() {
+            context.call(member, ownOperations[member] ?? operation, over: lane) {
+                if self.completion != nil { self.answered($0, by: self.context.holder(member)) }
+            }
+        }
+    }
+
+    /// [Otherwise: a page fails beside one frozen member, although a quorum is up.]
+    private func askSpares() {
+        guard !spares.isEmpty, !PlantedFault.spareNotAsked.isPlanted else { return }
+        awaited.formUnion(spares.filter { context.roster.liveness(of: $0) == .alive })
+        ask(exchange(&spares, with: []))
     }
 
     /// [Otherwise: a frozen member delays each page by the whole timeout of a call.]
@@ -74,6 +101,7 @@ final class MemberRound<Value> {
         for member in awaited.sorted() where member != context.roster.selfIndex && slow.insert(member).inserted {
             context.services.slowScanners.note(member)
         }
+        askSpares()
         finishIfDecided()
     }
 
@@ -90,8 +118,8 @@ final class MemberRound<Value> {
         answers = []
     }
 
-    private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
-        guard completion != nil else { return }
+    private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by holder: Holder) {
+        let member = holder.member
         pending.remove(member)
         awaited.remove(member)
         switch answer {
@@ -99,11 +127,12 @@ final class MemberRound<Value> {
         case .success(let answer):
             answers[member] = value(answer)
             if answers[member] == nil { failures.add(answer: say(answer.explanation, of: member)) }
-            if quorum != .anyReader { holders.append(context.holder(member)) }
+            if quorum != .anyReader { holders.append(holder) }
             if case .building = answer { isBuilding = true }
             if answer == .overloaded { isOverloaded = true }
         case .failure(let failure): failures.add(silence: say(failure.description, of: member))
         }
+        if !spares.isEmpty, !hasAnswered(member) || !holders.allSatisfy(context.isCurrent) { askSpares() }
         finishIfDecided()
     }
 
@@ -119,6 +148,8 @@ final class MemberRound<Value> {
         } else if awaited.isEmpty, unanswered == nil {
             finish(.covered)
         } else if !slow.isEmpty, awaited.isSubset(of: slow), firstPartition(lacking: .fence, hasAnswered) == nil {
+            finish(.covered)
+        } else if endsAtWriteQuorum, unanswered == nil, firstPartition(lacking: .write, hasAnswered) == nil {
             finish(.covered)
         }
     }

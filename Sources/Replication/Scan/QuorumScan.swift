@@ -9,14 +9,28 @@ final class QuorumScan: Operation {
         case open(ItemKey, holder: MemberIndex)
     }
 
+    /// The replicas of a key that have listed their rows.
+    private struct Witnesses {
+        let members: [MemberIndex]
+        let areWriteQuorum: Bool
+
+        init(_ replicas: ReplicaSet, _ pages: [Page?]) {
+            members = replicas.members.filter { pages[$0] != nil }
+            areWriteQuorum = replicas.isQuorum(.write, where: members.contains)
+        }
+    }
+
     private let request: PageRequest
     private let context: OperationContext
     private let deadline: UInt64
-    private var round: MemberRound<Page>?
+    private var listing: PageListing?
     private var rows: [(position: ItemKey, row: Row)] = []
     private var next: ItemKey?
     private var unvisited: Range<Int> = 0..<0
     private var reading: Int = 0
+    private var endedReads: Int = 0
+    /// The size of the values that strong reads have added to the page.
+    private var readBytes: Int = 0
     private var failure: Unavailable?
     private var completion: ((Coordinator.PageAnswer) -> Void)?
 
@@ -28,28 +42,28 @@ final class QuorumScan: Operation {
     var isFinished: Bool { completion == nil }
 
     func start() {
-        let share = request.share(of: context.roster.record)
-        let quorum: Quorum = PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence
-        let round = MemberRound(
-            .page(share), context, isAllOrNothing: true, quorum: quorum, value: share.page, completion: listed)
-        round.replicas = request.neighbour.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
-        if request.neighbour != nil, request.after == nil { round.lane = .reads }
-        self.round = round
-        round.start()
+        let listing = PageListing(request, context, completion: listed)
+        self.listing = listing
+        listing.start()
         context.scheduler.limitReaderWait(of: self)
     }
 
-    func endReaderWait() { round?.endWaitForSlow() }
+    /// The members that are asked later get a wait of their own. [Otherwise: this node's disk is slow, and the member
+    /// that it then asks is frozen. The spares are not asked until that call has timed out.]
+    func endReaderWait() {
+        listing?.endWaitForSlow()
+        if listing != nil { context.scheduler.limitReaderWait(of: self) }
+    }
 
     /// The strong reads begin anew by themselves.
     func membersChanged() {
-        guard let round else { return }
-        round.cancel()
+        guard let listing else { return }
+        listing.cancel()
         start()
     }
 
     func expire(afterMilliseconds timeout: UInt64) {
-        round.take()?.cancel()
+        listing.take()?.cancel()
         fail(.timedOut(afterMilliseconds: timeout), answers: 0)
     }
 
@@ -60,56 +74,79 @@ final class QuorumScan: Operation {
         finish()
     }
 
-    private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?]) {
-        round = nil
+    private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?], valueHolder: MemberIndex?) {
+        let commonReplicas = listing.take()?.commonReplicas
         switch outcome {
         case .tableDeleted: answer(.noTable)
         case .uncovered(let reason): fail(reason, answers: pages.count { $0 != nil })
         case .covered:
             if context.scheduler.expire(self, ifPast: deadline) { return }
             context.countDeleted(in: pages)
-            compare(pages)
+            compare(pages, commonReplicas.map { Witnesses($0, pages) }, valueHolder)
             unvisited = rows.indices
             readOpenRows()
         }
     }
 
-    private func compare(_ pages: [Page?]) {
+    private func compare(_ pages: [Page?], _ common: Witnesses?, _ valueHolder: MemberIndex?) {
         let merged = PageMerge.newestRows(of: pages.compactMap(\.self), WalkOrder(reverse: request.reverse))
-        var rests = pages.map { $0?.entries[...] }
+        let lists: [[Page.Entry]] = pages.map { $0?.entries ?? [] }
+        var taken: [Int] = lists.map { _ in 0 }
+        var listed: [StoredItem?] = lists.map { _ in nil }
         next = merged.next
+        rows.reserveCapacity(merged.rows.count)
         for position in merged.rows.lazy.map(\.key) {
             guard rows.count < max(request.limit, 1) else {
                 next = rows.last?.position
                 return
             }
-            let listed = rests.indices.map { rests[$0]?.first?.key == position ? rests[$0]?.popFirst()?.item : nil }
-            let row = judge(position, listed) { pages[$0] != nil }
+            for member in lists.indices {
+                let isListed = taken[member] < lists[member].count && lists[member][taken[member]].key == position
+                listed[member] = isListed ? lists[member][taken[member]].item : nil
+                if isListed { taken[member] += 1 }
+            }
+            let witnesses =
+                common ?? Witnesses(ReplicaSet(table: request.table, key: key(at: position), in: context.roster), pages)
+            let row = judge(position, listed, witnesses, valueHolder)
             if case .absent = row { continue }
             rows.append((position, row))
         }
     }
 
+    private func key(at position: ItemKey) -> ItemKey {
+        guard let key = request.key(at: position) else { preconditionFailure("a page has a position without a key") }
+        return key
+    }
+
     /// `listed` has each member's row at the position. Only the key's replicas count. [Otherwise: a former replica
     /// lists an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
     /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
-    private func judge(_ position: ItemKey, _ listed: [StoredItem?], hasAnswered: (MemberIndex) -> Bool) -> Row {
-        guard let key = request.key(at: position) else { preconditionFailure("a page has a position without a key") }
-        let replicas = ReplicaSet(table: request.table, key: key, in: context.roster)
-        let answered = replicas.members.filter(hasAnswered)
-        let holder = answered.max { listed[$0]?.version ?? .zero < listed[$1]?.version ?? .zero }
+    private func judge(
+        _ position: ItemKey, _ listed: [StoredItem?], _ witnesses: Witnesses, _ valueHolder: MemberIndex?
+    ) -> Row {
+        let holder = witnesses.members.max { listed[$0]?.version ?? .zero < listed[$1]?.version ?? .zero }
         guard let holder, let item = listed[holder] else { return .absent }
-        let isAgreed =
-            answered.allSatisfy { listed[$0]?.version == item.version } && replicas.isQuorum(.write, where: hasAnswered)
-        guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return .open(key, holder: holder) }
-        if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return .open(key, holder: holder) }
+        var open: Row { .open(key(at: position), holder: holder) }
+        let isAgreed = witnesses.areWriteQuorum && witnesses.members.allSatisfy { listed[$0]?.version == item.version }
+        guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return open }
+        if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return open }
         if item.isTombstone { return .absent }
-        return context.services.time.isDue(item.expiry)
-            ? .open(key, holder: holder) : .item(.init(key: position, item: item))
+        // The listing of the member with the values does not count if its disk has got another id since.
+        guard let whole = listed[valueHolder ?? holder], whole.version == item.version else { return open }
+        return context.services.time.isDue(item.expiry) ? open : .item(.init(key: position, item: whole))
+    }
+
+    /// Few reads run at once until the items are known to be small, and none begins once they fill a page. [Otherwise:
+    /// this node has missed many large items. Their versions fit into one listing, and their values do not fit a page.]
+    private var allowedReads: Int {
+        let maximumBytes = max(request.maximumBytes, 1)
+        guard readBytes < maximumBytes else { return 0 }
+        let fitting = min(maximumBytes * endedReads / (readBytes + 1), ScanLimits.firstReads * endedReads)
+        return min(max(fitting, ScanLimits.firstReads), ScanLimits.concurrentReads)
     }
 
     private func readOpenRows() {
-        while reading < ScanLimits.concurrentReads, failure == nil, let index = unvisited.popFirst() {
+        while reading < allowedReads, failure == nil, let index = unvisited.popFirst() {
             guard case .open(let key, let holder) = rows[index].row else { continue }
             // Only the first reads have spans: those of all would be too many.
             let trace = index < ScanLimits.tracedRows ? context.trace : context.trace.unrecorded
@@ -127,11 +164,13 @@ final class QuorumScan: Operation {
 
     private func readEnded(_ outcome: StrongRead.Outcome, of key: ItemKey, at index: Int) {
         reading -= 1
+        endedReads += 1
         guard !isFinished else { return }
         switch Coordinator.ReadAnswer(outcome) {
         case .found(let item) where isStill(item, key, at: rows[index].position):
             let listed = item.listed(with: request.keysOnly ? [] : item.value)
             rows[index].row = .item(Page.Entry(key: rows[index].position, item: listed))
+            readBytes += listed.value.count
         case .found, .noItem: rows[index].row = .absent
         case .noTable: return answer(.noTable)
         case .unavailable where PlantedFault.scanSkipsFailedRead.isPlanted: rows[index].row = .absent
@@ -146,7 +185,7 @@ final class QuorumScan: Operation {
         return request.table.options.index(index)?.position(of: item.value, key: key) == position.bytes
     }
 
-    /// After a failure the page ends before the first key that is still open.
+    /// After a failure, or if it is full, the page ends before the first key that is still open.
     private func finish() {
         let known = rows.prefix { if case .open = $0.row { false } else { true } }
         if let failure, known.isEmpty { return answer(.unavailable(failure)) }

@@ -92,6 +92,7 @@ extension PageRequest {
     package func share(of record: ClusterRecord) -> PageRequest {
         var share = self
         share.neighbour = nil
+        share.asksAllReplicas = false
         share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
         share.maximumBytes = self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
         return share

@@ -57,6 +57,6 @@ struct LeafKeys {
         }
         guard isIndexed != nil else { return nil }
         let key = String(decoding: place.key.text, as: UTF8.self)
-        throw .damaged("key \(key) of table \(place.table.rawValue.hex) is in the index but has no record")
+        throw .damaged("the index entry \(FrozenPhrases.ofKey(key, inTable: place.table.rawValue)) has no record")
     }
 }

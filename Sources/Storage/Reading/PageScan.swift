@@ -18,13 +18,16 @@ struct PageScan {
         bytesLeft = min(max(request.maximumBytes, 1), StorageLimits.pageBytes)
     }
 
-    mutating func page(_ database: Database, in snapshot: Snapshot? = nil) throws(StoreError) -> Page {
+    mutating func page(
+        _ database: Database, in snapshot: Snapshot? = nil, fillsCache: Bool = false
+    ) throws(StoreError) -> Page {
         let range = KeyRange(of: request)
         guard !range.isEmpty else { return Page(entries: [], next: nil) }
         let table = request.table.id
         let rows = database.rows(
             .items, lower: RowKey.item(table, range.lower),
-            upper: range.upper.map { RowKey.item(table, $0) } ?? RowKey.range(of: table).upper, in: snapshot)
+            upper: range.upper.map { RowKey.item(table, $0) } ?? RowKey.range(of: table).upper, in: snapshot,
+            fillsCache: fillsCache)
         request.reverse ? rows.seekToLast() : rows.seekToFirst()
         // The byte limit of a page of scan results is checked before each row is added, so the last row may exceed it.
         // In this way even an item larger than the limit can be read.
@@ -46,20 +49,30 @@ struct PageScan {
         }
         let item: StoredItem
         do throws(ItemRecord.Damage) {
-            item = request.keysOnly ? try ItemRecord.withoutValue(record) : try ItemRecord.item(record)
+            item = request.keysOnly ? try ItemRecord.withoutValue(record) : try ItemRecord.listedItem(record)
         } catch {
             throw StoreError(error, of: ItemAddress(table: request.table.id, key: key))
         }
         entriesLeft -= 1
         bytesLeft -= key.bytes.count + item.payloadBytes
         bytesLeftToRead -= record.count
-        // An item from a conditional write has a lineage: the versions from which it was computed. A scan does not need
-        // it, so it is left out to make the page smaller.
-        entries.append(Page.Entry(key: key, item: item.lineage == nil ? item : item.listed(with: item.value)))
+        entries.append(Page.Entry(key: key, item: item))
     }
 }
 
 extension ItemRecord {
+    /// An item from a conditional write has a lineage: the versions from which it was computed. A scan does not need
+    /// it, so it is left out to make the page smaller.
+    static func listedItem(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
+        let header = try header(record)
+        if header.hasIntent || header.hasOutbox {
+            let item = try item(record)
+            return item.lineage == nil ? item : item.listed(with: item.value)
+        }
+        let value = try value(record, of: header)
+        return StoredItem(version: header.version, isTombstone: header.isTombstone, value: value, expiry: header.expiry)
+    }
+
     fileprivate static func withoutValue(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
         let header = try header(record)
         if header.hasIntent { return try item(record).listed(with: []) }

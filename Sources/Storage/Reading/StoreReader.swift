@@ -20,12 +20,12 @@ package struct StoreReader: Sendable {
     }
 
     /// Reads the next page of a scan, tombstones included. Throws `tableDeleted` if the table is being dropped, because
-    /// the page may lack rows.
-    package func page(_ request: PageRequest) throws(StoreError) -> Page {
+    /// the page may lack rows. The blocks of a table's rows enter the block cache only if `fillsCache`.
+    package func page(_ request: PageRequest, fillsCache: Bool = false) throws(StoreError) -> Page {
         let page = try engine.read { database throws(StoreError) in
             let family: Family = request.index == nil ? .items : .secondary
             return try database.passedDeletions.counting(in: family) { () throws(StoreError) in
-                try scan(request, in: database)
+                try scan(request, in: database, fillsCache: fillsCache)
             } range: {
                 request.rows(upTo: $0.next)
             }
@@ -34,13 +34,13 @@ package struct StoreReader: Sendable {
         return page
     }
 
-    private func scan(_ request: PageRequest, in database: Database) throws(StoreError) -> Page {
+    private func scan(_ request: PageRequest, in database: Database, fillsCache: Bool) throws(StoreError) -> Page {
         if let id = request.index {
             guard let index = request.table.options.index(id) else { throw .indexIncomplete }
             return try database.page(of: index, request, engine.damage)
         }
         var scan = PageScan(request)
-        return try scan.page(database)
+        return try scan.page(database, fillsCache: fillsCache)
     }
 
     /// Requires: `start` comes from `Store.takeExpiry`.

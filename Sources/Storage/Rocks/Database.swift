@@ -373,11 +373,11 @@ final class Database {
 
     func rows(
         _ family: Family, lower: [UInt8], upper: [UInt8], skippingAtMost skipped: UInt64? = nil,
-        in snapshot: Snapshot? = nil
+        in snapshot: Snapshot? = nil, fillsCache: Bool = false
     ) -> RowIterator {
         RowIterator(
             database: pointer, family: handle(family), lower: lower, upper: upper, skippingAtMost: skipped,
-            fillsCache: family == .secondary, snapshot: snapshot)
+            fillsCache: fillsCache || family == .secondary, snapshot: snapshot)
     }
 
     /// Deletes the table files whose rows all lie between two keys, which frees their disk space at once.

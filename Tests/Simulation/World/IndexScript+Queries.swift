@@ -49,7 +49,7 @@ extension IndexScript {
         for key in 0...1 { put(key, city: 1) }
         plant(0, city: 2, on: a)
         plant(1, city: nil, on: a)
-        expect(scan(at: b)?.cities == [2], otherwise: "a strong scan has passed over the newest rows")
+        expect(scan(at: a)?.cities == [2], otherwise: "a strong scan has passed over the newest rows")
         run.cut(a, from: b, c)
         expect(city(at: b) == 2 && get(1, at: b) == .noItem, otherwise: "a get is older than the scan before it")
     }
@@ -74,6 +74,34 @@ extension IndexScript {
         }
         expect(run.world.now - start < 500_000, otherwise: "more than one page has waited for a frozen member")
         c.thaw()
+    }
+
+    func scanOfVersions() {
+        create()
+        for key in 0...3 { put(key, city: key) }
+        withoutC { put(1, city: 5) }
+        for node in [c, a, b] {
+            let first = scan(limit: 2, after: nil, at: node)
+            expect(first?.cities == [0, 5], otherwise: "a page lacks an item or its newest value")
+            expect(first?.next == IndexedTable.key(1), otherwise: "a scan ends with its first page")
+            let second = scan(limit: 2, after: first?.next, at: node)
+            expect(second?.cities == [2, 3], otherwise: "the second page lacks an item")
+            expect(second?.next == nil, otherwise: "a scan goes on behind its last item")
+        }
+    }
+
+    func scanNeedsSpare() {
+        create()
+        put(city: 1)
+        for frozen in [b, c] {
+            frozen.process?.freeze()
+            let start = run.world.now
+            expect(scan(at: a)?.cities == [1], otherwise: "a strong scan fails although a quorum is up")
+            expect(run.world.now - start < 500_000, otherwise: "a page has waited for the timeout of a call")
+            frozen.thaw()
+            // The member no longer counts as slow after this time.
+            run.run(milliseconds: 2_500)
+        }
     }
 
     func queryOfMovedItem() {

@@ -23,6 +23,8 @@ struct IndexScript {
         case .scanOfOneCopy: scanOfOneCopy
         case .scanWithFailedRead: scanWithFailedRead
         case .scanBesideFrozenMember: scanBesideFrozenMember
+        case .scanOfVersions: scanOfVersions
+        case .scanNeedsSpare: scanNeedsSpare
         case .queryOfMovedItem: queryOfMovedItem
         case .queryDuringBackfill: queryDuringBackfill
         case .queryAfterRedefinition: queryAfterRedefinition
@@ -63,8 +65,10 @@ struct IndexScript {
         case .feedOfUnreadItem: feedOfUnreadItem
         case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
+        case _ where OfferScript.steps(of: situation) != nil: { script in { OfferScript(script).play(situation) } }
         case _ where StreamScript.steps(of: situation) != nil: { script in { StreamScript(script).play(situation) } }
         case _ where ArchiveScript.steps(of: situation) != nil: { script in { ArchiveScript(script).play(situation) } }
+        case _ where LineageScript.steps(of: situation) != nil: { base in { LineageScript(base).play(situation) } }
         default: TransactionScript.steps(of: situation).map { steps in { script in { script.transact(steps) } } }
         }
     }
@@ -184,6 +188,15 @@ struct IndexScript {
     /// Returns nil if the page is refused.
     func scan(_ level: Consistency = .strong, at node: SimulatedNode) -> Page? {
         ask(node) { $0.page(PageRequest(table: $1), level, trace: .none, completion: $2) }?.page
+    }
+
+    func scan(limit: Int, after: ItemKey?, at node: SimulatedNode) -> Page? {
+        ask(node) { coordinator, table, completion in
+            var request = PageRequest(table: table)
+            request.limit = limit
+            request.after = after?.bytes
+            coordinator.page(request, .strong, trace: .none, completion: completion)
+        }?.page
     }
 
     func query(at node: SimulatedNode) -> Page? {

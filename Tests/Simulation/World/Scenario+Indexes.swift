@@ -59,6 +59,7 @@ extension Scenario {
         case .expiryOfConditionalItem, .expiryBesideFence: timing.replicaMilliseconds = 4_500
         case .expiryBehindPurge: gcGraceMilliseconds = 2_000
         case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
+        case _ where OfferScript.steps(of: situation) != nil: configureOfferScript(situation)
         case .damageBehindFence: readQuorum = 3
         case .creationsByClaim: allowedLevel = .keySchemas
         case .tableDeletedInSplit: (members, partitions) = (5, 16)
@@ -84,6 +85,7 @@ extension Scenario {
             hintBudgetBytes = 1 << 20
         case .streamExpires, .streamSegmentsExpire: streamRetentionMilliseconds = 4_000
         case .streamOfEarlierLevel: allowedLevel = .streams
+        case _ where LineageScript.steps(of: situation) != nil: configureLineageScript(situation)
         default: break
         }
         if TransactionScript.steps(of: situation) != nil || StreamScript.steps(of: situation) != nil {

@@ -1,0 +1,115 @@
+/// Collects the replicas' listings of one page for a `QuorumScan`.
+///
+/// Usually all members send their rows. But if this node holds the whole range, it reads its own page first. It then
+/// asks only as many others as a quorum needs, and only for the keys and versions up to the end of that page. The rest
+/// are asked if one of these fails or is slow, and at once if the request `asksAllReplicas`.
+final class PageListing {
+    /// `valueHolder` is the only member whose rows have values; nil if those of all have them.
+    typealias Completion = (MemberRound<Page>.Outcome, [Page?], _ valueHolder: MemberIndex?) -> Void
+
+    /// The replicas of all rows in the range; nil if these may differ from row to row.
+    let commonReplicas: ReplicaSet?
+    private let request: PageRequest
+    private let share: PageRequest
+    private let context: OperationContext
+    private var round: MemberRound<Page>?
+    private var completion: Completion?
+
+    init(_ request: PageRequest, _ context: OperationContext, completion: @escaping Completion) {
+        self.request = request
+        self.context = context
+        self.completion = completion
+        let record = context.roster.record
+        share = request.share(of: record)
+        let holdAll = record.next == nil && record.quorums.replicas == record.memberIndexes.count
+        // The key decides the order of the replicas, so different ranges ask different members.
+        let key = request.neighbour ?? (holdAll ? ItemKey(stored: request.start ?? request.prefix) : nil)
+        commonReplicas = key.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
+    }
+
+    private var lane: PeerLane { request.neighbour != nil && request.after == nil ? .reads : .bulk }
+    private var quorum: Quorum { PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence }
+
+    func start() {
+        guard let replicas = commonReplicas, replicas.members.count > 1, context.ownReplicaVotes(in: replicas),
+            let own = context.roster.selfIndex
+        else { return makeRound(after: nil).start() }
+        // The disk is noted before the read, because it could get another id before the answer is counted.
+        let holder = context.holder(own)
+        context.call(own, .page(share), over: lane) { [self] in
+            if completion != nil { askOthers(of: replicas, after: $0, of: holder) }
+        }
+    }
+
+    func endWaitForSlow() { round?.endWaitForSlow() }
+
+    func cancel() {
+        completion = nil
+        round.take()?.cancel()
+    }
+
+    private func askOthers(of replicas: ReplicaSet, after answer: Result<PeerAnswer, PeerFailure>, of own: Holder) {
+        let page: Page? = (try? answer.get()).flatMap(share.page)
+        let round = makeRound(after: page)
+        if page != nil, !request.asksAllReplicas {
+            round.spares = spares(of: replicas).subtracting([own.member])
+            round.endsAtWriteQuorum = true
+        }
+        round.start(after: (own, answer))
+    }
+
+    /// Returns the replicas without which the others can agree on a row; none if that takes a slow or a suspect one.
+    private func spares(of replicas: ReplicaSet) -> Set<MemberIndex> {
+        var asked: [MemberIndex] = []
+        for member in context.strongReaders(of: replicas) where isPrompt(member) {
+            asked.append(member)
+            if replicas.isQuorum(quorum, where: asked.contains), replicas.isQuorum(.write, where: asked.contains) {
+                return Set(replicas.members(except: asked))
+            }
+        }
+        return []
+    }
+
+    private func isPrompt(_ member: MemberIndex) -> Bool {
+        context.roster.liveness(of: member) == .alive && !context.services.slowScanners.contains(member)
+    }
+
+    /// Without a page of this node, the members are asked for their whole rows.
+    private func makeRound(after own: Page?) -> MemberRound<Page> {
+        let asked: PageRequest = own.map { share.versions(upTo: $0.next) } ?? share
+        let allHaveValues: Bool = own == nil || PlantedFault.rowWithoutValueReturned.isPlanted
+        let valueHolder: MemberIndex? = allHaveValues ? nil : context.roster.selfIndex
+        let page = { [share, last = own?.next] (answer: PeerAnswer) -> Page? in
+            share.page(in: answer)?.narrowed(upTo: last)
+        }
+        let round = MemberRound(.page(asked), context, isAllOrNothing: true, quorum: quorum, value: page) {
+            [self] outcome, pages in
+            self.round = nil
+            completion.take()?(outcome, pages, valueHolder)
+        }
+        round.replicas = commonReplicas
+        round.lane = lane
+        self.round = round
+        return round
+    }
+}
+
+extension Page {
+    /// A page that has all keys up to `last` is not the end of the scan. [Otherwise: this node's disk gets another id,
+    /// so that its own page does not count, and the scan ends early.]
+    fileprivate func narrowed(upTo last: ItemKey?) -> Page {
+        let next: ItemKey? = next ?? last
+        return Page(entries: entries, next: PlantedFault.narrowedPageEndsScan.isPlanted && next == last ? nil : next)
+    }
+}
+
+extension PageRequest {
+    /// The request for the same rows without their values, up to and including the key `last`.
+    fileprivate func versions(upTo last: ItemKey?) -> PageRequest {
+        var narrow: PageRequest = self
+        narrow.keysOnly = true
+        guard let last else { return narrow }
+        if reverse { narrow.start = last.bytes } else { narrow.end = last.bytes + [0] }
+        return narrow
+    }
+}
