@@ -21,6 +21,10 @@ package protocol ItemHost: AnyObject {
     func enqueue(_ work: @escaping () -> Void)
     /// Runs `work` on another thread and then `complete` on the loop. Returns false if too many jobs wait.
     func offload<Value: Sendable>(_ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void) -> Bool
+    /// Like `offload`, for a part of a long scan, which small requests may pass.
+    func offloadBulk<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void
+    ) -> Bool
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64)
     func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer)
 }

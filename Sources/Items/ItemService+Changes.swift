@@ -10,7 +10,7 @@ extension ItemService {
     /// The options of a conditional write, beside its rule.
     package struct ChangeOptions {
         let kind: EditKind
-        /// The item recognises a repetition by this for its next 32 changes. Nil if the request is never repeated.
+        /// The item recognises a repetition by this while its lineage has the step. Nil if none can come.
         var identity: OperationIdentity?
         var otherFingerprints: [UInt32] = []
         var millisecondsUnread: UInt64?
@@ -39,31 +39,32 @@ extension ItemService {
         completion: @escaping Completion<Changed<Verdict>>
     ) {
         let began = host.monotonicNanoseconds
-        let rulings = Rulings(rule, host)
+        let judgements = Judgements(rule, host)
         var change = ItemChange(
             identity: options.identity ?? .withoutKey(host.randomNumber()),
-            millisecondsUnread: options.millisecondsUnread, lifetime: options.lifetime, decide: rulings.decision)
+            millisecondsUnread: options.millisecondsUnread, lifetime: options.lifetime, decide: judgements.decision)
+        change.mayBeRepeated = options.identity != nil
         change.otherFingerprints = options.otherFingerprints
-        change.preparation = rulings
+        change.preparation = judgements
         change.onIdentityUnused = options.onIdentityUnused
         change.start = rule.alwaysWrites ? .fence : .guess
         host.coordinator.change(key, in: table, change, trace: trace) { [self] answer in
             host.count(options.kind, answer)
-            conclude(answer, rulings, table) { [self] in
+            conclude(answer, judgements, table) { [self] in
                 completion(counted($0, options.kind == .delete ? .delete : .put, .strong, began))
             }
         }
     }
 
     private func conclude<Verdict>(
-        _ answer: Coordinator.ChangeAnswer, _ rulings: Rulings<Verdict>, _ table: TableState,
+        _ answer: Coordinator.ChangeAnswer, _ judgements: Judgements<Verdict>, _ table: TableState,
         completion: @escaping Completion<Changed<Verdict>>
     ) {
         switch answer {
         case .written(let row, let replaced):
-            rulings.verdict(on: replaced) { completion(.success(.written($0, row: row))) }
+            judgements.verdict(on: replaced) { completion(.success(.written($0, row: row))) }
         case .unchanged(let current, let judged):
-            rulings.verdict(on: judged) { completion(.success(.unchanged($0, current: current?.version))) }
+            judgements.verdict(on: judged) { completion(.success(.unchanged($0, current: current?.version))) }
         case .repeated(let version, let current):
             let isCurrent = current?.equivalentVersions.contains(version) ?? false
             completion(.success(.repeated(version, item: isCurrent ? current : nil)))

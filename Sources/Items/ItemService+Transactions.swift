@@ -56,7 +56,7 @@ extension ItemService {
         if let error = refusal(below: .transactions, of: "transactions", outcome: outcome) {
             return host.enqueue { completion(.failure(error)) }
         }
-        let rules = actions.map { ActionRule(Rulings($0.rule, host)) }
+        let rules = actions.map { ActionRule(Judgements($0.rule, host)) }
         let level = featureLevel
         let token = token.map {
             let hash = $0.requestHash
@@ -94,18 +94,18 @@ extension ItemService {
 }
 
 private final class ActionRule<Value: ActionResult, Refusal: Error>: TransactionRule {
-    private let rulings: Rulings<Result<Value, Refusal>>
+    private let judgements: Judgements<Result<Value, Refusal>>
 
-    init(_ rulings: Rulings<Result<Value, Refusal>>) { self.rulings = rulings }
+    init(_ judgements: Judgements<Result<Value, Refusal>>) { self.judgements = judgements }
 
-    func verdict(on item: StoredItem?) -> Result<Value, Refusal> { rulings.ruling(on: item).verdict }
+    func verdict(on item: StoredItem?) -> Result<Value, Refusal> { judgements.judgement(on: item).verdict }
 
     func value(on item: StoredItem?) -> Value {
         guard case .success(let value) = verdict(on: item) else { preconditionFailure("a failed action has no value") }
         return value
     }
 
-    func decision(on item: StoredItem?) -> ItemChange.Decision { rulings.decision(on: item) }
+    func decision(on item: StoredItem?) -> ItemChange.Decision { judgements.decision(on: item) }
 
     func succeeds(on item: StoredItem?) -> Bool {
         // Only debug builds check this, because the check reads the whole item.
@@ -114,8 +114,8 @@ private final class ActionRule<Value: ActionResult, Refusal: Error>: Transaction
     }
 
     func bytes(on item: StoredItem?) -> Int { value(on: item).itemBytes }
-    func isReady(for item: StoredItem?) -> Bool { rulings.isReady(for: item) }
+    func isReady(for item: StoredItem?) -> Bool { judgements.isReady(for: item) }
     func prepare(for item: StoredItem?, completion: @escaping () -> Void) {
-        rulings.prepare(for: item, completion: completion)
+        judgements.prepare(for: item, completion: completion)
     }
 }

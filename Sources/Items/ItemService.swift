@@ -49,11 +49,12 @@ package final class ItemService {
 
     package func randomNumber() -> UInt64 { host.randomNumber() }
 
-    /// Runs `work` on a worker thread and then `complete` on the loop. Returns false if too many jobs wait.
+    /// Runs `work` on a worker thread and then `complete` on the loop. Returns false if too many jobs wait. Small
+    /// requests may pass a job that `isBulk`.
     package func offload<Value: Sendable>(
-        _ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void
+        isBulk: Bool = false, _ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void
     ) -> Bool {
-        host.offload(work, complete: complete)
+        isBulk ? host.offloadBulk(work, complete: complete) : host.offload(work, complete: complete)
     }
 
     /// Reads an item without tracing it, if this node may answer alone and needs no disk read; otherwise returns nil.

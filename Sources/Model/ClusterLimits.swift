@@ -143,6 +143,8 @@ package enum ScanLimits {
     /// The most rows that a scan fetches from the members at a time. It exceeds the number of items that a scan returns
     /// by default, so one fetch can fill the response and find an extra row, which shows that more items follow.
     package static let rowsPerRound = 1024
+    /// A page of at most so many rows does not wait behind those of long scans.
+    package static let rowsOfLookup: Int = 128
     /// The approximate limit on the total size of the rows that a scan fetches at a time, in bytes.
     package static let bytesPerRound = 256 * 1024
     /// The factor by which a scan increases the number of rows that it fetches, after a fetch in which most rows were
@@ -150,6 +152,8 @@ package enum ScanLimits {
     package static let growth = 4
     /// The most strong reads that one page of a strong scan or a query runs at the same time.
     package static let concurrentReads: Int = 64
+    /// The same while the items are large, or their size is not known yet.
+    package static let firstReads: Int = 8
     /// The number of rows at the start of a page whose strong reads have spans.
     package static let tracedRows: Int = 4
 }
@@ -216,6 +220,11 @@ package enum FenceLimits {
     /// is refused if the item's history of recent writes is too short to rule out such a retry. This keeps the write
     /// from being applied twice.
     package static let repetitionMilliseconds: UInt64 = 1_000
+    /// A step stays in its item's lineage for so long, unless newer ones displace it. This outlasts the lifetime of a
+    /// receipt and the retries of SDKs.
+    package static let stepLifetimeMilliseconds: UInt64 = 3_600_000
+    /// A client's change is not written under a version of this age, but gets a new fence.
+    package static let staleVersionMilliseconds: UInt64 = 30_000
     /// A conditional write that conflicts with another conditional write of its key is retried after a random pause of
     /// at most this length. The maximum doubles with each further attempt, up to `doublings` times.
     package static let pauseMilliseconds: UInt64 = 5

@@ -15,6 +15,8 @@ package struct OperationIdentity: Hashable, Sendable {
     package static let none = OperationIdentity(hash: 0, fingerprint: 0)
     /// Marks a write that no client asked for: the cluster has stored an item's unchanged value under a new version.
     package static let rewrite = OperationIdentity(hash: 0, fingerprint: 1)
+    /// Marks the newest of the steps that were dropped from a lineage because of their age.
+    package static let cutMark: OperationIdentity = OperationIdentity(hash: 0, fingerprint: 2)
 
     /// Identifies a request that has no idempotency key. It is recognised while its step is in the lineage, and gets
     /// no receipt.
@@ -27,7 +29,7 @@ package struct OperationIdentity: Hashable, Sendable {
 }
 
 /// The recent write history that is stored with an item: its last unconditional write, and up to 32 of the latest
-/// conditional writes since then. An unconditional write clears the history.
+/// conditional writes since then. An unconditional write clears the history, and a conditional one trims old steps.
 ///
 /// If a conditional write gets too few acknowledgements, its coordinator reads this history to find out whether the
 /// write took effect.
@@ -51,7 +53,7 @@ package struct Lineage: Equatable, Sendable {
 
     /// The item's write history, oldest first: its latest unconditional write, then the most recent conditional writes
     /// after it. One array takes less memory per item than a separate field for the unconditional write would.
-    private let versions: [Step]
+    private var versions: [Step]
 
     /// The version that the item had after its latest unconditional put or delete. If a conditional write created the
     /// item where no row existed, an earlier tombstone may have been purged. The value is then the version up to which
@@ -61,11 +63,15 @@ package struct Lineage: Equatable, Sendable {
     package var steps: ArraySlice<Step> { versions.dropFirst() }
 
     /// Whether the item's list of recent conditional writes is full, so that older ones may have been dropped from it.
-    package var isCut: Bool { steps.count >= Self.maximumSteps }
+    package var isFull: Bool { steps.count >= Self.maximumSteps }
+    /// The version of the newest step that was dropped for its age; nil unless the list begins with such a mark.
+    package var cutMark: Version? { versions[1].identity == .cutMark ? versions[1].version : nil }
+    /// Whether steps may have been dropped, for their number or for their age.
+    package var isCut: Bool { isFull || cutMark != nil }
     /// The steps among which none is missing. Before them, a shared write may have left only its last step.
     package var latestSteps: ArraySlice<Step> { steps.suffix(Self.maximumSteps) }
     /// Whether a write before the oldest step may have been dropped altogether.
-    package var mayLackWrites: Bool { Self.countWrites(steps) >= Self.maximumSteps }
+    package var mayLackWrites: Bool { cutMark != nil || Self.countWrites(steps) >= Self.maximumSteps }
 
     /// Creates an item's write history, which shows a coordinator whether a conditional write took effect.
     /// `plainVersion` is the version of the last unconditional write, and `steps` are the conditional writes since.
@@ -106,6 +112,24 @@ package struct Lineage: Equatable, Sendable {
         versions = kept
     }
 
+    /// The time of the step that must be old for `trim` to gain anything, in milliseconds; nil if the list is too
+    /// short. The mark takes the place of one step, and the newest step always stays.
+    package var trimmableSinceMilliseconds: UInt64? {
+        versions.count > 3 ? versions[2].version.clock.milliseconds : nil
+    }
+
+    /// Replaces the steps from before a time by one cut mark. [Without the mark: a coordinator misses the step of its
+    /// attempt, and increments again. With a raised `plainVersion` in its place: a lost put is acknowledged.]
+    @export(interface)
+    package mutating func trim(beforeMilliseconds end: UInt64) {
+        let old = steps.dropLast().prefix { $0.version.clock.milliseconds < end }
+        guard old.count > 1, let newest = old.last else { return }
+        let isUnmarked = PlantedFault.cutNotMarked.isPlanted || PlantedFault.cutTakenForPlainWrite.isPlanted
+        let mark = Step(version: newest.version, identity: isUnmarked ? .none : .cutMark)
+        let start = PlantedFault.cutTakenForPlainWrite.isPlanted ? versions.startIndex : old.startIndex
+        versions.replaceSubrange(start..<old.endIndex, with: CollectionOfOne(mark))
+    }
+
     private static func countWrites(_ steps: ArraySlice<Step>) -> Int {
         1 + zip(steps, steps.dropFirst()).count { !$0.version.sharesWrite(with: $1.version) }
     }
@@ -129,7 +153,7 @@ extension StoredItem {
     }
 
     /// The time since which the item's list of recent writes is complete, so that it shows whether a request has
-    /// changed the item. This is the time of the latest unconditional write or, if the list is full, of the oldest
+    /// changed the item. This is the time of the latest unconditional write or, if the list is cut, of the oldest
     /// conditional write in it.
     package var remembersRequestsSince: HybridTimestamp {
         guard let lineage, lineage.isCut, let oldest = lineage.latestSteps.first else { return plainVersion.clock }

@@ -18,7 +18,7 @@ struct EarlierPeers {
         switch result {
         case .success(let bytes): WireFormatRange(decoding: bytes)?.numbers == 2...2
         // Programs without version negotiation name the format in their refusal.
-        case .failure(.rejected(let reason)): reason.contains("wire format 3")
+        case .failure(.rejected(let text, _)): text.contains(FrozenPhrases.laterWireFormat)
         case .failure: false
         }
     }

@@ -450,7 +450,7 @@ extension PeerFailure {
         case .unreachable(let why): "unreachable: \(why)"
         case .timedOut: "timed out"
         case .broken(let why): why
-        case .rejected(let why): why
+        case .rejected(let why, _): why
         }
     }
 }

@@ -243,7 +243,7 @@ extension ActiveMember: ChangeParticipant {
             case .success(let answer):
                 // An answer arrives only while both nodes have the same record, so this is the proposer's epoch.
                 let isStale = epoch != nil && epoch != record.epoch
-                completion(ChangeRefusal(reason: answer.explanation, isUnavailable: false, isStale: isStale))
+                completion(ChangeRefusal(answer, isUnavailable: false, isStale: isStale))
             case .failure(let refusal): completion(refusal)
             }
         }
@@ -255,7 +255,7 @@ extension ActiveMember: ChangeParticipant {
             completion(
                 answer.flatMap { answer -> Result<ChangePlan, ChangeRefusal> in
                     guard case .planned(let next) = answer, let plan = plan(beginning: next)
-                    else { return .failure(ChangeRefusal(reason: answer.explanation, isUnavailable: false)) }
+                    else { return .failure(ChangeRefusal(answer, isUnavailable: false)) }
                     return .success(plan)
                 })
         }
@@ -284,12 +284,13 @@ extension ActiveMember: ChangeParticipant {
             // it is a request without an epoch, which could take effect twice.
             case .failure where record.epoch != epoch && call != .request(change):
                 askProposer(call, about: change, completion: completion)
-            case .success(.failed(let reason)): completion(.failure(ChangeRefusal(reason: reason, isUnavailable: true)))
+            case .success(.failed(let reason, let kind)):
+                completion(.failure(ChangeRefusal(reason: reason, kind: kind, isUnavailable: true)))
             case .success(let answer): completion(.success(answer))
             case .failure(let failure):
                 let reason = "\(name), which proposes changes of the members, does not answer (\(failure)): "
                     + roster.advice(onDead: proposer)
-                var refusal = ChangeRefusal(reason: reason, isUnavailable: true)
+                var refusal = ChangeRefusal(reason: reason, kind: failure.reason, isUnavailable: true)
                 refusal.mayTakeEffect = failure.mayHaveArrived && call != .plan(change)
                 completion(.failure(refusal))
             }
@@ -313,13 +314,19 @@ extension ActiveMember {
             isAfterRollback: afterRollback, onComplete: { [unowned self] in self.concludeRecovery($0) })
     }
 
+    /// Whether this node's disk was lost, rather than rolled back, and has not been recovered yet. A node that is
+    /// still joining has no running recovery then.
+    var hasLostDisk: Bool { policy.isRecoveringLostDisk || awaitsRecovery }
+
+    private var awaitsRecovery: Bool {
+        policy.recovery == nil && membership.ownIsReplacement && recoveredStore != membership.own.storeID
+    }
+
     /// Starts to copy this node's data back from other replicas if its disk was replaced or rolled back, unless that
     /// recovery is running or complete. A node that is still joining the cluster needs no recovery, because joining
     /// copies all its partitions anyway.
     func recoverIfReplaced(afterRollback: Bool) {
-        guard policy.recovery == nil, membership.ownIsReplacement, recoveredStore != membership.own.storeID,
-            let own = roster.selfIndex, record.current.members.contains(own)
-        else { return }
+        guard awaitsRecovery, let own = roster.selfIndex, record.current.members.contains(own) else { return }
         recover(afterRollback: afterRollback)
     }
 
@@ -480,6 +487,8 @@ extension ActiveMember {
     private func count(
         _ call: PeerCall, _ answer: PeerAnswer, since began: UInt64, as work: RequestTrace, of sender: NodeID
     ) {
+        // Like a fence, a declined offer is followed by the put that counts.
+        if case .declined = answer { return }
         guard let (kind, table) = call.counted else { return }
         dependencies.observer.received(
             ReceivedOperation(
@@ -496,6 +505,7 @@ extension PeerCall {
         switch operation {
         case .get(let table, _), .version(let table, _): return (.get, table)
         case .put(let table, _, let item): return (item.isTombstone ? .delete : .put, table)
+        case .offer(let table, _, let offer): return (offer.row.isTombstone ? .delete : .put, table)
         case .repair(let table, _, let item), .reserveWrite(let table, _, let item, _):
             // The operation metrics count a repair write only if a client request caused it. Repair writes from
             // anti-entropy are recognised by having no trace context.

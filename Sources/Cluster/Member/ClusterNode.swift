@@ -137,10 +137,15 @@ package final class ClusterNode {
     /// Handles a rollback of this node's disk to an earlier copy, detected because the disk is older than what this
     /// node once reported to `member`. This node stops counting in read quorums at once, gives its data directory a new
     /// id, and restores its data from other replicas.
+    ///
+    /// A lost disk that has not been recovered yet still counts as lost, because only a recovery from a rollback may
+    /// end without enough sources. [Otherwise: A and B lose their disks with a write that only they had. A's new disk
+    /// is reported as rolled back. All members hold equal rows, so A votes again, and no operator learns of the loss.]
     private func replaceStore(contradictedBy member: NodeID) {
         guard let active, !isReplacingStore else { return }
         isReplacingStore = true
-        active.recover(afterRollback: true)
+        let isAfterRollback = !active.hasLostDisk || PlantedFault.lostDiskTakenForRolledBack.isPlanted
+        active.recover(afterRollback: isAfterRollback)
         var random = dependencies.random
         let store = StoreID(using: &random)
         dependencies.observer.noted(
@@ -150,7 +155,7 @@ package final class ClusterNode {
         // A data directory that was rolled back to an older copy gets a new id. The row that records the rollback is
         // stored first. A node that restarted with the new id but without that row would mistake its outdated disk for
         // a new, empty one.
-        dependencies.store.submit(.recovery, RecoveryRow.rolledBack(store)) { _ in }
+        if isAfterRollback { dependencies.store.submit(.recovery, RecoveryRow.rolledBack(store)) { _ in } }
         dependencies.store.submit(storeID: store) { [self] result in
             isReplacingStore = false
             // A data directory that was rolled back to an earlier state needs a new id, so that peers treat it as a
@@ -158,7 +163,7 @@ package final class ClusterNode {
             // rollback.
             guard result == .committed else { return }
             membership.setOwn(storeID: store, isRecovering: true)
-            active.recover(afterRollback: true)
+            active.recover(afterRollback: isAfterRollback)
         }
     }
 
@@ -166,6 +171,7 @@ package final class ClusterNode {
     /// called at least ten times per heartbeat interval, and every few milliseconds while `wantsFastTicks` is true.
     package func tick() {
         dependencies.time.steadyClock.tick()
+        dependencies.time.lookForWallClockStep()
         dependencies.pacer.tick()
         dependencies.arrears.tick()
         bootstrap.prepareNextRecord()
@@ -231,7 +237,8 @@ extension ClusterNode {
             if !hasLeft, let answer = CandidateCheck.answer(batch, as: membership.own, contradiction: contradiction) {
                 return completion(.success(answer.encoded))
             }
-            return reject("the cluster is not bootstrapped on \(dependencies.settings.nodeID) yet", completion)
+            let why = "the cluster is not bootstrapped on \(dependencies.settings.nodeID) yet"
+            return reject(why, kind: .notBootstrapped, completion)
         }
         // If the sender has a different cluster configuration, none of the requests in its message is executed, and the
         // answer is empty. The sender repeats the requests when both nodes have the newer configuration.
@@ -254,10 +261,11 @@ extension ClusterNode {
     }
 
     private func reject(
-        _ why: String, isMalformed: Bool = false, _ completion: (Result<[UInt8], PeerRejection>) -> Void
+        _ why: String, kind: ErrorReason? = nil, isMalformed: Bool = false,
+        _ completion: (Result<[UInt8], PeerRejection>) -> Void
     ) {
         dependencies.observer.noted(.refusedMessage(why))
-        completion(.failure(PeerRejection(why, isMalformed: isMalformed)))
+        completion(.failure(PeerRejection(why, kind: kind, isMalformed: isMalformed)))
     }
 }
 

@@ -31,12 +31,27 @@ final class MemberPolicy: ReplicaPolicy {
 
     var knowsCatalog: Bool { recovery?.knowsCatalog ?? roster.ownIsConfirmed }
 
+    var isRecoveringLostDisk: Bool { recovery?.isAfterRollback == false }
+
     func sharedPartitions(with member: MemberIndex) -> [PartitionID] { roster.sharedPartitions(with: member) }
 
     func hasPendingHints(for member: MemberIndex) -> Bool { pendingHints.exist(for: member) }
 
     func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64? {
         roster.replicas(of: partition).learners.contains(member) ? recordUsedSince : nil
+    }
+
+    func objection(to offer: Offer) -> Offer.Objection? {
+        // A coordinator can discard the grant of a process that it does not know, but not its stored offer. [Otherwise:
+        // B restarts on an earlier copy of its disk, and accepts a base that it had replaced. Or A loses its disk, and
+        // with it the only fence. B restarts before it has stored A's new store id, and accepts A's late offer.]
+        let isAddressee = offer.bootNonce == roster.selfIndex.flatMap(roster.bootNonce)
+        guard isAddressee || PlantedFault.offerIgnoresProcess.isPlanted else { return .restart }
+        // [Otherwise: a machine that was paused computes an expiry in the past.]
+        if PlantedFault.offerIgnoresTime.isPlanted { return nil }
+        guard let now = time.confirmedMilliseconds else { return .time }
+        let difference = max(now, offer.clusterMilliseconds) - min(now, offer.clusterMilliseconds)
+        return difference > Offer.toleranceMilliseconds ? .time : nil
     }
 
     func objection(toPurging mark: HybridTimestamp) -> String? {

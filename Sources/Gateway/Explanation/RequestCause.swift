@@ -146,7 +146,7 @@ extension Wait {
 extension WaitResult {
     fileprivate var trouble: String? {
         switch self {
-        case .ok, .fenced, .overtaken: nil
+        case .ok, .fenced, .overtaken, .declined: nil
         case .pending, .timeout, .expired: "did not answer"
         case .down: "is down"
         case .connectionRefused: "refused the connection"

@@ -3,9 +3,13 @@ internal import Storage
 /// Gives the cluster code access to this node's store. Reads that are answered from memory run on the event loop, disk
 /// reads on a worker thread, and writes on the store's commit thread.
 final class LocalReplica: ReplicaStore {
+    /// A query whose items have at most so many bytes counts as a small request.
+    private static let smallPageBytes: Int = 64 << 10
+
     private let store: Store
     private let workers: WorkQueue
     private let metrics: StorageMetrics
+    private var admission: CacheAdmission = CacheAdmission()
     let reads: ItemReads
 
     init(store: Store, workers: WorkQueue, metrics: StorageMetrics) {
@@ -25,7 +29,10 @@ final class LocalReplica: ReplicaStore {
 
     var lastCommit: CommitTimes? { store.lastCommit.map(CommitTimes.init) }
 
-    func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup { reads.peek(table, key) }
+    func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
+        workers.noteSmallRequest()
+        return reads.peek(table, key)
+    }
 
     func fetch(
         _ table: TableID, _ key: ItemKey, completion: @escaping (Result<StoredItem?, StoreError>) -> Void
@@ -65,8 +72,15 @@ final class LocalReplica: ReplicaStore {
 
     func page(_ request: PageRequest, completion: @escaping (Result<Page, StoreError>) -> Void) {
         let reader = store.reader
-        workers.read({ () throws(StoreError) in try reader.page(request) }) { [metrics] result in
-            if case .success(let page) = result { metrics.countScanPage(rows: page.entries.count) }
+        // Applications repeat queries like reads of single items, and most have only one page.
+        let isLookup = request.isNarrow && request.after == nil
+        let fillsCache = isLookup && admission.admits(isFull: store.gauges.isBlockCacheFull)
+        let read = { @Sendable () throws(StoreError) in try reader.page(request, fillsCache: fillsCache) }
+        workers.read(isBulk: request.isBulk, read) { [metrics, workers] result in
+            if case .success(let page) = result {
+                metrics.countScanPage(rows: page.entries.count)
+                if !request.isBulk, page.entries.valueBytes <= Self.smallPageBytes { workers.noteSmallRequest() }
+            }
             completion(result)
         }
     }
@@ -212,11 +226,12 @@ extension WorkQueue {
     /// the queue of the worker threads is full, `completion` gets the error `.overloaded`, after this call has
     /// returned.
     func read<Value: Sendable>(
-        _ work: @escaping @Sendable () throws(StoreError) -> Value,
+        isBulk: Bool = false, _ work: @escaping @Sendable () throws(StoreError) -> Value,
         then completion: @escaping (Result<Value, StoreError>) -> Void
     ) {
         do {
-            try offload({ Result(catching: work) }, then: completion)
+            let job = { @Sendable in Result(catching: work) }
+            if isBulk { try offloadBulk(job, then: completion) } else { try offload(job, then: completion) }
         } catch {
             loop.enqueue { completion(.failure(.overloaded)) }
         }

@@ -46,7 +46,12 @@ final class NodeItemHost: ItemHost {
         (try? workers.offload(work, then: complete)) != nil
     }
 
+    func offloadBulk<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
+        (try? workers.offloadBulk(work, then: complete)) != nil
+    }
+
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64) {
+        workers.noteSmallRequest()
         metrics.countRequest(kind, consistency, error?.outcome ?? .ok, nanoseconds: monotonicNanoseconds - began)
     }
 

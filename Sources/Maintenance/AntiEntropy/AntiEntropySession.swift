@@ -159,9 +159,9 @@ final class AntiEntropySession {
             case .success(.catalogsDiffer) where mayDiffer: checkPeerCatalog()
             case .success(.roots(nil)): compare(roots, roots)
             case .success(.roots(let theirs?)): compare(roots, theirs)
-            case .success(.refused(let why)):
+            case .success(.refused):
                 outcome.isPostponed = true
-                finish(why)
+                finish(answer.failureText)
             default: finish(answer.failureText)
             }
         }

@@ -309,8 +309,8 @@ extension Recovery {
     ///
     /// Ending is safe: an acknowledged write was on W disks, and fewer than W may be lost. So another member still
     /// holds the write, and so does this node, whose rows are the same. A node whose disk is empty does not use this
-    /// rule. [Otherwise: two of three disks are lost with a write that only they had. All three members hold nothing,
-    /// so the recovery ends and the loss goes unnoticed.]
+    /// rule, and never answers that its rows are equal. [Otherwise: two of three disks are lost with a write that only
+    /// they had. All three members hold nothing, so the recovery ends and the loss goes unnoticed.]
     private func recoverIfAllAreEqual() {
         let roster = calls.roster
         let others = roster.record.memberIndexes.filter { $0 != roster.selfIndex }

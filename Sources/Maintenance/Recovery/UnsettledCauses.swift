@@ -24,7 +24,7 @@ final class UnsettledCauses {
             peer, .settleFences(olderThanMilliseconds: StandingFences.ageThatAsksForCause), over: .bulk, trace: .none,
             timeoutMilliseconds: timeoutMilliseconds
         ) { [self] answer in
-            guard case .success(.failed(let cause)) = answer else { return }
+            guard case .success(.failed(let cause, _)) = answer else { return }
             causes[peer] = cause.isEmpty ? nil : cause
         }
     }

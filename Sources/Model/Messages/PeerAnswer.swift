@@ -28,6 +28,8 @@ package enum PeerAnswer: Equatable, Sendable {
     /// The answer to a `fence` call, which prepares a conditional write: from now on the replica refuses all writes of
     /// the key that are older than that write.
     indirect case granted(FenceGrant)
+    /// The replica has not stored an offer, whatever its row is.
+    case declined(Offer.Objection)
     /// Answers `readTable`. It also answers `version` and `fence` if their table has an outdated default TTL.
     indirect case table(TableState?)
     indirect case page(Page)
@@ -83,21 +85,30 @@ package enum PeerAnswer: Equatable, Sendable {
     case expired
     /// The replica is overloaded: it did not execute the request, because one of its work queues is full.
     case overloaded
-    /// The replica rejected the request without executing it. The string gives the reason.
-    case refused(String)
+    /// The replica rejected the request without executing it. The string explains why, for people.
+    case refused(String, reason: ErrorReason? = nil)
     /// The replica had a disk error. If the request was a write, it may or may not have been stored.
-    case failed(String)
+    case failed(String, reason: ErrorReason? = nil)
 }
 
 extension PeerAnswer {
-    /// Coordinators recognise this refusal by its text, which therefore must not change.
-    package static let diskFull: PeerAnswer = .refused(
-        "the disk is nearly full; delete items, drop tables or remove other files")
+    package static let diskFull: PeerAnswer = .refused(FrozenPhrases.diskFull)
+    package static let catalogsDiffer: PeerAnswer = .refused(FrozenPhrases.catalogsDiffer)
+    package static let tooManySnapshots: PeerAnswer = .refused(FrozenPhrases.tooManySnapshots)
+
+    /// The reason for the client's error answer, if this answer is its cause.
+    package var reason: ErrorReason? {
+        switch self {
+        case .refused(_, let reason), .failed(_, let reason): reason
+        case .recovering: .memberNotVoting
+        default: nil
+        }
+    }
 
     /// Whether a write may have taken effect, or may still take effect, after a replica gave this answer to it.
     package var mayHaveHappened: Bool {
         switch self {
-        case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced, .unsettled: false
+        case .tableDeleted, .recovering, .expired, .overloaded, .refused, .fenced, .unsettled, .declined: false
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .granted, .table, .page, .sums,
             .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned, .acceptorState,
             .rowPage, .positions, .log, .held, .places, .building, .failed:
@@ -113,11 +124,15 @@ extension PeerAnswer {
         case .expired: "the call expired"
         case .overloaded: "overloaded"
         case .building: "the index is being built"
-        case .refused(let why), .failed(let why): why
+        case .diskFull: "the disk is nearly full; delete items, drop tables or remove other files"
+        case .catalogsDiffer: "the table catalogs differ"
+        case .tooManySnapshots: "it has \(SnapshotLimits.perNode) snapshots, which is the limit"
+        case .refused(let why, _), .failed(let why, _): why
         case .accepted(let record): "it has accepted another record for epoch \(record.epoch)"
         case .outbid: "another member is changing the members, too; try again"
         case .unsettled(let partitions): "conditional writes are not settled yet in \(partitions.summary)"
         case .fenced: "a newer conditional write is under way"
+        case .declined: "it has declined the offer"
         case .superseded, .overtaken: "a newer write was first"
         case .storedByNonvoter: "stored, but the replica does not vote yet"
         case .version, .item, .stored, .granted, .table, .page, .sums, .catalog, .roots, .leaves, .rows, .promised,
@@ -130,7 +145,7 @@ extension PeerAnswer {
         switch self {
         case .version, .item, .stored, .storedByNonvoter, .superseded, .overtaken, .fenced, .granted, .table, .page,
             .sums, .catalog, .roots, .leaves, .rows, .accepted, .promised, .outbid, .progress, .planned,
-            .acceptorState, .rowPage, .positions, .log, .held, .places:
+            .acceptorState, .rowPage, .positions, .log, .held, .places, .declined:
             true
         case .tableDeleted, .recovering, .expired, .overloaded, .refused, .failed, .building, .unsettled: false
         }

@@ -51,6 +51,8 @@ package struct PeerCall: Equatable, Sendable {
         /// The prepare phase of a conditional write. Asks the replica to return its copy of the item, and from now on
         /// to refuse writes of the key whose version is lower than the conditional write's.
         case fence(TableState, ItemKey, FenceRequest)
+        /// A `fence` and a `put` in one. The answers are those of a `put`, and `declined`.
+        indirect case offer(TableState, ItemKey, Offer)
         /// Asks a replica whether it has unfinished conditional writes that began there at least this many milliseconds
         /// ago. Only partitions that the sender also holds are checked. The response `stored` means that there are
         /// none. Otherwise the replica responds with `unsettled`, or below feature level 6 with a refusal, and at once
@@ -119,6 +121,8 @@ package struct PageRequest: Equatable, Sendable {
     package var maximumBytes: Int = 1 << 18
     /// A key in the partition that has all rows of the range; nil if any may have some. It is not sent to members.
     package var neighbour: ItemKey?
+    /// Whether a strong read of the page asks all replicas, even if a quorum would do. It is not sent to members.
+    package var asksAllReplicas: Bool = false
 
     package init(table: TableState) {
         self.table = table

@@ -47,8 +47,12 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let readerReports: FeatureLevel = FeatureLevel(6)
     /// The snapshots of all members leave room for the version of an intent that is resolved in one round.
     package static let directResolutions: FeatureLevel = FeatureLevel(6)
+    /// All members know the cut mark, which stands for the old steps of a lineage.
+    package static let trimmedLineages: FeatureLevel = FeatureLevel(7)
+    /// All members answer offers, by which a conditional write takes one round.
+    package static let offers: FeatureLevel = FeatureLevel(7)
     /// The highest level that this program knows.
-    package static let latest: FeatureLevel = FeatureLevel(6)
+    package static let latest: FeatureLevel = FeatureLevel(7)
 
     package let number: UInt8
 

@@ -14,6 +14,14 @@ extension PurgeMark {
         let floor = [held, standing].compactMap(\.self).reduce(.deleted(at: promised)) { max($0, $1) }
         return version > floor ? nil : .fenced(by: floor)
     }
+
+    /// Refuses an offer if the replica holds something newer than its base; otherwise returns nil. [Otherwise: B and C
+    /// have acknowledged 8, and B stores 9, which was computed from 7.] A missing row counts as the purge mark.
+    package func verdict(onOffer write: ReplicaWrite, held: Version?) -> WriteResult? {
+        let deleted = PlantedFault.offerIgnoresPurge.isPlanted ? nil : deletion?.version
+        guard let present = held ?? deleted, !PlantedFault.offerIgnoresBase.isPlanted else { return nil }
+        return present > write.replaces ?? .zero ? .overtaken(by: present) : nil
+    }
 }
 
 extension ReplicaWrite {

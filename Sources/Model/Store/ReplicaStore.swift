@@ -67,6 +67,8 @@ package struct ReplicaWrite: Sendable {
     package let isBulkCopy: Bool
     /// Whether a strong read fails without this write, which may therefore use the reserve of a full disk.
     package var mayUseReserve: Bool = false
+    /// Whether the write also asks for the fence of its version. It may then replace anything up to `replaces`.
+    package internal(set) var isOffer: Bool = false
 
     package init(
         table: TableID, key: ItemKey, item: StoredItem, isRepair: Bool = false, replaces: Version? = nil,
@@ -158,7 +160,7 @@ package enum WriteResult: Equatable, Sendable {
 package enum WriteRefusal: Equatable, Sendable {
     case queueFull
     case diskFull
-    case inputOutput(String)
+    case inputOutput(String, fault: DiskFault = .other)
     /// The write was refused, because the stored row of its key is damaged and its version cannot be compared with that
     /// of the write.
     case damaged(String)
@@ -167,6 +169,14 @@ package enum WriteRefusal: Equatable, Sendable {
     case hintBudget
     /// The store takes no snapshot for a backup, because it has as many as it may.
     case snapshotLimit
+
+    package var fault: DiskFault {
+        switch self {
+        case .diskFull: .full
+        case .inputOutput(_, let fault): fault
+        case .queueFull, .damaged, .closing, .hintBudget, .snapshotLimit: .other
+        }
+    }
 }
 
 /// The interface through which the cluster code reads and writes this node's local storage. Only the event loop may use

@@ -33,6 +33,7 @@ enum AnswerCode: UInt8 {
     case held = 32
     case places = 33
     case unsettled = 35
+    case declined = 36
 
     // The codes of answers that report a failure. Any call between nodes can have such an answer.
     case tableDeleted = 64
@@ -67,6 +68,7 @@ extension PeerAnswer {
         case .accepted(let record), .planned(let record): 5 + record.encoded.count
         case .promised(let acceptance): 13 + (acceptance?.record.encoded.count ?? 0)
         case .outbid: 9
+        case .declined: 2
         case .unsettled(let partitions): 5 + 2 * partitions.count
         case .acceptorState(_, let acceptance): 21 + (acceptance?.record.encoded.count ?? 0)
         case .progress: 1 + CopyProgress.wireBytes
@@ -88,6 +90,7 @@ extension PeerAnswer {
         case .stored: .stored
         case .superseded, .storedByNonvoter: .superseded
         case .granted: .granted
+        case .declined: .declined
         case .fenced: .fenced
         case .overtaken: .overtaken
         case .table(let state): state == nil ? .noTable : .table
@@ -130,6 +133,7 @@ extension PeerAnswer {
         case .superseded(let version), .fenced(let version), .overtaken(let version): version.append(to: &bytes)
         case .storedByNonvoter: Version.storedByNonvoter.append(to: &bytes)
         case .granted(let grant): grant.append(to: &bytes)
+        case .declined(let objection): bytes.append(objection.rawValue)
         case .table(let state):
             if let state { bytes.appendBigEndian(tables.index(of: state)) }
         case .page(let page), .positions(let page): page.append(to: &bytes)
@@ -155,7 +159,7 @@ extension PeerAnswer {
             bytes.appendBigEndian(UInt32(partitions.count))
             for partition in partitions { bytes.appendBigEndian(partition.rawValue) }
         case .progress(let progress): progress.append(to: &bytes)
-        case .refused(let reason), .failed(let reason): Self.append(reason, to: &bytes)
+        case .refused(let text, let reason), .failed(let text, let reason): bytes.appendRefusal(text, reason)
         case .stored, .tableDeleted, .recovering, .expired, .overloaded: break
         }
     }
@@ -164,17 +168,6 @@ extension PeerAnswer {
         precondition(sums.count <= WireLimits.partitions, "totals of more partitions than a cluster can have")
         bytes.appendBigEndian(UInt32(sums.count))
         for partition in sums { partition.append(to: &bytes) }
-    }
-
-    /// Appends the description of a failure to the encoded answer, truncated at a character boundary if it is too long.
-    private static func append(_ reason: String, to bytes: inout [UInt8]) {
-        let text = reason.utf8
-        var end = text.index(text.startIndex, offsetBy: WireLimits.reasonBytes, limitedBy: text.endIndex)
-            ?? text.endIndex
-        while end < text.endIndex, UTF8.isContinuation(text[end]) { end = text.index(before: end) }
-        let kept = text[..<end]
-        bytes.appendBigEndian(UInt16(kept.count))
-        bytes.append(contentsOf: kept)
     }
 }
 
@@ -196,6 +189,7 @@ extension PeerAnswer {
             let version = try reader.version()
             self = version == .storedByNonvoter ? .storedByNonvoter : .superseded(by: version)
         case .granted: self = .granted(try FenceGrant(reading: &reader))
+        case .declined: self = .declined(try Offer.Objection(reading: &reader))
         case .fenced: self = .fenced(by: try reader.version())
         case .overtaken: self = .overtaken(by: try reader.version())
         case .noTable: self = .table(nil)
@@ -228,8 +222,8 @@ extension PeerAnswer {
         case .recovering: self = .recovering
         case .expired: self = .expired
         case .overloaded: self = .overloaded
-        case .refused: self = .refused(try Self.reason(reading: &reader))
-        case .failed: self = .failed(try Self.reason(reading: &reader))
+        case .refused: self = try reader.refusal(PeerAnswer.refused)
+        case .failed: self = try reader.refusal(PeerAnswer.failed)
         }
     }
 
@@ -247,14 +241,5 @@ extension PeerAnswer {
         var partitions: [PartitionID] = []
         for _ in 0..<count { partitions.append(try reader.partition()) }
         return partitions
-    }
-
-    private static func reason(reading reader: inout WireReader) throws(WireError) -> String {
-        let start = reader.offset
-        let length = Int(try reader.integer(UInt16.self, .reason))
-        guard length <= WireLimits.reasonBytes else {
-            throw .tooMany(.reason, count: length, limit: WireLimits.reasonBytes, offset: start)
-        }
-        return try reader.text(reader.bytes(length, .reason), .reason, from: start)
     }
 }

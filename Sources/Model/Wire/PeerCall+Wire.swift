@@ -26,6 +26,7 @@ enum CallCode: UInt8 {
     case snapshot = 30
     case reserveWrite = 33
     case readVote = 34
+    case offer = 36
 }
 
 // Wire layout of a call from one node to another (`PeerCall`), field sizes in bytes: code of the operation (1),
@@ -83,6 +84,9 @@ extension PeerCall {
         case .fence(_, let key, let request):
             bytes.appendKey(key)
             request.append(to: &bytes)
+        case .offer(_, let key, let offer):
+            bytes.appendKey(key)
+            offer.append(to: &bytes)
         case .settleFences(let milliseconds): bytes.appendBigEndian(milliseconds)
         case .log(_, let request): request.append(to: &bytes)
         case .change(let change): change.append(to: &bytes)
@@ -127,6 +131,7 @@ extension PeerCall.Operation {
         case .promise: .promise
         case .purge: .purge
         case .fence: .fence
+        case .offer: .offer
         case .settleFences: .settleFences
         case .change: .change
         case .log: .log
@@ -143,7 +148,8 @@ extension PeerCall.Operation {
     package var table: TableState? {
         switch self {
         case .version(let table, _), .get(let table, _), .put(let table, _, _), .repair(let table, _, _),
-            .sums(let table), .fence(let table, _, _), .log(let table, _), .reserveWrite(let table, _, _, _):
+            .sums(let table), .fence(let table, _, _), .log(let table, _), .reserveWrite(let table, _, _, _),
+            .offer(let table, _, _):
             table.brief
         case .writeTable(let table), .vote(let table, _), .deleteSealed(let table): table
         case .page(let request): request.table.brief
@@ -161,6 +167,7 @@ extension PeerCall.Operation {
             table + 2 + key.bytes.count + item.wireBytes
         case .reserveWrite(_, let key, let item, _): table + 3 + key.bytes.count + item.wireBytes
         case .fence(_, let key, _): table + 2 + key.bytes.count + FenceRequest.maximumWireBytes
+        case .offer(_, let key, let offer): table + 2 + key.bytes.count + offer.maximumWireBytes
         case .readTable(let name): 1 + name.description.utf8.count
         case .page(let request): table + request.wireBytes
         case .compare, .promise, .purge, .settleFences: 16
@@ -210,6 +217,8 @@ extension PeerCall.Operation {
         case .purge: self = .purge(partition: try reader.partition(), try reader.mark())
         case .fence:
             self = .fence(try tables.briefTable(reading: &reader), try reader.key(), try FenceRequest(reading: &reader))
+        case .offer:
+            self = .offer(try tables.briefTable(reading: &reader), try reader.key(), try Offer(reading: &reader))
         case .settleFences: self = .settleFences(olderThanMilliseconds: try reader.integer(UInt32.self, .number))
         case .log: self = .log(try tables.briefTable(reading: &reader), try LogRequest(reading: &reader))
         case .snapshot: self = .snapshot(try SnapshotCall(reading: &reader))

@@ -2,7 +2,7 @@
 
 extension MetricFamily {
     static let indexes: [MetricFamily] = [
-        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes, sharedChanges,
+        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes, sharedChanges, offers,
     ]
 
     package static let expiredItems: MetricFamily = counter(
@@ -18,6 +18,11 @@ extension MetricFamily {
     package static let scanReads: MetricFamily = counter(
         "hedgehog_scan_strong_reads_total",
         "Keys that strong scans and queries have read one by one, because replicas differed or the item was due.")
+    package static let offers: MetricFamily = counter(
+        "hedgehog_conditional_offers_total",
+        "Conditional writes that this node could offer to the replicas in one round: accepted, or the reason why the "
+            + "offer was withheld or failed. The result time includes offers that were delayed by over a second.",
+        labels: ["result"])
     package static let receipts: MetricFamily = counter(
         "hedgehog_idempotency_receipts_total",
         "Receipts of idempotency keys that this node has stored, found, or looked for in vain (absent).",

@@ -214,7 +214,7 @@ extension BulkWrite {
         for answer in answers {
             let member = answer.member
             switch answer.result {
-            case nil: failures.add(silence: context.explain("dead", of: member))
+            case nil: failures.add(silence: context.explain(MemberState.dead.rawValue, of: member))
             case .failure(let failure):
                 failures.add(silence: context.explain(failure.description, of: member))
                 mayTakeEffect = mayTakeEffect || failure.mayHaveArrived

@@ -13,6 +13,8 @@ class ChangeGroup {
     let settles: Bool
     /// Rises when the running calls are given up, so that their answers are ignored.
     private(set) var turn: Int = 0
+    /// Whether the changes are being decided on a row that only this node's replica has reported.
+    var hasUnconfirmedBase: Bool = false
     private var endedEdits: Int = 0
 
     init(_ first: PendingChange) {

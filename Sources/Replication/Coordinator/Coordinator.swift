@@ -146,12 +146,16 @@ extension Coordinator {
         answerFromMemory(replicas(of: key, in: table), consistency, context(.none))
     }
 
+    private func isOwnCurrent(in replicas: ReplicaSet) -> Bool {
+        !services.arrears.isOwnBehind && !services.offeredRows.contains(replicas.place)
+    }
+
     private func answerFromMemory(
         _ replicas: ReplicaSet, _ consistency: Consistency, _ context: OperationContext
     ) -> ReadAnswer? {
         // An eventual read asks this node's own replica first.
         let mayAnswer = consistency == .eventual
-            ? context.ownReplicaServes(in: replicas) && (replicas.members.count == 1 || !services.arrears.isOwnBehind)
+            ? context.ownReplicaServes(in: replicas) && (replicas.members.count == 1 || isOwnCurrent(in: replicas))
             : replicas.members.count == 1 && context.ownReplicaVotes(in: replicas)
         guard mayAnswer else { return nil }
         let work = services.tracer.begin(.readStore, parent: context.trace)
@@ -204,19 +208,23 @@ extension Coordinator {
 
     /// Begins to decide the conditional writes for which this node's replica has been waiting too long.
     package func settleDue(_ fences: StandingFences) {
-        for place in fences.takeDue() { settle(place) { fences.settleEnded(place, with: $0) } }
+        fences.dropFailedOffers { services.tables.catalog.live($0) != nil }
+        for place in fences.takeDue() {
+            settle(place, above: fences.failedOffers[place] ?? .zero) { fences.settleEnded(place, with: $0) }
+        }
     }
 
     /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
     /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
     /// `completion` receives the result of the attempt; nil if none could be made.
-    func settle(_ place: RowPlace, completion: @escaping (ChangeAnswer?) -> Void) {
+    func settle(_ place: RowPlace, above floor: Version = .zero, completion: @escaping (ChangeAnswer?) -> Void) {
         guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
             let table = services.tables.catalog.live(place.table)
         else { return services.scheduler.enqueue { completion(nil) } }
         let replicas = replicas(of: place.key, in: table)
+        let limits = PendingChange.Limits(floor: floor, deadline: services.scheduler.nextDeadline)
         services.scheduler.start(
-            PendingChange(.settle, replicas, context(.none)) { [services] answer in
+            PendingChange(.settle, replicas, context(.none), within: limits) { [services] answer in
                 if case .unchanged = answer { services.observer.noted(.fencing(.settled(.age))) }
                 services.scheduler.complete { completion(answer) }
             })

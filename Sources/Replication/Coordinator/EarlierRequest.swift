@@ -23,6 +23,9 @@ struct EarlierRequest {
     /// The time at which the request arrived at this machine, in milliseconds by the median of the members' clocks. It
     /// is nil if the request has no idempotency key, because only the detection of retries needs it.
     private let arrivedAt: UInt64?
+    /// The earliest time at which the request may have arrived, if this node has just stood still. Nil if no client
+    /// repeats the request.
+    private let earliestArrival: UInt64?
 
     /// Creates the check for whether a client's request was executed already. It must be created as soon as the node
     /// starts on the request, because it computes the request's arrival time from the current time.
@@ -33,6 +36,7 @@ struct EarlierRequest {
         millisecondsUnread = change.millisecondsUnread
         self.time = time
         arrivedAt = change.millisecondsUnread.map { time.milliseconds.subtractingToZero($0) }
+        earliestArrival = change.mayBeRepeated ? min(time.earliestArrivalMilliseconds, arrivedAt ?? .max) : nil
     }
 
     /// Checks whether a client's request was executed before, by looking for it in the list of the item's last 32
@@ -45,14 +49,29 @@ struct EarlierRequest {
             let isSame = step.identity == identity || otherFingerprints.contains(step.identity.fingerprint)
             return isSame ? .effective(step.version) : .otherRequest
         }
+        if let mark = item?.lineage?.cutMark, mayHaveTwin(upTo: mark) { return .forgotten }
         guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }
         // If the request waited long in the socket, the client may have retried it at another node. Each item lists its
         // last 32 writes to detect such duplicates. If the list has overflowed, the retry may be missing from it, so
         // the request is refused. Comparing timestamps would not be safe, because this node's time may be wrong after a
         // pause of its process.
         let wasReadLate = millisecondsUnread ?? 0 >= FenceLimits.repetitionMilliseconds
-        if wasReadLate, item.lineage?.isCut == true { return .forgotten }
+        if wasReadLate, item.lineage?.isFull == true { return .forgotten }
         guard time.milliseconds.subtractingToZero(arrivedAt) >= FenceLimits.repetitionMilliseconds else { return .none }
         return item.remembersRequestsSince.milliseconds > arrivedAt ? .forgotten : .none
+    }
+
+    /// Whether another attempt of this request may be among the steps that were dropped for their age. That takes a
+    /// request which may have waited for most of an hour. [Otherwise: a machine is paused with an increment in its
+    /// socket, and the client repeats it elsewhere. Two hours later, the machine resumes and increments again.]
+    private func mayHaveTwin(upTo cutMark: Version) -> Bool {
+        guard let earliestArrival, !PlantedFault.cutMarkStopsNobody.isPlanted else { return false }
+        if PlantedFault.cutMarkStopsUnread.isPlanted, millisecondsUnread ?? 0 > 0 { return true }
+        // A mark from a clock that was ahead must not refuse the requests that have not waited.
+        let hasWaited = time.milliseconds >= earliestArrival + time.tokenLimits.marginMilliseconds
+        // [Otherwise: the machine resumes beside a peer that has just restarted, and does not learn of its pause.]
+        let mayHaveWaited = hasWaited || time.isUnchecked && !PlantedFault.uncheckedTimeTrusted.isPlanted
+        // The other attempt may also be the earlier one.
+        return mayHaveWaited && cutMark.clock.milliseconds + ReceiptLimits.lifetimeMilliseconds > earliestArrival
     }
 }

@@ -21,6 +21,8 @@ final class EventualRead: Operation {
     /// limited time for this replica before asking others, so that the client sees its write. Nil if there was no
     /// recent write, or once the wait has ended.
     private var awaited: MemberIndex?
+    /// Whether this node's replica had yet to store an accepted offer of the key when the read began.
+    private var lacksOfferedRow: Bool = false
     private var completion: ((Coordinator.ReadAnswer) -> Void)?
     private var failures: ReplicaFailures = ReplicaFailures()
 
@@ -42,6 +44,7 @@ final class EventualRead: Operation {
     func start() {
         let readers = context.eventualReaders(of: replicas)
         if context.services.acknowledgedWrites.contains(replicas.place) { awaited = readers.first }
+        lacksOfferedRow = context.services.offeredRows.contains(replicas.place)
         unasked = readers.reversed()
         askNext()
     }
@@ -110,7 +113,9 @@ final class EventualRead: Operation {
     }
 
     private func confirm(_ row: StoredItem?, of reader: MemberIndex) {
-        let witnesses = context.witnesses(for: reader, in: replicas)
+        let isOwn = reader == context.roster.selfIndex
+        let isBehind = context.services.arrears.isBehind(reader) || isOwn && lacksOfferedRow
+        let witnesses = isBehind ? context.witnesses(for: reader, in: replicas) : []
         guard !witnesses.isEmpty else { return conclude(row) }
         state = .confirming(row, witnesses: Set(witnesses))
         unasked = witnesses.reversed()

@@ -33,4 +33,5 @@ package enum FenceEvent: Equatable, Sendable {
     /// So many changes of an item have taken one write together.
     case shared(changes: Int)
     case receipt(ReceiptUse)
+    case offer(OfferResult)
 }

@@ -1,11 +1,15 @@
 /// Asks the replicas of a key to refuse all writes that are older than a conditional write, until so many have agreed
 /// that no older write can reach its quorum any more: the second of a conditional write's three rounds. The newest item
 /// that these replicas hold is then the one to compute the new value from.
+///
+/// For an offer, it asks only this node's replica, unless that fails or is slow.
 final class FenceRound {
     enum Outcome {
         /// A quorum of replicas has promised to refuse writes of the key that are older than this conditional write.
         /// The value is the item that the write will replace, or nil if these replicas are known to hold none.
         case granted(StoredItem?)
+        /// This node's replica has granted the fence, and holds this row. No other has been asked for it.
+        case grantedByOwn(StoredItem?)
         /// Replicas rejected the prepare phase of the conditional write, because a newer write of the key is stored or
         /// under way. The version of that newer write is at least `by`.
         case fenced(by: Version)
@@ -34,6 +38,12 @@ final class FenceRound {
     private var pending: [MemberIndex] = []
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
+    /// Set while only this node's replica has been asked. It receives the reason why the others are asked, too.
+    private var onWidened: ((OfferResult) -> Void)?
+    /// Nil once this node's replica has been timed.
+    private var ownAskedAtNanoseconds: UInt64?
+    /// Nil once another member has granted the fence.
+    private var peersAskedAtNanoseconds: UInt64?
 
     init(
         _ replicas: ReplicaSet, _ context: OperationContext, _ request: FenceRequest, known: StoredItem?,
@@ -47,11 +57,42 @@ final class FenceRound {
     }
 
     func start() {
-        pending = replicas.members.filter { context.roster.liveness(of: $0).takesWrites }
-        if let dead = replicas.members.first(where: { !pending.contains($0) }) {
-            failures.add(silence: context.explain("dead", of: dead))
+        ownAskedAtNanoseconds = context.services.nowNanoseconds
+        ask(liveOf: replicas.members)
+    }
+
+    /// The grant comes after the sync. [With an offer before it: A restarts without the fence, and acknowledges a lower
+    /// write with C. Then B accepts the offer, which overwrites that write.]
+    func start(atOwn own: MemberIndex, onWidened: @escaping (OfferResult) -> Void) {
+        self.onWidened = onWidened
+        ownAskedAtNanoseconds = context.services.nowNanoseconds
+        pending = [own]
+        ask(own)
+        if PlantedFault.offerBeforeOwnFence.isPlanted { context.enqueue { self.finish(.grantedByOwn(self.known)) } }
+        context.scheduler.resume(afterMilliseconds: OfferPolicy.ownFenceMilliseconds) {
+            guard self.onWidened != nil else { return }
+            // A disk that hangs gives no answer by which it could be timed.
+            self.timeOwnReplica()
+            self.widen(because: .slowDisk)
         }
-        for member in pending { ask(member) }
+    }
+
+    /// From now on, the version makes no offer. [Otherwise: B's grant is taken for that of this node, and B also
+    /// accepts the offer. One replica has then promised in place of two.]
+    private func widen(because reason: OfferResult) {
+        onWidened?(reason)
+        if !PlantedFault.offerAfterAskingOthers.isPlanted || reason != .slowDisk { onWidened = nil }
+        ask(liveOf: replicas.members.filter { $0 != context.roster.selfIndex })
+    }
+
+    private func ask(liveOf members: [MemberIndex]) {
+        let live = context.roster.takingWrites(of: members)
+        if let dead = members.first(where: { !live.contains($0) }) {
+            failures.add(silence: context.explain(MemberState.dead.rawValue, of: dead))
+        }
+        peersAskedAtNanoseconds = context.services.nowNanoseconds
+        pending += live
+        for member in live { ask(member) }
         failIfQuorumImpossible()
     }
 
@@ -63,7 +104,10 @@ final class FenceRound {
 
     /// Cancels the first phase of a conditional write, which asks the replicas to reject older writes of the key.
     /// `completion` is then never called. Used when the write has ended or begins again with other replicas.
-    func cancel() { completion = nil }
+    func cancel() {
+        completion = nil
+        onWidened = nil
+    }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
         if case .success(.table(let newer?)) = answer, !isFinished {
@@ -76,12 +120,26 @@ final class FenceRound {
         case .success(.granted(let grant)):
             let item = if case .item(let item) = grant.held { item } else { known }
             grants.append(Grant(holder: context.holder(member), item: item, isRecovering: grant.isRecovering))
+            if member == context.roster.selfIndex { timeOwnReplica() } else { timeFastestPeer() }
+            if onWidened != nil, !grant.isRecovering { return finish(.grantedByOwn(item)) }
         case .success(.fenced(let version)): refusedBy = max(refusedBy ?? .zero, version)
         case .success(.tableDeleted): return finish(.tableDeleted)
         default: failures.add(answer) { context.explain($0, of: member) }
         }
         guard !isFinished else { return }
+        if onWidened != nil { return widen(because: .ownFence) }
         if isGranted { finish(.granted(newest)) } else { failIfQuorumImpossible() }
+    }
+
+    private func timeOwnReplica() {
+        guard let askedAt = ownAskedAtNanoseconds.take() else { return }
+        let services = context.services
+        services.offerPolicy.noteOwnFence(nanoseconds: services.nowNanoseconds - askedAt, at: replicas.place)
+    }
+
+    private func timeFastestPeer() {
+        guard let askedAt = peersAskedAtNanoseconds.take() else { return }
+        context.services.offerPolicy.noteFastestPeer(nanoseconds: context.services.nowNanoseconds - askedAt)
     }
 
     /// Whether a quorum of replicas has promised to refuse versions of the key below that of this conditional write. A
@@ -114,6 +172,7 @@ final class FenceRound {
     }
 
     private func finish(_ outcome: Outcome) {
+        onWidened = nil
         let completion = completion.take()
         completion?(outcome)
     }

@@ -8,16 +8,23 @@
 ///    another coordinator has made a newer fence meanwhile. The operation then starts over, and first checks in the
 ///    item's list of recent changes whether the refused write took effect after all.
 ///
+/// A coordinator that is one of three replicas usually joins rounds 2 and 3 into an `Offer`.
+///
 /// This is CASPaxos (Rystsov, 2018), with each item as a register. An unconditional write is an accept that may skip
 /// the prepare, because it depends on no earlier value. The same three rounds also decide the outcome of an
 /// unconditional write that replicas refused for a newer one, and of a write that reached only some replicas.
 final class FencedWrite: ChangeGroup {
+    private typealias BaseReceiver = (StoredItem?) -> Void
+
     /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version = .zero
     private var startsOver = 0
     private var hasLooked: Bool = false
+    /// Whether the next fence belongs to a first attempt that has skipped the read.
+    private var mayOffer: Bool = false
     private var read: StrongRead?
     private var fenceRound: FenceRound?
+    private var offerRound: OfferRound?
     private var round: WriteRound?
     /// The approximate size of the value to be written, in bytes, which counts against each replica's limit for
     /// unanswered writes.
@@ -41,6 +48,8 @@ final class FencedWrite: ChangeGroup {
         super.cancelRounds()
         read.take()?.cancel()
         fenceRound.take()?.cancel()
+        offerRound.take()?.cancel()
+        mayOffer = false
         round?.cancel()
         room.take()?.leaveAll()
     }
@@ -56,8 +65,7 @@ extension FencedWrite {
         guard let first = changes.first, replicas.isQuorum(.fence, where: { context.roster.liveness(of: $0) == .alive })
         else { return look() }
         var own: StoredItem?
-        let store = context.services.store
-        switch context.ownReplicaVotes(in: replicas) ? store.peek(replicas.tableID, replicas.key) : .needsDisk {
+        switch peekOwnRow() {
         case .found(let item): own = item
         case .absent: break
         case .needsDisk, .failed: if first.goal.start != .fence { return look() }
@@ -67,7 +75,16 @@ extension FencedWrite {
         else { return look() }
         valueBytes = edit.valueBytes
         highest = own?.version ?? .zero
+        mayOffer = true
         fence(knowing: own)
+    }
+
+    /// A fence would queue behind an offered row. [With the stored one: a client's next edit names the version that it
+    /// has just written, seems to fail its condition, and takes three rounds.]
+    private func peekOwnRow() -> MemoryLookup {
+        guard context.ownReplicaVotes(in: replicas) else { return .needsDisk }
+        if let offered = context.services.offeredRows[replicas.place] { return .found(offered) }
+        return context.services.store.peek(replicas.tableID, replicas.key)
     }
 
     private func look() {
@@ -136,31 +153,55 @@ extension FencedWrite {
             ? Version(clock: HybridTimestamp(rawValue: highest.clock.rawValue + 1), writeID: 1)
             : context.services.stamper.stampShared(above: highest.clock)
         highest = version
+        sendFence(version, knowing: item)
+    }
+
+    private func sendFence(_ version: Version, knowing item: StoredItem?) {
         let request = FenceRequest(version, known: item?.version, settles: settles)
         let round = FenceRound(replicas, context, request, known: item) { [self] in fenced($0, under: version) }
         fenceRound = round
         countRound()
-        round.start()
+        guard let own = offeringMember() else { return round.start() }
+        round.start(atOwn: own) { self.note($0) }
     }
 
     private func fenced(_ outcome: FenceRound.Outcome, under version: Version) {
         guard hasTimeLeft() else { return }
         switch outcome {
-        case .granted(let found):
-            // Receipts may be stored only for an item that a strong read has found.
-            guard hasLooked || settles || receipts.due(in: found).isEmpty else {
-                room.take()?.leaveAll()
-                return look()
-            }
-            // An item that has become due counts as absent. What is written in its place reaches W replicas first.
-            let base = found.map { context.services.time.current($0) ?? $0 }
-            searchReceipts(before: base) { [self] in write(version, replacing: base) }
+        case .granted(let found): prepareBase(found, under: version) { self.write(version, replacing: $0) }
+        case .grantedByOwn(let found): prepareBase(found, under: version) { self.offer(version, replacing: $0) }
         case .fenced(let other):
             highest = max(highest, other)
             startOver(after: version)
         case .tableDeleted: finish(.noTable)
         case .short(let last): fail(replicas.tooFewReplicas(last))
         }
+    }
+
+    /// Calls `proceed` with the row to replace, once the changes can be decided on it at once.
+    private func prepareBase(_ found: StoredItem?, under version: Version, then proceed: @escaping BaseReceiver) {
+        // Receipts may be stored only for an item that a strong read has found.
+        guard hasLooked || settles || receipts.due(in: found).isEmpty, !isStale(version) else {
+            room.take()?.leaveAll()
+            return look()
+        }
+        // An item that has become due counts as absent. What is written in its place reaches W replicas first.
+        let base = found.map { context.services.time.current($0) ?? $0 }
+        searchReceipts(before: base) { self.awaitDecision(on: base, then: proceed) }
+    }
+
+    private func awaitDecision(on base: StoredItem?, then proceed: @escaping BaseReceiver) {
+        if changes.first?.isReady(for: base) ?? true { return proceed(base) }
+        prepareFirst(for: base) { self.awaitDecision(on: base, then: proceed) }
+    }
+
+    /// Whether cluster time has turned out to be far ahead of the version, which dates the step of each change.
+    /// [Otherwise: a machine resumes two hours behind, and increments. The next edit drops that step as old, and the
+    /// client's retry counts again.]
+    private func isStale(_ version: Version) -> Bool {
+        let ageMilliseconds = context.services.time.milliseconds.subtractingToZero(version.clock.milliseconds)
+        return !settles && ageMilliseconds >= FenceLimits.staleVersionMilliseconds
+            && !PlantedFault.staleVersionWritten.isPlanted
     }
 
     /// Retries the conditional write after a pause, because another coordinator writes the same key. Pauses grow and
@@ -171,6 +212,7 @@ extension FencedWrite {
         room.take()?.leaveAll()
         guard !settles else { return settleAgainOrFail() }
         startsOver += 1
+        context.services.offerPolicy.noteCompetition(at: replicas.place)
         let doublings = changes.allSatisfy(\.sent.isEmpty) ? min(startsOver, FenceLimits.doublings) : 0
         let longest = FenceLimits.pauseMilliseconds << UInt64(doublings)
         let jitter = (version.writeID &* 0x9E37_79B9_7F4A_7C15) >> 32
@@ -204,12 +246,21 @@ extension FencedWrite {
     /// Computes the item that the conditional write stores, and sends it to the replicas. `base` is the key's current
     /// item; nil if there is none.
     private func write(_ version: Version, replacing base: StoredItem?) {
-        guard changes.first?.isReady(for: base) ?? true else {
-            return prepareFirst(for: base) { self.write(version, replacing: base) }
-        }
-        for change in changes { change.context.note(.base(base?.version)) }
-        var write = SharedWrite(of: self, on: base, from: version, in: fenceRound?.newerTable ?? replicas.table, nil)
+        var write = decide(on: base, from: version)
         let item = write.beginAttempt()
+        countRound()
+        makeRound(for: write, item).start()
+    }
+
+    /// The table with the newest options that the replicas have reported.
+    private var table: TableState { fenceRound?.newerTable ?? replicas.table }
+
+    private func decide(on base: StoredItem?, from version: Version) -> SharedWrite {
+        for change in changes { change.context.note(.base(base?.version)) }
+        return SharedWrite(of: self, on: base, from: version, in: table, nil)
+    }
+
+    private func makeRound(for write: SharedWrite, _ item: StoredItem) -> WriteRound {
         var options = WriteRound.Options(quorum: .write, room: room.take())
         options.mayUseReserve = changes.first?.mayUseReserve ?? false
         let round = WriteRound(replicas, context, item: item, options) { [self] outcome in
@@ -219,9 +270,7 @@ extension FencedWrite {
                 write.passOnBlock()
                 finish(write)
             case .overtaken(let version):
-                if self.round?.mayTakeEffect == false {
-                    for change in changes { change.sent.removeAll { $0.version == item.version } }
-                }
+                if self.round?.mayTakeEffect == false { forgetAttempt(item.version) }
                 highest = max(highest, version)
                 startOver(after: item.version)
             case .tableDeleted: finish(.noTable)
@@ -229,8 +278,70 @@ extension FencedWrite {
             }
         }
         self.round = round
-        countRound()
-        round.start()
+        return round
+    }
+
+    private func forgetAttempt(_ version: Version) {
+        for change in changes { change.sent.removeAll { $0.version == version } }
+    }
+}
+
+// The second and the third round in one. Only this node's replica grants the fence beforehand, and the others get the
+// result as an `Offer`. Any doubt falls back to the two rounds, under a new version.
+extension FencedWrite {
+    /// Returns this node if its replica alone is to be asked for the fence.
+    private func offeringMember() -> MemberIndex? {
+        guard exchange(&mayOffer, with: false), OfferPolicy.isSafe(for: replicas, context) else { return nil }
+        guard let obstacle = context.services.offerPolicy.obstacle(for: replicas, context.services) else {
+            return context.roster.selfIndex
+        }
+        note(obstacle)
+        return nil
+    }
+
+    /// `base` is the row of this node's replica, or its tombstone if it is due.
+    private func offer(_ version: Version, replacing base: StoredItem?) {
+        guard let now = context.services.time.confirmedMilliseconds, context.ownReplicaVotes(in: replicas) else {
+            return fallBack(because: .degraded)
+        }
+        hasUnconfirmedBase = true
+        var write = decide(on: base, from: version)
+        hasUnconfirmedBase = false
+        let item = write.beginAttempt()
+        let round = OfferRound(item, replicas, context) { [self, write] outcome in
+            guard let round = offerRound.take(), hasTimeLeft() else { return }
+            switch outcome {
+            case .accepted:
+                note(.accepted)
+                round.proceed(with: makeRound(for: write, item))
+            case .refused(let result, let newest):
+                // The offer remains an attempt. [Otherwise: B refuses, C accepts, and the next fence fails. The client
+                // is told that a stored write was not applied.]
+                if PlantedFault.failedOfferForgotten.isPlanted { forgetAttempt(item.version) }
+                highest = max(highest, newest)
+                if PlantedFault.offeredVersionReused.isPlanted { return sendFence(version, knowing: nil) }
+                fallBack(because: result)
+            case .unanswered(let last, let mayHaveArrived):
+                if !mayHaveArrived { forgetAttempt(item.version) }
+                note(.noAnswer)
+                fail(replicas.tooFewReplicas(last))
+            case .tableDeleted: finish(.noTable)
+            }
+        }
+        offerRound = round
+        round.start(base: base?.version ?? .zero, table: table, clusterMilliseconds: now)
+    }
+
+    /// The next fence replaces that of the offer, and its grants show whether the offer has taken effect.
+    private func fallBack(because result: OfferResult) {
+        note(result)
+        sendFence(knowing: nil)
+    }
+
+    private func note(_ result: OfferResult) {
+        context.services.offerPolicy.note(result, at: replicas.place)
+        context.observer.noted(.fencing(.offer(result)))
+        for change in changes { change.context.note(.offer(result)) }
     }
 }
 

@@ -33,6 +33,8 @@ package struct ItemChange {
     /// has perhaps repeated it at another node. Nil if the request has no idempotency key, because then its client
     /// never repeats it.
     let millisecondsUnread: UInt64?
+    /// Whether a client may send the request again with the same identity, as an SDK does without an idempotency key.
+    package var mayBeRepeated: Bool
     let lifetime: Lifetime
     /// Set if `decide` would take long for a large item.
     package var preparation: (any DecisionPreparation)?
@@ -46,6 +48,7 @@ package struct ItemChange {
         self.lifetime = lifetime
         self.identity = identity
         self.millisecondsUnread = millisecondsUnread
+        mayBeRepeated = millisecondsUnread != nil
         self.decide = decide
     }
 }

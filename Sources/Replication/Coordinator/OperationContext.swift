@@ -122,6 +122,10 @@ extension OperationContext {
     /// the order of `readers(of:)`, except that other nodes that were slow in the last two seconds come last.
     func strongReaders(of replicas: ReplicaSet) -> [MemberIndex] {
         var ordered = readers(of: replicas)
+        // This saves the write-back of a row that this node's replica is about to store.
+        if services.offeredRows.contains(replicas.place), ownReplicaVotes(in: replicas) {
+            ordered.append(ordered.removeFirst())
+        }
         services.outrunReaders.moveToEnd(of: &ordered)
         return ordered
     }
@@ -140,7 +144,6 @@ extension OperationContext {
     /// The replicas of which one must answer an eventual read together with `reader`, because that is behind. Those
     /// that are behind themselves count only if all are.
     func witnesses(for reader: MemberIndex, in replicas: ReplicaSet) -> [MemberIndex] {
-        guard services.arrears.isBehind(reader) else { return [] }
         let others = eventualReaders(of: replicas).filter { $0 != reader && roster.liveness(of: $0) == .alive }
         let current = others.filter { !services.arrears.isBehind($0) }
         return current.isEmpty ? others : current

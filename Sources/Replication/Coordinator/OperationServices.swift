@@ -22,6 +22,8 @@ package final class OperationServices {
     package let arrears: Arrears
     package let fenceSupport: FenceSupport
     let keyQueue = KeyQueue()
+    let offerPolicy: OfferPolicy
+    let offeredRows: OfferedRows = OfferedRows()
     /// The intents for which operations of this node wait.
     var intentWaits: [IntentWait.Subject: IntentWait] = [:]
     /// The replicas for which an eventually consistent operation has given up waiting. Eventually consistent writes do
@@ -50,6 +52,7 @@ package final class OperationServices {
         observer = dependencies.observer
         readRepair = ReadRepair(observer: dependencies.observer)
         fenceSupport = FenceSupport(roster, dependencies)
+        offerPolicy = OfferPolicy(clock: dependencies.clock)
         slowReaders = SlowReaders(clock: dependencies.clock)
         outrunReaders = SlowReaders(clock: dependencies.clock)
         slowScanners = SlowReaders(clock: dependencies.clock)

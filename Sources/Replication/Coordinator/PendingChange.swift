@@ -136,6 +136,8 @@ final class PendingChange: Operation {
         case .answer(let answer): finish(answer)
         case .wait(let hindrance):
             guard !isFinished else { return }
+            // W replicas hold the row by now, also if it was the base of an offer.
+            goal.earlierRequest?.onUnused?()
             sent = []
             hindrance.holdBack(self)
         }
@@ -180,9 +182,12 @@ final class PendingChange: Operation {
 
     func isReady(for item: StoredItem?) -> Bool { goal.preparation?.isReady(for: item?.live) ?? true }
 
-    /// Requires: `earlierRequest` has found nothing in an item that a quorum has reported.
+    /// Requires: `earlierRequest` has found nothing in the item.
     func ruling(on row: StoredItem?) -> Ruling {
-        goal.earlierRequest?.onUnused?()
+        // [Otherwise: a node that has missed the first attempt of a request denies that it took effect.]
+        if group?.hasUnconfirmedBase != true || PlantedFault.identityUnusedByOwnRow.isPlanted {
+            goal.earlierRequest?.onUnused?()
+        }
         let ruling = goal.rule.ruling(on: row)
         if !isLocal { context.note(.evaluated(writes: ruling.edit != nil)) }
         return ruling
@@ -218,7 +223,9 @@ final class PendingChange: Operation {
         case .none: nil
         case .effective(let version): .repeated(version, current: item?.live)
         case .otherRequest: .otherRequest
-        case .forgotten: failure(.contended)
+        case .forgotten:
+            .unavailable(
+                Unavailable(reason: .contended, acks: 0, required: replicas.size(of: .write), outcome: .unknown))
         }
     }
 }

@@ -32,7 +32,7 @@ final class Receipts {
 
     /// Reads the receipt of this request if its step may have left the lineage of `item`.
     func search(before item: StoredItem?, completion: @escaping Completion) {
-        guard identity.isRepeatable, found == nil, let item, let lineage = item.lineage, lineage.isCut,
+        guard identity.isRepeatable, found == nil, let item, let lineage = item.lineage, lineage.isFull,
             lineage.latestSteps.prefix(1).allSatisfy(isRecent), !PlantedFault.receiptsNotRead.isPlanted,
             !lineage.steps.contains(where: { $0.identity.hash == identity.hash }),
             !lineage.latestSteps.contains(where: { $0.version == searched })

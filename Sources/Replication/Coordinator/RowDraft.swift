@@ -6,7 +6,9 @@ struct RowDraft {
     /// The table with the newest options that the replicas have reported.
     var table: TableState
     let receipts: Receipts
-    let time: ClusterTime
+    let services: OperationServices
+
+    private var time: ClusterTime { services.time }
 
     /// Returns nil if the expiry of a put cannot be told.
     func effect(of decision: ItemChange.Decision, with lifetime: Lifetime) -> Intent.Effect? {
@@ -28,6 +30,28 @@ struct RowDraft {
     }
 
     private func lineage(adding identity: OperationIdentity) -> Lineage {
-        Lineage(adding: Lineage.Step(version: version, identity: identity), to: base, keeping: receipts.isMissing)
+        let step = Lineage.Step(version: version, identity: identity)
+        var lineage = Lineage(adding: step, to: base, keeping: receipts.isMissing)
+        // [Otherwise: a rewrite ends an ETag that is still valid.]
+        let changesItem = identity != .rewrite || PlantedFault.rewriteTrims.isPlanted
+        if changesItem, let end = endOfOldSteps(in: lineage) { lineage.trim(beforeMilliseconds: end) }
+        return lineage
+    }
+
+    /// Returns the time, in milliseconds, before which steps are too old to keep; nil if the lineage stays as it is.
+    ///
+    /// A step must be old by confirmed time. [Otherwise: a clock that is two hours ahead drops a step of a second ago.]
+    /// It must also have been old before a standstill that has just ended. [Otherwise: a laptop wakes up, and the first
+    /// edit of an item leaves a mark that refuses the next ones, because they may have waited through its sleep.]
+    private func endOfOldSteps(in lineage: Lineage) -> UInt64? {
+        let lifetime = PlantedFault.recentStepTrimmed.isPlanted ? 0 : FenceLimits.stepLifetimeMilliseconds
+        let written = version.clock.milliseconds
+        guard let since = lineage.trimmableSinceMilliseconds, since + lifetime < written,
+            services.roster.record.level >= .trimmedLineages || PlantedFault.trimmedBelowLevel.isPlanted
+        else { return nil }
+        if PlantedFault.trimmedByUncertainTime.isPlanted { return written - lifetime }
+        guard let now = time.confirmedMilliseconds else { return nil }
+        let arrival = PlantedFault.trimmedDuringBacklog.isPlanted ? now : time.earliestArrivalMilliseconds
+        return min(written, now, arrival).subtractingToZero(lifetime)
     }
 }

@@ -72,7 +72,9 @@ struct SharedWrite {
     }
 
     private var nextDraft: RowDraft {
-        RowDraft(version: version, base: item ?? base, table: table, receipts: group.receipts, time: time)
+        RowDraft(
+            version: version, base: item ?? base, table: table, receipts: group.receipts,
+            services: group.context.services)
     }
 
     /// A request may repeat a change of this write, or one that these changes have pushed out of the lineage.

@@ -101,7 +101,7 @@ final class WriteRound {
                 context.call(member, operation, over: .writes, completion: receiver(for: member))
             } else {
                 if member == awaited { awaited = nil }
-                failures.add(silence: context.explain("dead", of: member))
+                failures.add(silence: context.explain(MemberState.dead.rawValue, of: member))
                 context.count(item, of: replicas.table, to: member, .nodeDown, sentAt: nil)
                 context.note(.targetDown(member))
                 context.notebook.addDown(member, CallKind(operation), to: context.trace.ticket)
@@ -261,5 +261,35 @@ final class WriteRound {
     private func finish(_ outcome: Outcome) {
         let completion = completion.take()
         completion?(outcome)
+    }
+}
+
+// The end of a conditional write whose offer a replica has accepted.
+extension WriteRound {
+    /// Sends the item only to this node's replica. The caller passes on the answers of the `offered` ones.
+    func start(afterOfferTo offered: MemberMask, sentAtNanoseconds: UInt64) {
+        guard let own = context.roster.selfIndex else { preconditionFailure("a node without a replica has offered") }
+        sentAt = sentAtNanoseconds
+        pending = offered
+        pending.insert(own)
+        undecided = pending.count
+        holders.reserveCapacity(undecided)
+        context.services.offeredRows.insert(item, at: replicas.place)
+        context.call(own, .put(replicas.table, replicas.key, item), over: .writes) { [self] in
+            context.services.offeredRows.remove(item.version, at: replicas.place)
+            answered($0, by: own)
+        }
+    }
+
+    /// The fence has its quorum by now. So a replica that has only refused to grant it gets the item as a put.
+    func offerAnswered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        let takesPut =
+            switch answer {
+            case .success(.declined), .success(.recovering): true
+            case .success(.overtaken(let held)): held < item.version
+            default: false
+            }
+        guard takesPut else { return answered(answer, by: member) }
+        context.call(member, .put(replicas.table, replicas.key, item), over: .writes, completion: receiver(for: member))
     }
 }

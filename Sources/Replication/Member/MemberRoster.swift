@@ -17,6 +17,7 @@ package final class MemberRoster: Roster {
     /// is refreshed whenever a member's liveness may have changed or its disk may have been replaced.
     private var livenesses: [Liveness] = []
     private var stores: [StoreID] = []
+    private var bootNonces: [UInt64?] = []
     private var replacements: [Envelope.Replacement] = []
     private var knownChange = -1
     private var shared: [MemberIndex: [PartitionID]] = [:]
@@ -96,11 +97,17 @@ package final class MemberRoster: Roster {
         return stores[member]
     }
 
+    package func bootNonce(of member: MemberIndex) -> UInt64? {
+        refresh()
+        return bootNonces[member]
+    }
+
     private func refresh() {
         guard knownChange != membership.changes else { return }
         knownChange = membership.changes
         livenesses = record.members.map { membership.liveness(of: $0.nodeID) }
         stores = record.members.map(membership.storeID)
+        bootNonces = record.members.map { membership.description(of: $0.nodeID)?.bootNonce }
         replacements = record.memberIndexes.filter { stores[$0] != record.members[$0].storeID }
             .map { Envelope.Replacement(member: $0, storeID: stores[$0]) }
     }

@@ -17,6 +17,8 @@ package final class Membership {
         /// The new id of the peer's data directory, if another node has reported that the peer's disk was replaced;
         /// otherwise nil.
         var replacedBy: StoreID?
+        /// The store ids that relayed descriptions have displaced, and that are not known to be the earlier ones yet.
+        var displaced: [StoreID] = []
         /// The information about the peer, such as its address, that this node last saved or is now saving to the local
         /// disk; nil if none was saved. It is kept so that unchanged information is not saved again.
         var written: PersistedMember?
@@ -226,7 +228,7 @@ extension Membership {
         // The node reports another id of its data directory (store id) but the same random id of its process (boot
         // nonce). So it has not restarted: it has given its store a new id while it was running.
         if isDirect, held.storeID != new.storeID, held.bootNonce == new.bootNonce {
-            adopt(new, of: peer)
+            adopt(new, of: peer, isDirect: isDirect)
             return .accepted
         }
         if isDirect, !isSameProcess, !isNext,
@@ -236,15 +238,15 @@ extension Membership {
         }
         if held.storeID != new.storeID {
             if peer.persisted.retired.contains(new.storeID) { return isDirect ? .contradicted(held) : .accepted }
-            if isDirect || liveness(of: held.nodeID) != .alive { adopt(new, of: peer) }
+            if isDirect || peer.state != .alive { adopt(new, of: peer, isDirect: isDirect) }
             return .accepted
         }
         if isSameProcess {
-            if held.durableSequence <= new.durableSequence { adopt(new, of: peer) }
+            if held.durableSequence <= new.durableSequence { adopt(new, of: peer, isDirect: isDirect) }
             return .accepted
         }
         if isNext, new.openedAtSequence >= held.durableSequence {
-            adopt(new, of: peer)
+            adopt(new, of: peer, isDirect: isDirect)
             return .accepted
         }
         // The received status of the member conflicts with the one known here. That proves a rollback of its disk only
@@ -252,10 +254,20 @@ extension Membership {
         return isDirect && record != nil ? .contradicted(held) : .accepted
     }
 
-    private func adopt(_ new: NodeDescription, of peer: Peer) {
+    /// Whether a store that a third node reports, and that this node has not retired, counts as the later one. A node
+    /// that has lost its lists of retired stores cannot tell, so it waits for the member's own heartbeat. [Otherwise: A
+    /// and B start on empty disks. B learns of A's new store, and then of the old one from C. B retires the new store,
+    /// and reports a rollback to A.]
+    private var canOrderStores: Bool { record != nil && !own.isRecovering }
+
+    private func adopt(_ new: NodeDescription, of peer: Peer, isDirect: Bool) {
         var peer = peer
-        let old = peer.description
-        if old.storeID != new.storeID { peer.persisted.retire(old.storeID) }
+        if peer.description.storeID != new.storeID { peer.displaced.append(peer.description.storeID) }
+        peer.displaced.removeAll { $0 == new.storeID }
+        if isDirect || canOrderStores || PlantedFault.outdatedRelayRetiresStore.isPlanted {
+            for store in peer.displaced { peer.persisted.retire(store) }
+            peer.displaced = []
+        }
         peer.persisted.retired.removeAll { $0 == new.storeID }
         peer.persisted.description = new
         peer.replacedBy = nil

@@ -53,7 +53,7 @@ package struct Wait: Sendable {
 
 /// The calls to a replica that the notes tell apart, with the names that their spans have.
 package enum CallKind: String, Sendable {
-    case version, get, put, delete, repair, fence, page, sums, changes, vote, other
+    case version, get, put, delete, repair, fence, offer, page, sums, changes, vote, other
     case indexPage = "index_page"
     case readTable = "read_table"
     case writeTable = "write_table"
@@ -65,6 +65,7 @@ package enum CallKind: String, Sendable {
         case .put(_, _, let item): self = item.isTombstone ? .delete : .put
         case .repair, .reserveWrite: self = .repair
         case .fence: self = .fence
+        case .offer: self = .offer
         case .page(let request): self = request.index == nil ? .page : .indexPage
         case .sums: self = .sums
         case .log: self = .changes
@@ -77,7 +78,7 @@ package enum CallKind: String, Sendable {
 
     package var isWrite: Bool {
         switch self {
-        case .put, .delete, .repair, .fence, .writeTable, .vote: true
+        case .put, .delete, .repair, .fence, .offer, .writeTable, .vote: true
         case .version, .get, .page, .sums, .changes, .other, .indexPage, .readTable: false
         }
     }
@@ -89,7 +90,7 @@ package enum CallKind: String, Sendable {
 package enum WaitResult: String, Sendable {
     /// The wait has not ended, or the request has gone on without its result.
     case pending
-    case ok, fenced, overtaken
+    case ok, fenced, overtaken, declined
     case recovering, expired, overloaded, refused, failed
     /// The member counts as dead, so nothing was sent to it.
     case down
@@ -100,6 +101,7 @@ package enum WaitResult: String, Sendable {
         switch answer {
         case .fenced: self = .fenced
         case .overtaken: self = .overtaken
+        case .declined: self = .declined
         case .recovering: self = .recovering
         case .expired: self = .expired
         case .overloaded: self = .overloaded
@@ -126,7 +128,7 @@ package enum WaitResult: String, Sendable {
 
     package var isFailure: Bool {
         switch self {
-        case .pending, .ok, .fenced, .overtaken: false
+        case .pending, .ok, .fenced, .overtaken, .declined: false
         default: true
         }
     }

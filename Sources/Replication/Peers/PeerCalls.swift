@@ -38,6 +38,8 @@ package protocol Roster: AnyObject {
     /// Returns the id of the member's current data directory, as far as this node knows. A replaced disk has a new id,
     /// so the caller can recognise answers that the member gave before its disk was replaced.
     func storeID(of member: MemberIndex) -> StoreID
+    /// Returns the boot nonce of the member's latest process whose heartbeat was accepted; nil if there is none.
+    func bootNonce(of member: MemberIndex) -> UInt64?
     /// Whether a peer has confirmed that this node's disk was not rolled back, for example to an old snapshot. While
     /// this is false, this node's own replica does not count in quorums.
     var ownIsConfirmed: Bool { get }

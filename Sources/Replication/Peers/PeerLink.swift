@@ -184,6 +184,7 @@ package final class PeerLink {
                 flight.rest = flight.times == nil ? .replica : .network
                 distance.note(flight)
             }
+            if let times = flight.times { links.time.isUnchecked = times.clusterMilliseconds == 0 }
             if let theirs = flight.times?.clusterMilliseconds, theirs > 0 {
                 links.time.compare(with: theirs, of: links.roster.nodeID(of: member), during: flight.period)
             }

@@ -53,7 +53,9 @@ package enum PeerFailure: Error, Equatable, Sendable {
     case broken(String)
     /// The peer rejected the message, with the reason. It may still have processed the message: HTTP may deliver a
     /// message twice, and the peer may have accepted the other copy.
-    case rejected(String)
+    case rejected(String, reason: ErrorReason? = nil)
+
+    package var reason: ErrorReason? { if case .rejected(_, let reason) = self { reason } else { nil } }
 
     package var mayHaveArrived: Bool {
         switch self {
@@ -70,7 +72,7 @@ extension PeerFailure: CustomStringConvertible {
         case .unreachable(let why): "unreachable: \(why)"
         case .timedOut: "timed out"
         case .broken(let why): "invalid answer or broken connection: \(why)"
-        case .rejected(let why): "rejected: \(why)"
+        case .rejected(let why, _): "rejected: \(why)"
         }
     }
 }

@@ -204,7 +204,7 @@ extension PeerAnswer {
         case .tableDeleted: self = .tableDeleted
         case .refused(.queueFull): self = .overloaded
         case .refused(.diskFull): self = .diskFull
-        case .refused(.inputOutput(let message)): self = .refused("the disk failed: \(message)")
+        case .refused(.inputOutput(let message, _)): self = .refused("the disk failed: \(message)")
         case .refused(.damaged): self = .refused("what it stores of this key is damaged; its log names the file")
         case .refused(.hintBudget): self = .refused("the hint budget is used up")
         case .refused(.snapshotLimit): self = .tooManySnapshots

@@ -39,7 +39,10 @@ extension Replica {
         let shared = Set(policy.sharedPartitions(with: member))
         let partitions = policy.partitions
         let partition = { (place: RowPlace) in KeyPlace(key: place.key, partitions: partitions).partition }
-        let old = fences.hasten(olderThanMilliseconds: age) { shared.contains(partition($0)) }
+        let isShared = { (place: RowPlace) in shared.contains(partition(place)) }
+        var old = fences.hasten(olderThanMilliseconds: age, isShared)
+        // The age of an offer's fence is not known here.
+        if !PlantedFault.queuedOfferNotAwaited.isPlanted { old += queuedOffers.keys.filter(isShared) }
         if old.isEmpty { return .stored }
         guard policy.level >= .unsettledPartitions, !PlantedFault.recoveryWaitsForAllFences.isPlanted else {
             return .refused("\(old.count) conditional writes are not settled yet")

@@ -18,6 +18,8 @@ package protocol ReplicaPolicy: AnyObject {
     /// Whether this node's table catalog is complete. False until a recovering node has fetched the catalogs of other
     /// members, and after a start until a peer has confirmed that the disk was not rolled back.
     var knowsCatalog: Bool { get }
+    /// Whether the replica recovers a disk that was lost, rather than rolled back.
+    var isRecoveringLostDisk: Bool { get }
     /// The partitions of which both this node and another member hold a replica, in ascending order. Anti-entropy
     /// compares the two nodes in these partitions.
     func sharedPartitions(with member: MemberIndex) -> [PartitionID]
@@ -27,14 +29,11 @@ package protocol ReplicaPolicy: AnyObject {
     /// The reason why this replica cannot now take part in purging tombstones up to the timestamp `mark`; nil if it
     /// can.
     func objection(toPurging mark: HybridTimestamp) -> String?
+    /// The reason why this process does not consider an offer, whatever its table; nil if it does.
+    func objection(to offer: Offer) -> Offer.Objection?
     /// The cluster time, in milliseconds, since which `member` is sent the writes of `partition` as a learner; nil if
     /// it is no learner of the partition.
     func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64?
-}
-
-extension PeerAnswer {
-    /// Sessions recognise this refusal by its text, which therefore must not change.
-    package static let catalogsDiffer: PeerAnswer = .refused("the table catalogs differ")
 }
 
 extension Replica {
@@ -105,6 +104,9 @@ extension Replica {
         // session would transfer these rows a second time.
         if policy.hasPendingHints(for: sender) { return .refused("hints are pending for it") }
         let roots = sharedRoots(with: sender)
+        // The short answer "equal" can end the sender's recovery from a rollback. [Otherwise: A's disk is rolled back
+        // and B's is lost, with a write that only they had. A votes again, and B recovers from A without the write.]
+        if policy.isRecoveringLostDisk, !PlantedFault.lostDiskAnswersEqual.isPlanted { return .roots(roots) }
         return .roots(TreeDigest(ofRoots: roots, catalog: digest.catalog) == digest ? nil : roots)
     }
 

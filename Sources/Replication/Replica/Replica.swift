@@ -7,6 +7,8 @@ package final class Replica {
     /// still on the way to the other replicas. Nil in a cluster of one node, which has no anti-entropy.
     package var recentWrites: RecentWrites?
     package let fences: StandingFences
+    /// The keys with offers in the commit queue, and the number of those.
+    var queuedOffers: [RowPlace: Int] = [:]
     /// Set once, before this replica receives its first request.
     package var snapshots: ReplicaSnapshots?
     /// Decides which requests this replica may answer in the node's current state. The `unowned` reference is safe: the
@@ -91,6 +93,8 @@ package final class Replica {
                     completion(answer)
                 }
             }
+        case .offer(let table, let key, let offer):
+            consider(offer, of: key, in: table, call.trace, completion: completion)
         case .settleFences(StandingFences.ageThatAsksForCause): completion(.failed(fences.cause ?? ""))
         case .settleFences(let age): completion(settleFences(olderThanMilliseconds: UInt64(age), with: sender))
         }
@@ -118,7 +122,7 @@ package final class Replica {
 
     /// [Otherwise: the default TTL is removed while a node is away. It returns and gives the old one to a strong write,
     /// whose item is then deleted.] In the same way, each write learns of a stream that was enabled before it.
-    private func newerDefaults(than table: TableState) -> PeerAnswer? {
+    func newerDefaults(than table: TableState) -> PeerAnswer? {
         guard catalog.hasDefaultTTLs || catalog.hasStreams, let own = catalog.catalog.live(table.id) else {
             return nil
         }
@@ -148,7 +152,7 @@ package final class Replica {
         require(table, otherwise: completion) { [self] in submit(write, trace, completion: completion) }
     }
 
-    private func submit(_ write: ReplicaWrite, _ trace: RequestTrace, completion: @escaping (PeerAnswer) -> Void) {
+    func submit(_ write: ReplicaWrite, _ trace: RequestTrace, completion: @escaping (PeerAnswer) -> Void) {
         let work = tracer.begin(.writeStore(valueBytes: write.item.value.count), parent: trace)
         store.submit(write) { [self] result in
             tracer.end(work, .written(result, store.lastCommit))
@@ -158,7 +162,7 @@ package final class Replica {
         fences.holdOff.ended(write.item.version, at: write.place)
     }
 
-    private func takes(_ write: ReplicaWrite) -> Bool {
+    func takes(_ write: ReplicaWrite) -> Bool {
         policy.takesWrites && (write.isRepair || handover?.refusesWrites != true)
     }
 

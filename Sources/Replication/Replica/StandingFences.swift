@@ -43,6 +43,8 @@ package final class StandingFences {
     private var settling: [RowPlace: UInt64] = [:]
     /// The keys of awaited fences whose last attempt has failed, each with the answers of the replicas that failed.
     private var stuck: [RowPlace: String] = [:]
+    /// The offers whose commits have failed, until their keys are settled.
+    private(set) var failedOffers: [RowPlace: Version] = [:]
 
     package init(store: any ReplicaStore, clock: any TimeSource, isHeld: @escaping (RowPlace) -> Bool = { _ in true }) {
         self.store = store
@@ -76,11 +78,31 @@ package final class StandingFences {
         if !request.settles { known[place]?.settledAt = settledAt }
     }
 
+    /// Lets an offer count as a fence of unknown age, because it may appear when the store is reopened. [Otherwise: its
+    /// coordinator recovers a lost disk meanwhile, and acknowledges a lower write, which the offer then overwrites.]
+    func offerFailed(_ version: Version, at place: RowPlace) {
+        if PlantedFault.failedOfferNotSettled.isPlanted { return }
+        let now = clock.monotonicMilliseconds
+        failedOffers[place] = max(version, failedOffers[place] ?? .zero)
+        known[place] = Fence(
+            version: max(version, known[place]?.version ?? .zero), since: now, isLoaded: true,
+            settledAt: now + FenceLimits.settleMilliseconds)
+    }
+
+    /// Ends the failed offers that can do no harm, because their tables are deleted or their keys have moved away.
+    func dropFailedOffers(unless isLive: (TableID) -> Bool) {
+        if !failedOffers.isEmpty { failedOffers = failedOffers.filter { isLive($0.key.table) && isHeld($0.key) } }
+    }
+
+    private var standing: [RowPlace: Version] {
+        failedOffers.isEmpty ? store.fences : store.fences.merging(failedOffers, uniquingKeysWith: max)
+    }
+
     /// Updates the list of fences (promises to refuse older writes of a key) from the store. Only those that the store
     /// has when this node starts (`isLoading`) are of unknown age. One that appears later is new: the store has it
     /// already while the replica still reads the item for its answer to the coordinator.
     private func refresh(isLoading: Bool = false) {
-        let standing = store.fences
+        let standing = standing
         if !stuck.isEmpty { stuck = stuck.filter { standing[$0.key] != nil } }
         if standing.isEmpty { return known.removeAll() }
         known = known.filter { standing[$0.key] != nil }
@@ -104,14 +126,15 @@ package final class StandingFences {
     }
 
     private func undecidedFences() -> [RowPlace: Fence] {
-        let (held, standing) = (heldFences(), store.fences)
+        let (held, standing) = (heldFences(), standing)
         return held.filter { !isDecided(standing[$0.key] ?? $0.value.version, at: $0.key) }
     }
 
     /// Whether a write that has no right to the reserve of a full disk gets it, because it may end a stuck fence.
     func needsReserve(for write: ReplicaWrite) -> Bool {
         guard !stuck.isEmpty, !write.mayUseReserve, stuck[write.place] != nil else { return false }
-        return store.fences[write.place] != nil && !PlantedFault.awaitedFenceWithoutReserve.isPlanted
+        let isFenced = store.fences[write.place] != nil || failedOffers[write.place] != nil
+        return isFenced && !PlantedFault.awaitedFenceWithoutReserve.isPlanted
     }
 
     /// Why an awaited fence could not be settled; nil if no attempt has failed.
@@ -151,6 +174,7 @@ package final class StandingFences {
         stuck[place] = nil
         if case .unchanged(let row?, _)? = answer {
             known[place]?.decidedUpTo = row.version
+            if let offered = failedOffers[place], offered < row.version { failedOffers[place] = nil }
         } else if PlantedFault.failedSettlingDecides.isPlanted {
             known[place]?.decidedUpTo = fence.version
         } else if fence.isAwaited, case .unavailable(let why)? = answer, case .tooFewReplicas(let last?) = why.reason {

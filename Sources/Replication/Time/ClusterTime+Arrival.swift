@@ -13,8 +13,17 @@ extension ClusterTime {
     /// within the margin of `TokenLimits`.
     package var earliestArrivalMilliseconds: UInt64 {
         steadyClock.lookForGap()
+        lookForWallClockStep()
         guard let standstill = recentStandstill, !PlantedFault.backlogTakenForNew.isPlanted else { return milliseconds }
         return min(standstill.beganAtMilliseconds, milliseconds)
+    }
+
+    /// A single node has no peers that correct its time after a pause. Its wall clock is set instead.
+    package func lookForWallClockStep() {
+        guard offset == nil, !PlantedFault.ownClockStepIgnored.isPlanted else { return }
+        let present = Int64(clock.wallMilliseconds) - Int64(clock.monotonicMilliseconds)
+        guard let earlier = exchange(&wallOffsetMilliseconds, with: present), present > earlier else { return }
+        noteSkip(milliseconds: UInt64(present - earlier))
     }
 
     private var recentStandstill: Standstill? {

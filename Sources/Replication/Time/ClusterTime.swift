@@ -36,6 +36,10 @@ package final class ClusterTime {
     private var stored: StoredTime?
     var gap: OpenGap?
     var standstill: Standstill?
+    /// The wall clock less the monotonic one at the last reading, while this node goes by its own wall clock.
+    var wallOffsetMilliseconds: Int64?
+    /// Whether the latest answer of a replica lacked a confirmed time, and so could not reveal a pause of this machine.
+    var isUnchecked: Bool = false
     /// Their margin is the shortest skip of cluster time that counts as a standstill.
     let tokenLimits: TokenLimits
     /// An answer counts only if its message was sent at this time of the monotonic clock or later, in nanoseconds.

@@ -133,6 +133,8 @@ package enum ClusterMoment: Equatable, Sendable {
     /// The change is stored together with others of its item, by the write with this version.
     case shared(write: Version)
     case concluded(FenceEvent.Conclusion)
+    /// A conditional write takes one round, or falls back to two for this reason.
+    case offer(OfferResult)
     case awaitsTransaction(requestID: [UInt8])
 }
 

@@ -23,12 +23,8 @@ extension CommitBatch {
         let mark = purgeMark(of: KeyPlace(key: place.key, partitions: options.partitions).partition, against: state)
         let standing = fence(at: place, against: state)
         if let verdict = mark.verdict(onFence: version, held: held?.version, standing: standing) { return verdict }
-        let meta = database.handle(.meta)
-        rows.put(meta, key: MetaRow.fenceKey(place), value: MetaRow.fenceValue(version))
+        rows.put(database.handle(.meta), key: MetaRow.fenceKey(place), value: MetaRow.fenceValue(version))
         staged.setFence(version, at: place)
-        if version.clock > state.fencedClock {
-            rows.put(meta, key: MetaRow.fenced, value: MetaRow.number(staged.fencedClock.rawValue))
-        }
         report.applied += 1
         return .committed
     }

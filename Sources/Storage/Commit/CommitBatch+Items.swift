@@ -21,7 +21,7 @@ extension CommitBatch {
             return refusal(after: error)
         }
         if let held, header.conflicts(with: held) { report.conflicts += 1 }
-        if let replaced = write.replaces, replaced != held?.version ?? .zero {
+        if let replaced = write.replaces, !write.isOffer, replaced != held?.version ?? .zero {
             return .superseded(by: held?.version ?? .zero)
         }
         if let held, !header.replaces(held) {
@@ -32,10 +32,12 @@ extension CommitBatch {
         if write.item.version.clock <= mark.promised,
             let verdict = mark.verdict(on: write, held: held?.heldVersion)
         { return verdict }
+        if write.isOffer, let verdict = mark.verdict(onOffer: write, held: held?.version) { return verdict }
         if let fence = fence(at: write.place, against: state) {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
             if write.ends(fence) { removeFence(at: write.place, in: database) }
         }
+        if write.isOffer { staged.noteFence(write.item.version) }
         let leaf = LeafAddress(table: write.table, place: place)
         staged.replace(held, by: header, at: address, leaf: leaf, stored: state.leaves.sums)
         setRow(to: (write.item, header), at: address, leaf, hash: hash, replacing: held, state, in: database)
@@ -126,6 +128,6 @@ extension StoreError {
 
     init(_ damage: ItemRecord.Damage, of address: ItemAddress) {
         let key = String(decoding: address.key.text, as: UTF8.self)
-        self = .damaged("the record of key \(key) in table \(address.table.rawValue.hex): \(damage)")
+        self = .damaged("the record \(FrozenPhrases.ofKey(key, inTable: address.table.rawValue)): \(damage)")
     }
 }

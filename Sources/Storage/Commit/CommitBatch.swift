@@ -113,14 +113,17 @@ struct CommitBatch {
     }
 
     /// Adds updated totals to the RocksDB write batch: the counts and digests of the changed Merkle tree leaves, the
-    /// hint counters, the store's uptime and the highest timestamp of any version. It is called once per batch, after
-    /// all writes have been added.
+    /// hint counters, the store's uptime and the highest timestamps of any version and any fence. It is called once per
+    /// batch, after all writes have been added.
     mutating func stageTotals(against state: CommitState, journal: inout LeafJournal, in database: Database) {
         if !staged.leaves.isEmpty {
             journal.stage(staged.leaves, in: rows, of: database, stored: state.leaves.sums)
         }
         stageHintTotals(in: database)
         stageLogBounds(in: database)
+        if staged.fencedClock > state.fencedClock {
+            rows.put(database.handle(.meta), key: MetaRow.fenced, value: MetaRow.number(staged.fencedClock.rawValue))
+        }
         guard staged.highestClock > state.highestClock else { return }
         rows.put(database.handle(.meta), key: MetaRow.clock, value: MetaRow.number(staged.highestClock.rawValue))
     }

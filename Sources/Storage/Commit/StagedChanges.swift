@@ -131,9 +131,13 @@ extension StagedChanges {
     /// its own new writes are not refused.
     mutating func setFence(_ version: Version, at place: RowPlace) {
         meta.fences[place] = version
-        fencedClock = max(fencedClock, version.clock)
+        noteFence(version)
         raiseClock(to: version.clock)
     }
+
+    /// An accepted offer counts as a fence, too. [Otherwise: B stores offer 5 and put 6, and acknowledges a late put 4.
+    /// A read of A and C returns 5, which was computed without 4.]
+    mutating func noteFence(_ version: Version) { fencedClock = max(fencedClock, version.clock) }
 
     mutating func setIntent(_ id: Version, at place: RowPlace) { meta.intents[place] = id }
 

@@ -98,6 +98,7 @@ extension StoreError {
             return
         }
         let key = String(decoding: place.key.text, as: UTF8.self)
-        self = .damaged("the hint for member \(target) of key \(key) in table \(place.table.rawValue.hex): \(damage)")
+        let item = FrozenPhrases.ofKey(key, inTable: place.table.rawValue)
+        self = .damaged("the hint for member \(target) \(item): \(damage)")
     }
 }

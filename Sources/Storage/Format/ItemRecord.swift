@@ -133,11 +133,17 @@ enum ItemRecord {
         return part
     }
 
-    static func item(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
-        let header = try header(record)
+    /// Verifies and copies the value. Requires: `header` is that of the record.
+    static func value(_ record: Span<UInt8>, of header: EntryHeader) throws(Damage) -> [UInt8] {
         let value = record.extracting((record.count - header.valueBytes)..<record.count)
         let computed = xxh3(value)
         guard computed == header.checksum else { throw .checksum(stored: header.checksum, computed: computed) }
+        return Array(copying: value)
+    }
+
+    static func item(_ record: Span<UInt8>) throws(Damage) -> StoredItem {
+        let header = try header(record)
+        let value = try value(record, of: header)
         let lineage = try lineage(record, of: header)
         var next = expiryStart + header.expiry.encodedBytes + (lineage?.encodedBytes ?? 0)
         var intent: Intent?
@@ -145,7 +151,7 @@ enum ItemRecord {
         if header.hasIntent { intent = try section(at: &next, in: record, Intent.decoding, orElse: .invalidIntent) }
         if header.hasOutbox { outbox = try section(at: &next, in: record, Outbox.decoding, orElse: .invalidOutbox) }
         return StoredItem(
-            version: header.version, isTombstone: header.isTombstone, value: Array(copying: value), lineage: lineage,
+            version: header.version, isTombstone: header.isTombstone, value: value, lineage: lineage,
             expiry: header.expiry, intent: intent, outbox: outbox)
     }
 }

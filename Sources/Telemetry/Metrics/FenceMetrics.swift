@@ -2,6 +2,7 @@ extension FenceEvent.Refused: LabelValue {}
 extension FenceEvent.Occasion: LabelValue {}
 extension FenceEvent.Conclusion: LabelValue {}
 extension FenceEvent.ReceiptUse: LabelValue {}
+extension OfferResult: LabelValue {}
 
 /// The metrics that show how much conditional writes of the same item disturb each other.
 package struct FenceMetrics {
@@ -13,6 +14,7 @@ package struct FenceMetrics {
     private let plainWrites: Counter
     private let shared: Counter
     private let receipts: LabelTable<FenceEvent.ReceiptUse, Counter>
+    private let offers: LabelTable<OfferResult, Counter>
 
     init(registry: MetricRegistry) {
         self.registry = registry
@@ -23,6 +25,7 @@ package struct FenceMetrics {
         plainWrites = registry.counter(.writesThroughFence)
         shared = registry.counter(.sharedChanges)
         receipts = LabelTable { registry.counter(.receipts, $0.rawValue) }
+        offers = LabelTable { registry.counter(.offers, $0.rawValue) }
     }
 
     package func count(_ event: FenceEvent) {
@@ -34,6 +37,7 @@ package struct FenceMetrics {
         case .plainWrite: registry.increment(plainWrites)
         case .shared(let changes): registry.increment(shared, by: UInt64(changes))
         case .receipt(let use): registry.increment(receipts[use])
+        case .offer(let result): registry.increment(offers[result])
         }
     }
 }

@@ -96,6 +96,7 @@ package final class ClusterSpans: ClusterTracer {
         case .evaluated(let writes):
             span.addEvent("evaluated", [.decision(writes ? "write" : "unchanged")], atNanoseconds: now)
         case .concluded(let result): span.addEvent("concluded", [.decision(result.rawValue)], atNanoseconds: now)
+        case .offer(let result): span.addEvent("offer", [.decision(result.rawValue)], atNanoseconds: now)
         case .hedged: span.addEvent("hedged", atNanoseconds: now)
         case .writesBack(let missing):
             span.addEvent(

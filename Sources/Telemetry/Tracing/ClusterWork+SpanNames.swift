@@ -54,6 +54,7 @@ extension PeerCall.Operation {
         case .promise: "promise"
         case .purge: "purge"
         case .fence: "fence"
+        case .offer: "offer"
         case .settleFences: "settle_fences"
         case .vote: "vote"
         case .readVote: "read_vote"
@@ -67,7 +68,8 @@ extension PeerCall.Operation {
     package var item: (TableState, ItemKey)? {
         switch self {
         case .version(let table, let key), .get(let table, let key), .put(let table, let key, _),
-            .repair(let table, let key, _), .fence(let table, let key, _), .reserveWrite(let table, let key, _, _):
+            .repair(let table, let key, _), .fence(let table, let key, _), .reserveWrite(let table, let key, _, _),
+            .offer(let table, let key, _):
             (table, key)
         default: nil
         }
@@ -88,6 +90,7 @@ extension PeerAnswer {
         case .building: "building"
         case .outbid: "outbid"
         case .granted: "granted"
+        case .declined: "declined"
         case .tableDeleted: "table_deleted"
         case .recovering: "recovering"
         case .expired: "expired"
@@ -161,7 +164,7 @@ extension WriteResult {
     package var problem: String? {
         switch self {
         case .committed, .superseded, .overtaken, .expired, .fenced, .tableDeleted: nil
-        case .refused(.inputOutput(let message)), .failed(let message): message
+        case .refused(.inputOutput(let message, _)), .failed(let message): message
         case .refused: ""
         }
     }

@@ -115,7 +115,8 @@ def conditional_writes(board):
         ),
         series(
             "Rounds of a conditional write",
-            "The average number of rounds of messages: 3 if no other write of the item disturbs it.",
+            "The average number of rounds of messages: 1 for an accepted offer, 2 for a fence and a write, and 3 if a "
+            "read comes first. Failed offers and competing writes add more.",
             "short",
             per("node_id", f'{rate("hedgehog_conditional_rounds_sum")} / {rate("hedgehog_conditional_rounds_count")}'),
         ),
@@ -161,8 +162,17 @@ def conditional_writes(board):
 
 def fences(board: Board) -> None:
     board.add(
-        12,
         8,
+        8,
+        series(
+            "Offers by result",
+            "accepted: a conditional write took one round. degraded, busy_item, slow_disk, own_fence: no offer was "
+            "sent. conflict, table, time, restart, refused: a replica did not take it. These writes go on with the "
+            "usual rounds, and are no errors. no_answer: neither replica answered, and the write failed.",
+            "ops",
+            per("result", rate("hedgehog_conditional_offers_total")),
+            stack=True,
+        ),
         series(
             "Age of the oldest fence",
             "A fence makes a replica refuse older writes of an item while a conditional write of it is under way. One "

@@ -1,0 +1,89 @@
+/// Offers a row to the other replicas of its key, until the first of them accepts or refuses it. An acceptance
+/// completes the quorum of the fence, and a `WriteRound` then takes over the answers.
+///
+/// Before that, this node stores neither the row nor a hint of it. [Otherwise: both replicas refuse it, and repair
+/// spreads a result that was computed from a stale row.]
+final class OfferRound {
+    typealias Answer = Result<PeerAnswer, PeerFailure>
+
+    enum Outcome {
+        case accepted
+        /// `newest` is the version that a replica has reported in a conflict, and otherwise zero. The other replica
+        /// may still accept the offer, and this one a duplicate of it.
+        case refused(OfferResult, newest: Version = .zero)
+        /// No replica has answered, so a fence would get no quorum either.
+        case unanswered(last: String?, mayHaveArrived: Bool)
+        case tableDeleted
+    }
+
+    private let row: StoredItem
+    private let replicas: ReplicaSet
+    private let context: OperationContext
+    private var offered: MemberMask = MemberMask()
+    /// The answers that have arrived before `write` took over.
+    private var answers: [(member: MemberIndex, answer: Answer)] = []
+    private var failures: ReplicaFailures = ReplicaFailures()
+    private var mayHaveArrived: Bool = false
+    private var sentAtNanoseconds: UInt64 = 0
+    private var write: WriteRound?
+    private var completion: ((Outcome) -> Void)?
+
+    init(
+        _ row: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, completion: @escaping (Outcome) -> Void
+    ) {
+        self.row = row
+        self.replicas = replicas
+        self.context = context
+        self.completion = completion
+    }
+
+    /// Requires: this node's replica has synced the fence of the row's version, and then reported `base`. The row was
+    /// computed from that, with the options of `table`, and no earlier than `clusterMilliseconds`.
+    func start(base: Version, table: TableState, clusterMilliseconds: UInt64) {
+        sentAtNanoseconds = context.services.nowNanoseconds
+        let own = context.roster.selfIndex
+        for member in replicas.members where member != own {
+            let bootNonce = context.roster.bootNonce(of: member) ?? 0
+            let offer = Offer(row, base: base, clusterMilliseconds: clusterMilliseconds, bootNonce: bootNonce)
+            offered.insert(member)
+            context.call(member, .offer(table, replicas.key, offer), over: .writes) { self.answered($0, by: member) }
+        }
+        if PlantedFault.offerStoredAtOnce.isPlanted, let own {
+            context.call(own, .put(table, replicas.key, row), over: .writes) { _ in }
+        }
+    }
+
+    func cancel() { completion = nil }
+
+    /// Lets `write` store the accepted row on this node, and count the answers to the offer as its own.
+    func proceed(with write: WriteRound) {
+        self.write = write
+        write.start(afterOfferTo: offered, sentAtNanoseconds: sentAtNanoseconds)
+        for (member, answer) in answers { write.offerAnswered(answer, by: member) }
+    }
+
+    private func answered(_ answer: Answer, by member: MemberIndex) {
+        if let write { return write.offerAnswered(answer, by: member) }
+        guard completion != nil else { return }
+        answers.append((member, answer))
+        switch answer {
+        case .success(.stored):
+            let services = context.services
+            services.offerPolicy.noteFastestPeer(nanoseconds: services.nowNanoseconds - sentAtNanoseconds)
+            finish(.accepted)
+        // A refusal does not wait for the other replica, which may be frozen.
+        case .success(.fenced(let newest)), .success(.overtaken(let newest)):
+            finish(.refused(.conflict, newest: newest))
+        case .success(.declined(let objection)): finish(.refused(OfferResult(objection)))
+        case .success(.tableDeleted): finish(.tableDeleted)
+        case .success: finish(.refused(.refused))
+        case .failure(let failure):
+            failures.add(silence: context.explain(failure.description, of: member))
+            if failure.mayHaveArrived { mayHaveArrived = true }
+            guard answers.count == offered.count else { return }
+            finish(.unanswered(last: failures.text, mayHaveArrived: mayHaveArrived))
+        }
+    }
+
+    private func finish(_ outcome: Outcome) { completion.take()?(outcome) }
+}
