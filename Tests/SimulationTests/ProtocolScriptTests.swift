@@ -12,4 +12,11 @@ import Testing
     func schedule(situation: Situation) {
         #expect(Run(seed: 1, situation: situation).execute().failure == nil)
     }
+
+    @Test(
+        "Offers keep their rules in their schedules",
+        arguments: Situation.allCases.filter { OfferScript.steps(of: $0) != nil })
+    func offers(situation: Situation) {
+        #expect(Run(seed: 1, situation: situation).execute().failure == nil)
+    }
 }

@@ -14,6 +14,7 @@ struct Totals {
     private var messages: UInt64 = 0
     private var faults = FaultCounts()
     private var repairs = RepairCounts()
+    private var offers = OfferCounts()
     private(set) var failures: [Failure] = []
     /// The hash of each simulation's event log, keyed by its random seed. It checks determinism: a second simulation
     /// with the same seed must give the same hash.
@@ -28,6 +29,7 @@ struct Totals {
         messages += outcome.messages
         faults.add(outcome.faults)
         repairs.add(outcome.repairs)
+        offers.add(outcome.offers)
         if let sentence = outcome.failure { fail(outcome.seed, sentence) }
     }
 
@@ -44,6 +46,7 @@ struct Totals {
         messages += other.messages
         faults.add(other.faults)
         repairs.add(other.repairs)
+        offers.add(other.offers)
         hashes.merge(other.hashes) { first, _ in first }
         failures = (failures + other.failures).sorted { $0.seed < $1.seed }
     }
@@ -54,6 +57,7 @@ struct Totals {
         return "simulate: \(seeds) seeds, \(operations) operations (\(strongOperations) strong), "
             + "\(faults.total) faults (\(kinds)), \(repairs.hintsDelivered) hints delivered, "
             + "\(repairs.rowsRepaired) rows repaired, \(repairs.tombstonesPurged) tombstones purged, "
-            + "\(repairs.disksRecovered) disks recovered, \(messages) messages, \(events) events: \(verdict)"
+            + "\(repairs.disksRecovered) disks recovered, \(offers.summary), "
+            + "\(messages) messages, \(events) events: \(verdict)"
     }
 }

@@ -18,6 +18,7 @@ enum WorkerMessage {
                 "ended", "\(outcome.seed)", "\(outcome.operations)", "\(outcome.strongOperations)",
                 "\(outcome.events)", "\(outcome.messages)", "\(outcome.transcriptHash)", faults,
                 outcome.repairs.counts.map(String.init).joined(separator: ","), failure.joined(separator: "\u{1}"),
+                outcome.offers.counts.map(String.init).joined(separator: ","),
             ]
             return fields.joined(separator: String(Self.separator))
         }
@@ -30,9 +31,10 @@ enum WorkerMessage {
             self = .begun(seed)
             return
         }
-        guard fields[0] == "ended", fields.count == 10, let operations = Int(fields[2]),
+        guard fields[0] == "ended", fields.count == 11, let operations = Int(fields[2]),
             let strong = Int(fields[3]), let events = UInt64(fields[4]), let messages = UInt64(fields[5]),
-            let hash = UInt64(fields[6])
+            let hash = UInt64(fields[6]),
+            let offers = OfferCounts(counts: fields[10].split(separator: ",").compactMap { Int($0) })
         else { return nil }
         var faults = FaultCounts()
         let counts = fields[7].split(separator: ",")
@@ -42,7 +44,7 @@ enum WorkerMessage {
         self = .ended(
             Run.Outcome(
                 seed: seed, failure: failure.isEmpty ? nil : failure, operations: operations, strongOperations: strong,
-                faults: faults, repairs: RepairCounts(counts: repairs), events: events, messages: messages,
-                transcriptHash: hash, transcript: []))
+                faults: faults, repairs: RepairCounts(counts: repairs), offers: offers, events: events,
+                messages: messages, transcriptHash: hash, transcript: []))
     }
 }

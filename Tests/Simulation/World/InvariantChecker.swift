@@ -63,6 +63,7 @@ final class InvariantChecker {
     private(set) var failure: String?
     var onConditionalWrite: (StoredItem) -> Void = { _ in }
     private(set) var repairs = RepairCounts()
+    private(set) var offers = OfferCounts()
     /// How many messages the nodes have refused because the sender had another cluster record.
     private(set) var recordRefusals = 0
     /// The configurations that the cluster had during the run, by their version number. The checker reads from them
@@ -436,6 +437,7 @@ extension InvariantChecker {
         case .compared(_, let comparison): repairs.rowsRepaired += comparison.pulled + comparison.pushed
         case .purged(_, let tombstones): repairs.tombstonesPurged += tombstones
         case .refusedOtherRecord: recordRefusals += 1
+        case .fencing(.offer(let result)): offers[result] += 1
         case .recovered: repairs.disksRecovered += 1
         case .missed(let write, _):
             if scenario.isOverload { fail("a write misses a replica of a healthy cluster, node-\(write.target)") }

@@ -13,6 +13,7 @@ package final class Run {
         package let strongOperations: Int
         package let faults: FaultCounts
         package let repairs: RepairCounts
+        package let offers: OfferCounts
         package let events: UInt64
         package let messages: UInt64
         package let transcriptHash: UInt64
@@ -21,7 +22,8 @@ package final class Run {
 
         package init(
             seed: UInt64, failure: String?, operations: Int, strongOperations: Int, faults: FaultCounts,
-            repairs: RepairCounts, events: UInt64, messages: UInt64, transcriptHash: UInt64, transcript: [String]
+            repairs: RepairCounts, offers: OfferCounts, events: UInt64, messages: UInt64, transcriptHash: UInt64,
+            transcript: [String]
         ) {
             self.seed = seed
             self.failure = failure
@@ -29,6 +31,7 @@ package final class Run {
             self.strongOperations = strongOperations
             self.faults = faults
             self.repairs = repairs
+            self.offers = offers
             self.events = events
             self.messages = messages
             self.transcriptHash = transcriptHash
@@ -132,7 +135,7 @@ package final class Run {
             seed: seed, failure: checker.failure,
             operations: checker.operationCount + (transactionClient?.checker.answeredCount ?? 0),
             strongOperations: checker.strongCount, faults: faults, repairs: checker.repairs,
-            events: world.eventCount,
+            offers: checker.offers, events: world.eventCount,
             messages: network.delivered, transcriptHash: world.transcript.hash, transcript: world.transcript.lines)
         // Ends all simulated processes to free their memory. A running process is always referenced by a scheduled
         // event, so it would never be freed.

@@ -44,6 +44,7 @@ extension Scenario {
         case .twoMembersFail?: self = .twoMembersFail(seed: seed)
         case .zoneFails?: self = .zoneFails(seed: seed)
         case .streams?: self = .streams(seed: seed)
+        case .offers?: self = .offers(seed: seed)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()
@@ -78,7 +79,7 @@ extension Scenario {
             timing.replicaMilliseconds = 4_000
             antiEntropyIntervalMilliseconds = 60_000
             faults.losesDisks = situation == .diskLostDuringRead
-        case .emptyDiskIsAsked: faults.losesDisks = true
+        case .emptyDiskIsAsked, .lostDiskAmongEqualRows: faults.losesDisks = true
         case .readOnFullDisks: (antiEntropyIntervalMilliseconds, hintBudgetBytes) = (60_000, 0)
         case .readOfOneCopy: (readQuorum, writeQuorum) = (1, 3)
         case .rollbackBehindPurge:
@@ -111,6 +112,10 @@ extension Scenario {
             configureOldTables(situation)
         case .rollbackSeenOnlyByEmptyDisk:
             (members, replicas, readQuorum, writeQuorum, faults.losesDisks) = (5, 5, 1, 5, true)
+        case .oldStoreRelayed:
+            (members, replicas, readQuorum, writeQuorum, faults.losesDisks) = (5, 5, 1, 5, true)
+            // The members relay the store of a silent one for twice this time.
+            timing.failureMilliseconds = 3_000
         case .diskLostAfterFence, .restartAfterFence, .copyBesideFence, .attemptTakenFromOneReplica,
             .attemptBehindManyChanges:
             configureEdits(members: 5, timeoutMilliseconds: 5_000)

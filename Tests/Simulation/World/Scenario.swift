@@ -172,6 +172,7 @@ package struct Scenario: Sendable {
         if seed % 2 == 0 { segmentPeriods = Self.shortSegmentPeriods }
         hasArchive = seed > 200 && seed % 7 == 3 && !isOverload
         chooseOutages(seed)
+        chooseOffers(seed)
         if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
         // A zone that fails during an upgrade keeps the level below 6, so its members cannot leave together.
         if seed > Self.lastSeedOfMutants, seed % 25 == 11 { self = .zoneFails(seed: seed) }

@@ -15,6 +15,9 @@ final class ScriptedRequests {
     let subject: InvariantChecker.Subject
     /// Without receipts, an append is forgotten after 32 further changes.
     var leavesReceipts = true
+    /// Only an append that skips the read can be offered.
+    var start = ItemChange.Start.read
+    var onIdentityUnused: (() -> Void)?
     /// The puts and reads of the item that this test has sent, with their results as far as they are known. They are
     /// recorded for the consistency check.
     private var operations: [HistoryOperation] = []
@@ -90,13 +93,16 @@ final class ScriptedRequests {
     /// because the text also serves as the idempotency key, by which a repeated request is recognised.
     private func change(appending text: String, millisecondsUnread: UInt64 = 0) -> ItemChange {
         let hash = text.utf8.reduce(1) { $0 &* 257 &+ UInt64($1) }
-        return ItemChange(
+        var change = ItemChange(
             identity: OperationIdentity(hash: hash, fingerprint: leavesReceipts ? 1 : 0),
             millisecondsUnread: millisecondsUnread
         ) { item in
             let base = item.map { String(decoding: $0.value, as: UTF8.self) }
             return .put(Array(AppendedText.appending(text, to: base).utf8))
         }
+        change.start = start
+        change.onIdentityUnused = onIdentityUnused
+        return change
     }
 
     func delete(at node: SimulatedNode) -> Request<Coordinator.WriteAnswer> {
@@ -150,6 +156,8 @@ final class ScriptedRequests {
     /// Records a delete whose coordinator has failed, so that the linearizability check treats the delete as one that
     /// may or may not have taken effect.
     func noteLostDelete() { _ = begin(.delete, .strong) }
+
+    func noteLostPut(_ value: String) { _ = begin(.put(value), .strong) }
 
     func get(at node: SimulatedNode) -> Request<Coordinator.ReadAnswer> {
         let number = begin(.read(nil), .strong)

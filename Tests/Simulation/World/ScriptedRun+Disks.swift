@@ -74,6 +74,58 @@ extension ScriptedRun {
         }
     }
 
+    /// Tests that a node with an empty disk does not retire a member's new store when others still report the old one.
+    func relayOldStore() {
+        let (a, b) = (nodes[0], nodes[1])
+        let isAliveForB = { b.member?.members.contains { $0.nodeID == a.id && $0.state == .alive } == true }
+        waitForLatestLevel()
+        for other in nodes[2...] { for node in [a, b] { cut(node, from: other) } }
+        for node in [a, b] { node.kill() }
+        // No heartbeat of A's old store may be on its way to B.
+        run(milliseconds: 10)
+        for node in [a, b] { replaceDisk(of: node) }
+        let store = a.disk.storeID
+        wait(until: "the new store answers", isAliveForB)
+        a.kill()
+        wait(until: "the new store is silent") { !isAliveForB() }
+        network.reconnectAll()
+        wait(until: "a heartbeat brings the record and the old store") { b.member?.isRecovering == true }
+        a.start()
+        wait(until: "the lost disk is noticed") { a.member?.isRecovering == true }
+        wait(until: "the lost disk is recovered") { a.member?.isRecovering == false }
+        if a.disk.storeID != store { checker.fail("a new disk was taken for rolled back, after an outdated report") }
+    }
+
+    /// Tests that equal rows end no recovery while a disk is lost, even if that disk is then rolled back. The script
+    /// writes nothing: the members cannot tell that from the loss of a write that only A and B had.
+    func loseDiskAmongEqualRows() {
+        let (a, b) = (nodes[0], nodes[1])
+        let areRecovering = { [a, b].allSatisfy { $0.member?.isRecovering == true } }
+        waitForLatestLevel()
+        copyDiskAndRestart(b)
+        rollBack(b) { replaceDisk(of: a) }
+        wait(until: "the loss and the rollback are noticed", areRecovering)
+        let store = a.disk.storeID
+        copyDiskAndRestart(a)
+        rollBack(a)
+        wait(until: "the rollback of the new disk is noticed") { a.disk.storeID != store }
+        run(milliseconds: 6_000)
+        if !areRecovering() { checker.fail("a recovery ended by equal rows, although a disk was lost") }
+        a.process?.enqueue { _ = a.member?.acceptDataLoss() }
+    }
+
+    /// From then on, the cluster record does not change by itself.
+    private func waitForLatestLevel() {
+        wait(until: "the feature level has risen") { nodes.allSatisfy { $0.member?.record?.level == .latest } }
+    }
+
+    /// The restart makes the copy outdated without a write.
+    private func copyDiskAndRestart(_ node: SimulatedNode) {
+        node.copyDisk()
+        node.kill()
+        node.start()
+    }
+
     /// Restarts a node on the copy of its disk, as soon as all other nodes can tell that the copy is old. `meanwhile`
     /// runs while the node is down.
     func rollBack(_ node: SimulatedNode, meanwhile: () -> Void = {}) {

@@ -107,6 +107,8 @@ final class ScriptedRun {
         case .forgottenTableOnCutOffMember: bringTableBackWhileCutOff()
         case .lastIntactMemberRestarts: restartLastIntactMember()
         case .rollbackSeenOnlyByEmptyDisk: rollBackBesideEmptyDisk()
+        case .oldStoreRelayed: relayOldStore()
+        case .lostDiskAmongEqualRows: loseDiskAmongEqualRows()
         case .writeDuringDropOfEmptyTable: writeDuringDropOfEmptyTable()
         case .coordinatorFrozenPastDeadline: freezeCoordinatorPastDeadline()
         case .diskLostAfterFence: writeBesideLateWrite(.losesDisk)

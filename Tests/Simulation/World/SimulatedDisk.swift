@@ -29,6 +29,8 @@ final class SimulatedDisk {
     /// The range from which the duration of a sync is drawn on a healthy disk.
     static let usualSyncMicroseconds = 100...5_000
     var syncMicroseconds = usualSyncMicroseconds
+    /// While this is set, no sync ends.
+    var isStalled = false
     private(set) var items: [Address: StoredItem] = [:] { didSet { listedOutboxes = nil } }
     /// Computed from the items when it is asked for.
     var listedOutboxes: OutboxList?

@@ -25,6 +25,10 @@ final class SimulatedItemHost: ItemHost {
     func makeAlarm() -> any Alarm { SimulatedAlarm(process) }
     func enqueue(_ work: @escaping () -> Void) { process.enqueue(work) }
 
+    func offloadBulk<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
+        offload(work, complete: complete)
+    }
+
     func offload<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
         process.after(world.random.skewed(10...1_000)) { complete(work()) }
         return true

@@ -193,13 +193,25 @@ extension SimulatedNetwork.Message {
     func involves(_ node: SimulatedNode) -> Bool { from == node.index || to == node.index }
 
     var isHeartbeat: Bool { calls.isEmpty }
-    var isPut: Bool { calls.contains { if case .put = $0 { true } else { false } } }
-    var isFence: Bool { calls.contains { if case .fence = $0 { true } else { false } } }
+    /// An offer is a fence and a put in one call, so its message counts as both.
+    var isOffer: Bool { calls.contains { if case .offer = $0 { true } else { false } } }
+    var isPut: Bool { isOffer || calls.contains { if case .put = $0 { true } else { false } } }
+    var isFence: Bool { calls.contains { $0.fencedTable != nil } }
     var isPurge: Bool { calls.contains { if case .purge = $0 { true } else { false } } }
     var asksToSettle: Bool { calls.contains { if case .settleFences = $0 { true } else { false } } }
     var isComparison: Bool { calls.contains { if case .compare = $0 { true } else { false } } }
     var asksToAccept: Bool { calls.contains { if case .change(.accept) = $0 { true } else { false } } }
     var asksToEndChange: Bool {
         calls.contains { if case .change(.prepare(let record)) = $0 { record.next == nil } else { false } }
+    }
+}
+
+extension PeerCall.Operation {
+    /// The table in which this call asks for a fence, alone or as part of an offer; nil if it asks for none.
+    var fencedTable: TableState? {
+        switch self {
+        case .fence(let table, _, _), .offer(let table, _, _): table
+        default: nil
+        }
     }
 }

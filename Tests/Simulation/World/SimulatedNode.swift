@@ -85,14 +85,17 @@ final class SimulatedNode {
             return checker.fail("\(id) does not start: \(error)")
         }
         store.onReopen = { tables in member.adopt(tables) }
-        store.onWrite = { [checker, index] write in checker.stored(write, by: index) }
+        store.onWrite = { [checker, index, id, level = settings.allowedLevel] write in
+            if write.isOffer, level < .offers { checker.fail("\(id) got an offer, which its release cannot decode") }
+            checker.stored(write, by: index)
+        }
         store.onHintDelivered = { [checker, id] hint in checker.delivered(hint, by: id) }
         process.endIteration = { member.endIteration() }
         process.items = ItemService(
             SimulatedItemHost(member, process, world), maximumItemBytes: 1 << 20,
             timeoutMilliseconds: settings.operationTimeoutMilliseconds)
         network.listen(process) { message, lane, completion in
-            member.receive(message, over: lane) { completion($0.mapError { .rejected($0.reason) }) }
+            member.receive(message, over: lane) { completion($0.mapError { .rejected($0.reason, reason: $0.kind) }) }
         }
         self.process = process
         self.store = store

@@ -30,13 +30,13 @@ final class SimulatedStore: ReplicaStore {
     }
 
     static let brokenMessage = "input/output error (simulated)"
-    private static let damage = "checksum mismatch (simulated)"
+    static let damage = "checksum mismatch (simulated)"
 
     let disk: SimulatedDisk
     let world: World
     let process: SimulatedProcess
     private let clock: SimulatedTimeSource
-    private let partitions: Int
+    let partitions: Int
     private let openedAt: UInt64
     private let uptimeAtOpening: UInt64
     private var queue: [Command] = []
@@ -96,10 +96,10 @@ final class SimulatedStore: ReplicaStore {
     }
 
     /// Reopens the simulated store after a disk failure. Each batch of writes whose sync failed takes effect with a
-    /// chance of 50 %, as if it had reached the write-ahead log.
-    func reopen() {
+    /// chance of `survivalPercent`, as if it had reached the write-ahead log.
+    func reopen(survivalPercent: Double = 50) {
         guard isFailed, !process.isDead, disk.health == .good else { return }
-        for batch in failedBatches where world.random.chance(50) { disk.apply(batch) }
+        for batch in failedBatches where world.random.chance(survivalPercent) { disk.apply(batch) }
         failedBatches = []
         isFailed = false
         process.enqueue { [self] in onReopen(disk.catalog) }
@@ -244,7 +244,7 @@ extension SimulatedStore {
 extension SimulatedStore {
     /// Tells a read whether the item is damaged on the simulated disk. If it is, the disk records that a read has found
     /// the damage.
-    private func isDamaged(_ table: TableID, _ key: ItemKey) -> Bool {
+    func isDamaged(_ table: TableID, _ key: ItemKey) -> Bool {
         let address = SimulatedDisk.Address(table: table, key: key)
         guard disk.damaged[address] != nil else { return false }
         disk.foundDamage(address, at: world.now)
@@ -386,8 +386,7 @@ extension SimulatedStore {
         let answersEarly = PlantedFault.skipSync.isPlanted
             || PlantedFault.fenceUnsynced.isPlanted && batch.items.isEmpty && !batch.fences.isEmpty
         if answersEarly { answer(commands, results) }
-        world.after(world.random.skewed(disk.syncMicroseconds)) { [self] in
-            guard !process.isDead else { return }
+        awaitDisk(microseconds: world.random.skewed(disk.syncMicroseconds)) { [self] in
             let isDurable = sync(batch)
             process.after(world.random.skewed(1...500)) { [self] in
                 if !answersEarly {
@@ -395,6 +394,13 @@ extension SimulatedStore {
                 }
                 commit()
             }
+        }
+    }
+
+    private func awaitDisk(microseconds: Int, then proceed: @escaping () -> Void) {
+        world.after(microseconds) { [self] in
+            guard !process.isDead else { return }
+            if disk.isStalled { awaitDisk(microseconds: 1_000, then: proceed) } else { proceed() }
         }
     }
 
@@ -453,36 +459,6 @@ extension SimulatedStore {
         return .committed
     }
 
-    private func decide(_ write: ReplicaWrite, _ batch: inout SimulatedBatch) -> WriteResult {
-        guard isLive(write.table, batch) else { return .tableDeleted }
-        let address = SimulatedDisk.Address(table: write.table, key: write.key)
-        if isDamaged(write.table, write.key) { return .refused(.damaged(Self.damage)) }
-        let staged = batch.items[address]
-        let held = staged ?? disk.items[address]
-        if let replaced = write.replaces, replaced != held?.version ?? .zero {
-            return .superseded(by: held?.version ?? .zero)
-        }
-        if let held, !isNewer(write, than: held, ofSameBatch: staged != nil) {
-            return write.result(supersededBy: HeldVersion(held), fenced: max(disk.fencedClock, batch.fencedClock))
-        }
-        let partition = KeyPlace(key: write.key, partitions: partitions).partition
-        let mark = batch.marks[partition] ?? disk.mark(of: partition)
-        if let verdict = mark.verdict(on: write, held: held.map(HeldVersion.init)) { return verdict }
-        if let fence = fence(of: address, batch) {
-            guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
-            if write.ends(fence) { batch.fences[address] = .some(nil) }
-        }
-        onWrite(write)
-        batch.logged.append((write.table, write.logged(in: partition)))
-        batch.stage(write.item, at: address)
-        return .committed
-    }
-
-    private func isNewer(_ write: ReplicaWrite, than held: StoredItem, ofSameBatch: Bool) -> Bool {
-        if write.isRepair, PlantedFault.olderOverNewer.isPlanted { return write.item.version != held.version }
-        return HeldVersion(write.item).replaces(HeldVersion(held), ofSameBatch: ofSameBatch)
-    }
-
     private func apply(_ purge: Purge, _ batch: inout SimulatedBatch) {
         let partition = purge.partition
         let mark = batch.marks[partition] ?? disk.mark(of: partition)
@@ -524,26 +500,6 @@ extension SimulatedStore {
     func submit(fence: Version, at place: RowPlace, completion: @escaping (WriteResult) -> Void) {
         highestClock = max(highestClock, fence.clock)
         submit(Command(change: .fence(fence, place), completion: completion))
-    }
-
-    private func fence(of address: SimulatedDisk.Address, _ batch: SimulatedBatch) -> Version? {
-        batch.fences[address] ?? disk.fences[address]
-    }
-
-    private func decide(fence version: Version, at place: RowPlace, _ batch: inout SimulatedBatch) -> WriteResult {
-        guard isLive(place.table, batch) else { return .tableDeleted }
-        if isDamaged(place.table, place.key) { return .refused(.damaged(Self.damage)) }
-        let address = SimulatedDisk.Address(table: place.table, key: place.key)
-        let partition = KeyPlace(key: place.key, partitions: partitions).partition
-        let mark = batch.marks[partition] ?? disk.mark(of: partition)
-        let held = batch.items[address] ?? disk.items[address]
-        let standing = fence(of: address, batch)
-        if let verdict = mark.verdict(onFence: version, held: held?.version, standing: standing) { return verdict }
-        if !PlantedFault.fenceNotKept.isPlanted { batch.fences[address] = .some(version) }
-        batch.fencedClock = max(batch.fencedClock, version.clock)
-        batch.highestClock = max(batch.highestClock, version.clock)
-        batch.changes += 1
-        return .committed
     }
 }
 

@@ -170,6 +170,10 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: a member restarts on an earlier copy of its disk, and reaches only a member with an empty
     /// disk.
     case rollbackSeenOnlyByEmptyDisk = "rollback-seen-only-by-empty-disk"
+    /// Two members start on empty disks. One learns of the other's new store, and then of the old one from a third.
+    case oldStoreRelayed = "old-store-relayed"
+    /// One of three disks is rolled back, and another is lost and then rolled back, too. All hold equal rows.
+    case lostDiskAmongEqualRows = "lost-disk-among-equal-rows"
     /// Simulated situation: a table is being deleted on condition that it is empty, and a write to it arrives
     /// meanwhile.
     case writeDuringDropOfEmptyTable = "write-during-drop-of-empty-table"
@@ -280,6 +284,10 @@ package enum Situation: String, CaseIterable, Sendable {
     case scanWithFailedRead = "scan-with-failed-read"
     /// Simulated situation: several pages are read while a member is frozen.
     case scanBesideFrozenMember = "scan-beside-frozen-member"
+    /// Simulated situation: each node reads a table in pages, for which another replica lists only versions.
+    case scanOfVersions = "scan-of-versions"
+    /// Simulated situation: the replica that a strong scan asks first is frozen.
+    case scanNeedsSpare = "scan-needs-spare"
     /// Simulated situation: one replica still lists an item at its former position.
     case queryOfMovedItem = "query-of-moved-item"
     /// Simulated situation: an index is queried, and nodes restart, before it is built.
@@ -312,6 +320,66 @@ package enum Situation: String, CaseIterable, Sendable {
     case refusalInLostWrite = "refusal-in-lost-write"
     /// A shared write takes effect from one replica, and 198 changes follow before its coordinator learns of it.
     case attemptBehindGroups = "attempt-behind-groups"
+    /// Most edits can be offered, beside transactions, streams, indexes or restore points, under random faults.
+    case offers = "offers"
+    /// The coordinator of an offer has missed a write that the other two replicas have acknowledged.
+    case offerOfStaleBase = "offer-of-stale-base"
+    /// Two of five replicas have missed a write, and one of them coordinates an edit.
+    case offerWithFiveReplicas = "offer-with-five-replicas"
+    /// A replica that has missed a write coordinates an edit, which first reaches an empty future replica.
+    case offerToFutureReplica = "offer-to-future-replica"
+    /// A replica that has missed a write grants a fence before the coordinator's own replica does.
+    case offerOnSlowDisk = "offer-on-slow-disk"
+    /// An offer arrives between the fence and the write of a later edit.
+    case offerBehindFence = "offer-behind-fence"
+    /// A replica stores an offer and a newer put, and then receives an older put.
+    case offerBetweenPuts = "offer-between-puts"
+    /// One replica refuses an offer. The other accepts it unnoticed, and grants the next fence.
+    case offerSplitAndFound = "offer-split-and-found"
+    /// The same, but the replica that has refused it grants the next fence.
+    case offerSplitAndReplaced = "offer-split-and-replaced"
+    /// The same, but the next fence reaches neither.
+    case offerSplitAndAbandoned = "offer-split-and-abandoned"
+    /// A request is repeated at the replica that has missed it, and the other two have just died.
+    case offerOfRepeatedRequest = "offer-of-repeated-request"
+    /// A client reads through the coordinator of its edit, whose replica has yet to store the row.
+    case offerReadAtOnce = "offer-read-at-once"
+    /// Edits go on while the members are upgraded to the feature level for offers.
+    case offerAfterUpgrade = "offer-after-upgrade"
+    /// The coordinator crashes as soon as it has sent an offer, which arrives after its restart.
+    case offerOutlivesProcess = "offer-outlives-process"
+    /// The coordinator loses its disk while its offer waits in a commit queue.
+    case offerQueuedAtDiskLoss = "offer-queued-at-disk-loss"
+    /// The coordinator is removed as failed, and its offer waits in a commit queue behind the cluster record.
+    case offerQueuedAtRemoval = "offer-queued-at-removal"
+    /// An offer arrives after its coordinator's recovery, at a replica that has restarted without the new store id.
+    case offerLateAfterDiskLoss = "offer-late-after-disk-loss"
+    /// The coordinator is removed as failed. Its offer reaches a replica from which the others have copied already.
+    case offerLateInRemoval = "offer-late-in-removal"
+    /// The commit of an offer fails, its coordinator loses its disk, and the row appears when the store is reopened.
+    case offerInFailedCommit = "offer-in-failed-commit"
+    /// The same, but the commit fails only after the recovery has asked for unsettled fences.
+    case offerFailsDuringRecovery = "offer-fails-during-recovery"
+    /// An offer reaches a replica that has restarted on an earlier copy of its disk, and has not noticed that.
+    case offerToRolledBackDisk = "offer-to-rolled-back-disk"
+    /// A replica notices the rollback of its disk while an offer is on its way to it.
+    case offerToRecoveringReplica = "offer-to-recovering-replica"
+    /// A deleted item is edited during its purge, after it, and when the coordinator's disk has silently gone back.
+    case offerBesidePurge = "offer-beside-purge"
+    /// An item becomes due while the offer that extends it is under way.
+    case offerBesideExpiry = "offer-beside-expiry"
+    /// A machine is paused with both its clocks, and then offers the renewal of an item.
+    case offerOfPausedMachine = "offer-of-paused-machine"
+    /// The coordinator of an offer has missed the intent of a transaction that is about to commit.
+    case offerBesideIntent = "offer-beside-intent"
+    /// An offer arrives during the hold of a snapshot. The next snapshot begins before its coordinator has the row.
+    case offerBesideSnapshot = "offer-beside-snapshot"
+    /// The coordinator of an offer has missed the enabling of a stream.
+    case offerBesideNewStream = "offer-beside-new-stream"
+    /// An offer arrives between the seal and the deletion of an empty table.
+    case offerInSealedTable = "offer-in-sealed-table"
+    /// The first replica to answer an offer lacks the table.
+    case offerInNewTable = "offer-in-new-table"
     /// A reader keeps up while a replica leaves, and the others lose their disks in turn.
     case feedThroughFailures = "feed-through-failures"
     /// A reader sleeps while all disks are replaced, and again while all logs are trimmed.
@@ -367,6 +435,32 @@ package enum Situation: String, CaseIterable, Sendable {
     case machinePaused = "machine-paused"
     /// Both clocks of a node jump two hours ahead: among its peers, cut off, and beside a dead member.
     case clocksLeap = "clocks-leap"
+    /// An item is trimmed, and requests of 59 minutes ago are repeated.
+    case trimBeforeRepetition = "trim-before-repetition"
+    /// Cancelled transactions rewrite an item two hours apart, and a client then uses its ETag.
+    case trimBesideRewrites = "trim-beside-rewrites"
+    /// A node whose clocks have leapt two hours ahead edits an item, between a request and its repetition.
+    case trimWithClockAhead = "trim-with-clock-ahead"
+    /// All machines sleep for two hours, and an item is edited as soon as they wake up.
+    case trimAfterSleep = "trim-after-sleep"
+    /// An old item is edited before and after the feature level allows cut marks.
+    case trimAfterUpgrade = "trim-after-upgrade"
+    /// A transaction trims the items of a stream. Then an edit trims a step whose record is not moved yet.
+    case trimBesideTransaction = "trim-beside-transaction"
+    /// An unacknowledged attempt takes effect, and its step is trimmed while its coordinator is paused.
+    case trimHidesAttempt = "trim-hides-attempt"
+    /// Edits overtake a put, and their steps are trimmed while its coordinator is paused.
+    case trimHidesLostPut = "trim-hides-lost-put"
+    /// Requests wait at a paused machine until the steps of their repetitions are trimmed.
+    case trimHidesRepetition = "trim-hides-repetition"
+    /// A machine resumes two hours behind, and edits an item. The request is repeated after the next edit.
+    case trimAfterStaleVersion = "trim-after-stale-version"
+    /// Requests for a trimmed item lie unread for a second, and for half an hour.
+    case trimBeforeUnreadRequest = "trim-before-unread-request"
+    /// The wall clock of a single node is set two hours ahead, between a request and its repetition.
+    case trimAtLoneNode = "trim-at-lone-node"
+    /// A paused machine resumes with a request whose repetition is trimmed. Its only peer has no confirmed time.
+    case trimBesideUncertainPeer = "trim-beside-uncertain-peer"
     /// A reader has seen a write that is lost with two disks, and then given up.
     case feedOfGivenUpWrite = "feed-of-given-up-write"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.

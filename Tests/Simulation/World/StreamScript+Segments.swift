@@ -49,7 +49,7 @@ extension StreamScript {
 
         // The mover adds a batch between the read and the write of a cut.
         run.run(milliseconds: 1_100)
-        hold(from: other) { if case .fence(.streams, _, _) = $0 { true } else { false } }
+        hold(from: other) { $0.fencedTable == .streams }
         let late = beginListing(at: other)
         run.run(milliseconds: 50)
         put(3, at: leader)

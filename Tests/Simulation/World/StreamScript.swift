@@ -281,7 +281,7 @@ struct StreamScript {
         run.run(milliseconds: 7_000)
         run.network.holds = nil
         run.run(milliseconds: 4_000)
-        hold(from: leader) { if case .fence(let table, _, _) = $0 { table != .streams } else { false } }
+        hold(from: leader) { $0.fencedTable != nil && $0.fencedTable != .streams }
         put(2)
         run.run(milliseconds: 500)
         put(3)

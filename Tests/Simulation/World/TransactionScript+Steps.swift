@@ -101,10 +101,13 @@ extension TransactionScript {
     }
 
     func resolveDirectly() {
+        // The first token costs one more fence, because replicas decline offers until they have the table of tokens.
+        wait(for: begin([adding(1)], from: 3, token: TransactionToken([6], requestHash: 1)))
+        run.run(milliseconds: 100)
         for token in [nil, TransactionToken([7], requestHash: 1)] {
-            var fenced: [ItemKey] = []
+            var fenced: [TableState] = []
             run.network.holds = { message in
-                for case .fence(_, let key, _) in message.calls where message.to == b.index { fenced.append(key) }
+                if message.to == b.index { fenced += message.calls.compactMap(\.fencedTable) }
                 return false
             }
             expect(wait(for: begin([adding(1), adding(1)], token: token)) != nil, otherwise: "a transfer fails")
