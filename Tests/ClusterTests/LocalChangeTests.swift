@@ -85,7 +85,7 @@ import Testing
         guard case .unavailable(let refusal)? = change("late", millisecondsUnread: 2_100) else {
             return _ = Issue.record("the change was made again")
         }
-        #expect(refusal.reason == .contended && refusal.outcome == .notApplied && group.values == value)
+        #expect(refusal.reason == .contended && refusal.outcome == .unknown && group.values == value)
         #expect(change("new", millisecondsUnread: 900)?.isWritten ?? false)
         #expect(change("without a key", millisecondsUnread: nil)?.isWritten ?? false)
     }

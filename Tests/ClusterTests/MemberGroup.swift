@@ -174,7 +174,7 @@ final class MemberGroup {
         member.receive(message, over: lane) { [unowned self] answer in
             pending.append {
                 if self.loses(to, from) { return completion(.failure(.timedOut)) }
-                completion(answer.mapError { .rejected($0.reason) })
+                completion(answer.mapError { .rejected($0.reason, reason: $0.kind) })
             }
         }
     }

@@ -93,6 +93,61 @@ import Testing
         #expect(membership.liveness(of: "node-2") == .alive)
     }
 
+    @Test("An outdated report of a third party does not displace the store of a recovering member that answers")
+    func outdatedReportOfRecoveringMember() {
+        let membership = Self.membership(Persisted())
+        let new = Self.node(2, store: 77, boot: 1, isRecovering: true)
+        membership.apply(new, isDirect: true, nowMilliseconds: 0)
+        membership.answered("node-2", nowMilliseconds: 0)
+        membership.apply(Self.node(2), nowMilliseconds: 0)
+        #expect(membership.description(of: "node-2") == new)
+        #expect(membership.apply(new, isDirect: true, nowMilliseconds: 0) == .accepted)
+    }
+
+    @Test("[B, on an empty disk, learns of A's new store, then of the old one] B reports no rollback", arguments: [
+        true, false,
+    ])
+    func outdatedReportOnEmptyDisk(hasRecord: Bool) {
+        let membership = Self.membership(Persisted(), record: hasRecord ? Self.record : nil)
+        membership.setOwn(isRecovering: hasRecord)
+        let new = Self.node(2, store: 77, boot: 1, isRecovering: true)
+        membership.apply(new, isDirect: true, nowMilliseconds: 0)
+        membership.apply(Self.node(2), nowMilliseconds: 0)
+        #expect(membership.apply(new, isDirect: true, nowMilliseconds: 0) == .accepted)
+        membership.apply(Self.node(2), nowMilliseconds: 0)
+        #expect(membership.description(of: "node-2") == new, "the member's own heartbeat has retired the old store")
+    }
+
+    @Test("[A answers B, which recovers, and then stops; C reports A's old store] B reports no rollback")
+    func outdatedReportOfSilentMember() {
+        let membership = Self.membership(Persisted())
+        membership.setOwn(isRecovering: true)
+        let new = Self.node(2, store: 77, boot: 1, isRecovering: true)
+        membership.apply(new, isDirect: true, nowMilliseconds: 0)
+        membership.answered("node-2", nowMilliseconds: 0)
+        membership.refusedConnection("node-2")
+        membership.apply(Self.node(2), nowMilliseconds: 0)
+        #expect(membership.apply(new, isDirect: true, nowMilliseconds: 0) == .accepted)
+    }
+
+    @Test("A recovering node retires a displaced store when the member, or a report after the recovery, confirms it",
+        arguments: [true, false])
+    func displacedStore(isDirect: Bool) {
+        membership.setOwn(isRecovering: true)
+        let new = Self.node(2, store: 77, boot: 1, isRecovering: true)
+        membership.apply(new, nowMilliseconds: 0)
+        membership.setOwn(isRecovering: isDirect)
+        membership.apply(new, isDirect: isDirect, nowMilliseconds: 0)
+        #expect(membership.apply(Self.node(2, boot: 6), isDirect: true, nowMilliseconds: 0) == .contradicted(new))
+    }
+
+    @Test("An intact node retires the store of a silent member when a third party reports another one")
+    func reportedReplacement() {
+        let new = Self.node(2, store: 77, boot: 1, isRecovering: true)
+        membership.apply(new, nowMilliseconds: 0)
+        #expect(membership.apply(Self.node(2, boot: 6), isDirect: true, nowMilliseconds: 0) == .contradicted(new))
+    }
+
     @Test("A new store replaces the old one, which is contradicted when it returns")
     func replaced() {
         let new = Self.node(2, store: 77, boot: 1, sequence: 0, isRecovering: true)

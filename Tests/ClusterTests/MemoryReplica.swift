@@ -162,7 +162,9 @@ final class MemoryReplica: ReplicaStore {
         let range = KeyRange(of: request)
         let matching = rows.filter { range.contains($0.key) }
             .sorted { request.reverse ? $1.key < $0.key : $0.key < $1.key }
-        let shown = Array(matching.prefix(max(request.limit, 1)))
+        let shown = matching.prefix(max(request.limit, 1)).map {
+            request.keysOnly ? Page.Entry(key: $0.key, item: $0.item.listed(with: [])) : $0
+        }
         return Page(entries: shown, next: shown.count < matching.count ? shown.last?.key : nil)
     }
 
@@ -194,17 +196,20 @@ final class MemoryReplica: ReplicaStore {
     private func apply(_ write: ReplicaWrite) -> WriteResult {
         if damagedRows.contains(write.place) { return .refused(.damaged("a test")) }
         let held = state.items[write.place].map(HeldVersion.init)
-        if let replaced = write.replaces, replaced != held?.version ?? .zero {
+        if let replaced = write.replaces, !write.isOffer, replaced != held?.version ?? .zero {
             return .superseded(by: held?.version ?? .zero)
         }
         if let held, !HeldVersion(write.item).replaces(held) {
             return write.result(supersededBy: held, fenced: state.fencedClock)
         }
-        if let verdict = mark(of: partition(of: write.key)).verdict(on: write, held: held) { return verdict }
+        let mark = mark(of: partition(of: write.key))
+        if let verdict = mark.verdict(on: write, held: held) { return verdict }
+        if write.isOffer, let verdict = mark.verdict(onOffer: write, held: held?.version) { return verdict }
         if let fence = state.fences[write.place] {
             guard !write.isRefused(by: fence) else { return .fenced(by: fence) }
             if write.ends(fence) { state.fences[write.place] = nil }
         }
+        if write.isOffer { state.fencedClock = max(state.fencedClock, write.item.version.clock) }
         state.items[write.place] = write.item
         committed.append(write)
         return .committed

@@ -43,6 +43,7 @@ extension PeerCall.Operation {
         case .purge: "purge"
         case .change: "change"
         case .fence(_, let key, _): "fence \(text(key))"
+        case .offer(_, let key, _): "offer \(text(key))"
         case .log: "log"
         case .settleFences: "settle fences"
         case .vote: "vote"

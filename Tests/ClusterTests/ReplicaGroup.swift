@@ -62,10 +62,12 @@ final class ReplicaGroup {
         var grantsSettlingFences: Bool { !group.unconfirmed.contains(index) }
         var votesOnCreations: Bool { grantsSettlingFences }
         var knowsCatalog = true
+        let isRecoveringLostDisk: Bool = false
         /// Lets a test override which partitions this node has in common with each other node. If nil, the common
         /// partitions follow from the preference lists.
         var shared: [PartitionID]?
         var objection: (HybridTimestamp) -> String? = { _ in nil }
+        var offerObjection: Offer.Objection?
 
         fileprivate init(_ index: MemberIndex, _ group: ReplicaGroup, _ partitions: Int) {
             self.index = index
@@ -80,6 +82,7 @@ final class ReplicaGroup {
         func learningStart(of member: MemberIndex, in partition: PartitionID) -> UInt64? { nil }
         func hasPendingHints(for member: MemberIndex) -> Bool { false }
         func objection(toPurging mark: HybridTimestamp) -> String? { objection(mark) }
+        func objection(to offer: Offer) -> Offer.Objection? { offerObjection }
     }
 
     final class Calls: PeerCalls, Roster {
@@ -112,6 +115,8 @@ final class ReplicaGroup {
         }
 
         func storeID(of member: MemberIndex) -> StoreID { replaced[member] ?? record.members[member].storeID }
+
+        func bootNonce(of member: MemberIndex) -> UInt64? { 1 }
 
         var ownIsConfirmed: Bool { !group.unconfirmed.contains(index) }
 

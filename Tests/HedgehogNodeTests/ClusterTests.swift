@@ -276,6 +276,7 @@ import Testing
         for path in ["/api/v1/tables", "/api/v1/tables/t/items/k", "/api/v1/tables/t/items", "/api/v1/tables/t/count"] {
             let refused = try #require(client.get(path))
             #expect(refused.status == 503 && refused.text.contains("cluster bootstrap not complete"), "\(refused.text)")
+            #expect(refused.json["reason"] as? String == "not_bootstrapped")
         }
         let ready = try #require(client.get("/readyz"))
         let cluster = (ready.json["checks"] as? [String: [String: Any]])?["cluster"]

@@ -59,7 +59,8 @@ import Testing
             #"""
             PUT /api/v1/tables/inconsistent/items/k?consistancy=strong {"n":1}
             400 invalid_parameter
-            {"error":"\"consistancy\" is not a parameter of this path; allowed: consistency, ttl, expires_at"}
+            {"error":"\"consistancy\" is not a parameter of this path; allowed: consistency, ttl, expires_at",\#
+            "reason":"unknown_parameter"}
             PUT /api/v1/tables/inconsistent/items/k?consistency=quorum {}
             400 invalid_parameter
             {"error":"consistency: \"quorum\" was given; strong or eventual is allowed"}

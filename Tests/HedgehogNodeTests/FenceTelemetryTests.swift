@@ -18,7 +18,8 @@ import Testing
 
     @Test("An undisturbed conditional write has a span with its steps, and is counted with two rounds")
     func undisturbedWrite() throws {
-        let cluster = try TestCluster(of: 3, [.sync: "always"])
+        // At a later level, the speed of the disk decides whether the write is offered in one round.
+        let cluster = try TestCluster(of: 3, [.sync: "always", .maximumFeatureLevel: "6"])
         let client = cluster.client(0)
         client.makeTable("t")
         let (path, body) = ("/api/v1/tables/t/items/k", Array("{}".utf8))

@@ -30,7 +30,7 @@ import Testing
             {"error":"confirm: more than one was given; one value is allowed"}
             DELETE /api/v1/tables/full?consistency=strong
             400 invalid_parameter
-            {"error":"\"consistency\" is not a parameter of this path; allowed: confirm"}
+            {"error":"\"consistency\" is not a parameter of this path; allowed: confirm","reason":"unknown_parameter"}
             DELETE /api/v1/tables/full {"confirm":"other"}
             400 invalid_parameter
             {"error":"confirm: \"other\" was given; the table's name full is allowed"}

@@ -149,8 +149,12 @@ struct FullDiskTests {
         fixture.submit(users)
         fixture.submit(other)
         var stored = 0
+        // A refusal may come earlier and pass, while the files of flushes and compactions that are behind take space.
+        while stored * 65_536 <= mebibytes << 19 {
+            try #require(isCommittedAtLast(randomWrite(stored), fixture), "more than half of the disk takes items")
+            stored += 1
+        }
         while fixture.submit(randomWrite(stored)) == .committed { stored += 1 }
-        #expect(stored * 65_536 > mebibytes << 19, "more than half of the disk is used for items")
         disk.fillCompletely()
         if restarts { try fixture.reopen(afterChanging: { _ in }) }
         #expect(try fixture.read(users.id, "k0") == randomWrite(0).item)

@@ -262,12 +262,12 @@ import Testing
         #expect(fixture.submit(put(users.id, "a", 1)) == .committed)
         try FileManager.default.moveItem(atPath: directory, toPath: directory + ".away")
         while fixture.store.state == .writable { fixture.iterate() }
-        guard case .refusing(.inputOutput(let reason)) = fixture.store.state else {
+        guard case .refusing(.inputOutput(let reason, .removed)) = fixture.store.state else {
             Issue.record("the state is \(fixture.store.state)")
             return
         }
         #expect(reason.contains(directory) && reason.contains("removed"))
-        #expect(fixture.submit(put(users.id, "b", 1)) == .refused(.inputOutput(reason)))
+        #expect(fixture.submit(put(users.id, "b", 1)) == .refused(.inputOutput(reason, fault: .removed)))
         #expect(try fixture.read(users.id, "a") != nil)
         #expect(!FileManager.default.fileExists(atPath: directory))
         try FileManager.default.moveItem(atPath: directory + ".away", toPath: directory)

@@ -1,0 +1,174 @@
+import Testing
+
+@testable import Model
+@testable import Replication
+
+/// Tests the messages and the reports of offers. The simulation has the schedules in which their rules prevent a loss.
+@Suite struct OfferTests {
+    private let group: ReplicaGroup
+
+    init() throws { group = try ReplicaGroup(level: .offers) }
+
+    @Test("An edit asks only its own replica for the fence, and stores its row last")
+    func oneRound() {
+        #expect(group.edit("a").value?.isWritten == true)
+        #expect(group.calls == ["0: fence k", "1: offer k", "2: offer k", "0: put k"])
+        #expect(group.values == ["a", "a", "a"])
+        #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
+        #expect(group.offerResults == [.accepted])
+        #expect(group.nodes[0].observer.events.contains(.fencing(.ended(rounds: 1))))
+    }
+
+    @Test("Other quorums, an earlier feature level and a coordinator without a replica take two rounds")
+    func twoRounds() throws {
+        let cases: [(ReplicaGroup, coordinator: MemberIndex)] = [
+            (try ReplicaGroup(5, level: .offers), 0),
+            (try ReplicaGroup(2, level: .offers), 0),
+            (try ReplicaGroup(quorums: (read: 3, write: 2), level: .offers), 0),
+            (try ReplicaGroup(quorums: (read: 1, write: 3), level: .offers), 0),
+            (try ReplicaGroup(level: FeatureLevel(6)), 0),
+            (try ReplicaGroup(4, replicas: 3, level: .offers), 3),
+        ]
+        for (other, coordinator) in cases {
+            #expect(other.edit("a", at: coordinator).value?.isWritten == true)
+            #expect(other.calls.filter { $0.hasPrefix("1:") } == ["1: fence k", "1: put k"])
+        }
+    }
+
+    @Test("An edit on a stale row is made again on the newest, and its item gets no offers for two seconds")
+    func staleBase() {
+        group.plant("new", clock: 2, on: [1, 2])
+        #expect(group.edit("a").value?.isWritten == true)
+        group.edit("b")
+        group.advance(2_000)
+        group.edit("c")
+        #expect(group.values == ["newabc", "newabc", "newabc"])
+        #expect(group.offerResults == [.conflict, .busyItem, .accepted])
+    }
+
+    @Test("An offer that one replica declines and the other stores counts once", arguments: Offer.Objection.allCases)
+    func declined(objection: Offer.Objection) {
+        group.nodes[2].policy.offerObjection = objection
+        #expect(group.edit("a").value?.isWritten == true)
+        group.edit("b")
+        #expect(group.values == ["ab", "ab", "ab"])
+        #expect(group.offerResults == [OfferResult(objection), objection == .table ? .table : .degraded])
+    }
+
+    @Test("A replica that declines after another has accepted gets a put, and needs no hint")
+    func lateRefusal() {
+        group.nodes[2].policy.offerObjection = .time
+        group.held = { $0.to == 2 }
+        #expect(group.edit("a").value?.isWritten == true)
+        group.release()
+        #expect(group.values == ["a", "a", "a"])
+        #expect(group.nodes[0].store.state.hints.isEmpty)
+    }
+
+    @Test("A replica that an accepted offer does not reach gets a hint")
+    func hint() {
+        group.lost = { $0.to == 1 ? .refused : nil }
+        #expect(group.edit("a").value?.isWritten == true)
+        #expect(group.nodes[0].observer.events.contains(group.missed(1, .stored, .failure)))
+    }
+
+    @Test("An offer without an answer is unknown, unless it has reached nobody", arguments: [true, false])
+    func unanswered(mayHaveArrived: Bool) {
+        group.lost = { $0.to == 0 ? nil : mayHaveArrived ? .timedOut : .refused }
+        guard case .unavailable(let failure) = group.edit("a").value else {
+            Issue.record("the edit has not failed")
+            return
+        }
+        #expect(failure.outcome == (mayHaveArrived ? .unknown : .notApplied))
+        #expect(group.values == ["-", "-", "-"])
+        #expect(group.nodes[0].store.state.hints.isEmpty)
+        #expect(group.offerResults == [.noAnswer])
+    }
+
+    @Test("Only the first edits wait for a disk that hangs, and offers return once it is quick")
+    func slowDisk() {
+        group.held = { $0.to == 0 }
+        let first = group.edit("a")
+        #expect(first.value == nil)
+        group.advance(OfferPolicy.ownFenceMilliseconds)
+        #expect(first.value?.isWritten == true)
+        for _ in 0..<20 {
+            group.edit("a")
+            group.advance(OfferPolicy.ownFenceMilliseconds)
+        }
+        #expect(group.edit("b").value?.isWritten == true)
+        #expect(Set(group.offerResults) == [.slowDisk])
+        group.release()
+        for _ in 0..<100 { group.edit("c") }
+        #expect(group.offerResults.last == .accepted)
+    }
+
+    @Test("Reads find an edit before its coordinator has stored it", arguments: [Consistency.eventual, .strong])
+    func ownWrite(consistency: Consistency) {
+        group.held = { $0.to == 0 && $0.isWrite }
+        guard case .written(let row, _) = group.edit("a").value else {
+            Issue.record("the edit was not written")
+            return
+        }
+        #expect(group.values == ["-", "a", "a"])
+        #expect(group.get(at: 0, consistency).value == .found(row))
+        #expect(!group.nodes[0].observer.events.contains(.wroteBack))
+        group.release()
+        #expect(group.nodes[0].coordinator.peek(ReplicaGroup.key, in: ReplicaGroup.table, .eventual) == .found(row))
+    }
+
+    @Test("An edit whose condition needs the row that its coordinator is still storing is offered, too")
+    func nextEdit() {
+        group.held = { $0.to == 0 && $0.isWrite }
+        group.edit("a")
+        group.held = { $0.to == 0 }
+        var change = ItemChange(identity: .withoutKey(1)) { $0 == nil ? .nothing : .delete }
+        change.start = .guess
+        group.nodes[0].coordinator.change(ReplicaGroup.key, in: ReplicaGroup.table, change, trace: .none) { _ in }
+        group.settle()
+        group.release()
+        #expect(group.values == ["x", "x", "x"])
+        #expect(group.offerResults == [.accepted, .accepted])
+    }
+
+    @Test("An offer whose commit has failed holds up a recovery until its key is settled")
+    func failedCommit() {
+        let node = group.nodes[2]
+        node.store.nextWriteResult = .failed("a test")
+        group.edit("a")
+        let partition = group.replicas(at: 2).partition
+        #expect(node.replica.settleFences(olderThanMilliseconds: 60_000, with: 0) == .unsettled([partition]))
+        node.coordinator.settleDue(node.replica.fences)
+        group.settle()
+        #expect(node.replica.settleFences(olderThanMilliseconds: 0, with: 0) == .stored)
+        #expect(group.values == ["a", "a", "a"])
+    }
+}
+
+extension ReplicaGroup {
+    /// Appends to the item by a change that begins with its fence.
+    @discardableResult
+    fileprivate func edit(_ text: String, at node: MemberIndex = 0) -> Answer<Coordinator.ChangeAnswer> {
+        let answer = Answer<Coordinator.ChangeAnswer>()
+        let coordinator = nodes[node].coordinator
+        var change = ItemChange(identity: coordinator.services.stamper.newIdentity()) {
+            .put(($0?.value ?? []) + text.utf8)
+        }
+        change.start = .fence
+        coordinator.change(Self.key, in: Self.table, change, trace: .none) { answer.set($0) }
+        settle()
+        return answer
+    }
+
+    fileprivate var calls: [String] {
+        delivered.map { "\($0.message.to.rawValue): \($0.message.call.operation.summary)" }
+    }
+
+    fileprivate var offerResults: [OfferResult] {
+        nodes[0].observer.events.compactMap { if case .fencing(.offer(let result)) = $0 { result } else { nil } }
+    }
+}
+
+extension Coordinator.ChangeAnswer {
+    fileprivate var isWritten: Bool { if case .written = self { true } else { false } }
+}
