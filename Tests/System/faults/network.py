@@ -5,6 +5,8 @@ does not change. Without root it uses a user namespace. Where neither is availab
 cannot be cut.
 """
 
+import contextlib
+import ctypes
 import os
 import shutil
 import subprocess
@@ -15,6 +17,7 @@ from harness.node import free_port
 PORT = 8080
 HUB = "10.83.0.254"
 INSIDE = "SYSTEM_TEST_NETWORK"
+CLONE_NEWNET = 0x40000000
 
 
 def enter():
@@ -30,6 +33,26 @@ def enter():
     command = [sys.executable, *sys.argv]
     if can:
         os.execvp("unshare", [*inside, *command])
+
+
+@contextlib.contextmanager
+def isolated():
+    """Moves this thread, and the threads and processes that it starts, into a new namespace that has only loopback.
+    Yields whether that was possible, which needs root or a call of `enter`."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    if not (hasattr(libc, "unshare") and all(map(shutil.which, ("unshare", "nsenter", "ip", "nft")))):
+        yield False
+        return
+    with open("/proc/thread-self/ns/net", "rb") as former:
+        if libc.unshare(CLONE_NEWNET) != 0:
+            yield False
+            return
+        try:
+            run("ip", "link", "set", "lo", "up")
+            yield True
+        finally:
+            if libc.setns(former.fileno(), CLONE_NEWNET) != 0:
+                raise OSError(ctypes.get_errno(), "the thread cannot return to its network namespace")
 
 
 def run(*command):
@@ -73,8 +96,8 @@ class CuttableHost(Host):
 class Network:
     """Hosts are numbered from 1."""
 
-    def __init__(self, count):
-        self.can_cut = os.environ[INSIDE] == "namespaces"
+    def __init__(self, count, can_cut=None):
+        self.can_cut = os.environ[INSIDE] == "namespaces" if can_cut is None else can_cut
         if self.can_cut:
             run("ip", "link", "set", "lo", "up")
             run("ip", "link", "add", "hub", "type", "bridge")
@@ -91,6 +114,11 @@ class Network:
         self.hosts = [*self.hosts, make(len(self.hosts) + 1)]
         return self.hosts[-1]
 
+    def end(self):
+        """Ends the processes that keep the namespaces open."""
+        for host in self.hosts if self.can_cut else []:
+            host.holder.communicate()
+
     def cut_only(self, pairs):
         """Drops packets of each (source, target) pair and passes all others. Responses go in the other direction."""
         for target in self.hosts:
@@ -98,3 +126,12 @@ class Network:
             if sources != {source for source, number in self.cuts if number == target.number}:
                 target.drop_only_from([self.hosts[source - 1] for source in sorted(sources)])
         self.cuts = set(pairs)
+
+    @contextlib.contextmanager
+    def split(self, some, others):
+        """Cuts the links between two groups of hosts meanwhile, in both directions."""
+        self.cut_only({pair for one in some for other in others for pair in ((one, other), (other, one))})
+        try:
+            yield
+        finally:
+            self.cut_only(set())

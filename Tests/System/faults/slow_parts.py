@@ -65,9 +65,17 @@ class DelayingLink:
         """A subclass returns False to end the connection instead."""
         return True
 
+    def end(self):
+        """The open connections end with their nodes."""
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.listener.close()
+
     def _accept(self):
         while True:
-            near, _ = self.listener.accept()
+            try:
+                near, _ = self.listener.accept()
+            except OSError:
+                return
             try:
                 far = socket.create_connection(self.node.address, timeout=3)
                 far.settimeout(None)

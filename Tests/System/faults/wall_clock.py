@@ -57,3 +57,11 @@ class WallClock:
                 os.remove(pattern.format(pid))
             except OSError:
                 pass
+
+
+def attach_clock(node, at_end, moves_both=False):
+    """Gives a clock to a node that is not started yet, and returns it. `at_end` registers its clean-up."""
+    clock = WallClock(node.folder, moves_both)
+    node.command_prefix += clock.prefix
+    at_end(lambda: node.process and clock.clean_up_after(node.process.pid))
+    return clock

@@ -10,16 +10,17 @@ from harness.node import CONTROL
 
 
 class Agent:
-    """`points` are the JSON lines of all its processes so far, and `errors` the lines of their standard error."""
+    """`points` are the JSON lines of all its processes so far, and `errors` the lines of their standard error.
+    `at_end` takes a function to call when the test ends."""
 
-    def __init__(self, test, folder, nodes, *options):
+    def __init__(self, at_end, folder, nodes, *options):
         self.folder = folder
         self.words = ["archive", folder, "--url", ",".join(node.url for node in nodes), "--json", *options]
         self.points = []
         self.errors = []
         self.process = None
         self.readers = []
-        test.at_end(self.kill)
+        at_end(self.kill)
 
     def start(self, *more):
         # Python ignores SIGXFSZ. The agent inherits that, so that a limit on the size of files acts like a full disk.

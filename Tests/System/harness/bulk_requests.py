@@ -30,7 +30,7 @@ class BulkRequests:
 
     @staticmethod
     def _send(connection, waiting):
-        raws = [request(*one) for one in itertools.islice(waiting, PIPELINE)]
+        raws = [request(*one, token=connection.token) for one in itertools.islice(waiting, PIPELINE)]
         if raws:
             connection.send(b"".join(raws))
         return len(raws)

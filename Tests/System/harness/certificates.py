@@ -7,7 +7,6 @@ import ssl
 import subprocess
 
 from faults.wall_clock import library
-from harness.http_client import Access
 from harness.node import ROOT
 
 
@@ -55,7 +54,7 @@ class Certificates:
 
 
 def require_access(cluster, folder):
-    """Makes all nodes of a cluster that is not started yet require TLS and tokens. All requests of this process then
+    """Makes all nodes of a cluster that is not started yet require TLS and tokens. The test's requests to them then
     use both.
 
     The certificates are valid since yesterday, because tests set the clocks of nodes back.
@@ -68,4 +67,4 @@ def require_access(cluster, folder):
     tokens = write_secret(os.path.join(folder, "tokens"), f"test admin {digest}")
     for node in cluster.nodes:
         node.flags += [*certificates.flags(node.node_id), "--auth-token-file", tokens]
-    Access.tls, Access.fields = certificates.context(), (f"Authorization: Bearer {token}",)
+    cluster.connect_with(certificates.context(), token)

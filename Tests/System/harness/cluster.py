@@ -8,7 +8,7 @@ from email.utils import parsedate_to_datetime
 from faults.network import Host
 from faults.wall_clock import WallClock
 from harness.checks import wait_until
-from harness.http_client import Unanswered, ask_once
+from harness.http_client import Unanswered
 from harness.node import Node, NodeFailure
 from harness.node_queries import metric
 
@@ -23,6 +23,7 @@ class Cluster:
         self.folder, self.has_clocks, self.prefix, self.flags = folder, clocks, prefix, flags
         self.clocks = []
         self.nodes = []
+        self.tls, self.token = None, None
         for host in self.hosts:
             self._append(host, bootstrap_expect=len(self.hosts))
 
@@ -35,6 +36,13 @@ class Cluster:
         clock = self.clocks[-1].prefix if self.has_clocks else []
         self.nodes.append(Node(folder, node_id=f"node-{host.number}", address=host.address,
                                command_prefix=[*host.prefix, *self.prefix, *clock], flags=[*peers, *self.flags]))
+        self.nodes[-1].tls, self.nodes[-1].token = self.tls, self.token
+
+    def connect_with(self, tls=None, token=None):
+        """Sets the ssl.SSLContext and the token of the test's requests, for all nodes and for later ones."""
+        self.tls, self.token = tls, token
+        for node in self.nodes:
+            node.tls, node.token = tls, token
 
     def start_candidate(self, host, prepare=lambda node: None):
         """Starts a further node, which waits until it is added to the cluster, and returns it."""
@@ -118,7 +126,7 @@ class Cluster:
     def skew_seconds(self, number):
         """Returns how far the wall clock of the node is from the time to which it was set."""
         try:
-            date = ask_once(self.node(number).address, "GET", "/livez").header("Date")
+            date = self.node(number).ask("GET", "/livez").header("Date")
             ahead = metric(self.node(number), "hedgehog_clock_ahead_seconds")
         except (OSError, Unanswered) as error:
             raise NodeFailure(f"node-{number} does not answer with its time: {error}") from None

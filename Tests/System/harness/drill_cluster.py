@@ -7,10 +7,9 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from faults.network import Host, Network
-from harness.certificates import Certificates
 from harness.control import Done, control, delete_all, put_all
-from harness.dynamo_cluster import DynamoCluster
-from harness.http_client import Access, Unanswered, ask_once
+from harness.campaign_database import CampaignDatabase
+from harness.http_client import Unanswered
 from harness.node import Node
 from harness.runner import TestRun
 from harness.tables import attempt
@@ -19,32 +18,22 @@ DEFAULT_TIMES: list[str] = ["--operation-timeout-ms", "5000", "--replica-timeout
                             "--heartbeat-interval-ms", "1000"]
 
 
-class DrillCluster(DynamoCluster):
-    """`start_used` needs a fourth host in the network. `prepare` is called with each node before its first start."""
+class DrillCluster(CampaignDatabase):
+    """`start_used` needs a fourth host in the network."""
 
     def __init__(self, test: TestRun, name: str, network: Network, flags: Sequence[str] = (),
                  prepare: Callable[[Node], None] = lambda node: None) -> None:
         flags = [*DEFAULT_TIMES, "--access-log", "errors", "--trace-max-per-second", "100", *flags]
-        super().__init__(test, name, has_tokens=True, flags=flags, network=network)
-        self.network: Network = network
-        self.prepare: Callable[[Node], None] = prepare
-        self.certificates: Certificates = Certificates(
-            self.folder / "tls", [f"node-{host.number},{host.address[0]}" for host in network.hosts])
-        self.authority: str = self.certificates.path("authority.pem")
-        self.token_file: Path = self.token[1]
-        Access.tls = self.certificates.context()
-        for node in self.nodes:
-            self._furnish(node)
+        super().__init__(test, name, has_tokens=True, has_tls=True, flags=flags, network=network, prepare=prepare)
 
     def _furnish(self, node: Node) -> None:
-        node.flags += [*self.certificates.flags(node.node_id),
-                       "--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
+        super()._furnish(node)
+        node.flags += ["--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
                        "--auth-token-file", shutil.copy(self.tokens, node.folder)]
-        self.prepare(node)
 
     def start_new(self) -> None:
         self.start()
-        self.cluster.make_table("shop")
+        self.processes.make_table("shop")
         self.create("orders", id="S")
         put_all(self.nodes[0], "shop", {f"old-{number}": {"n": number} for number in range(50)})
 
@@ -54,13 +43,6 @@ class DrillCluster(DynamoCluster):
         self.age("shop")
         delete_all(self.nodes[0], "shop", [f"old-{number}" for number in range(25)])
 
-    def start_replacement(self) -> Node:
-        return self.cluster.start_candidate(self.network.hosts[3], self._furnish)
-
-    @property
-    def url(self) -> str:
-        return f"https://{self.nodes[0].host_port}"
-
     def host(self, node: Node) -> Host:
         return next(host for host in self.network.hosts if host.address == node.address)
 
@@ -68,8 +50,7 @@ class DrillCluster(DynamoCluster):
         return [self.host(other) for other in self.nodes if other is not node]
 
     def command(self, *words: object) -> Done:
-        urls = ",".join(f"https://{node.host_port}" for node in self.nodes)
-        return control(None, *words, "--url", urls, "--ca-file", self.authority, *self.token)
+        return control(None, *words, "--url", ",".join(node.url for node in self.nodes), *self.access_options)
 
     def fill_write_buffers(self, megabytes: int) -> None:
         """Writes large items, so that RocksDB has to flush. A staged fault may make these writes fail."""
@@ -84,7 +65,7 @@ class DrillCluster(DynamoCluster):
         folder.mkdir(parents=True, exist_ok=True)
         for node in self.nodes:
             try:
-                answer = ask_once(node.address, "GET", "/api/v1/debug/evidence", timeout_seconds=5)
+                answer = node.ask("GET", "/api/v1/debug/evidence", timeout_seconds=5)
                 (folder / f"{node.node_id}.json").write_bytes(answer.body)
             except (OSError, Unanswered) as error:
                 (folder / f"{node.node_id}.error").write_text(f"{error}\n")

@@ -11,10 +11,19 @@ import json
 import os
 import time
 from collections import namedtuple
+from pathlib import Path
 
 from harness.checks import CheckFailed, wait_until
 
-Credentials = namedtuple("Credentials", "key_id secret")
+
+class Credentials(namedtuple("Credentials", "key_id secret")):
+    @classmethod
+    def read(cls, path):
+        """Reads a file that `hedgehogctl token --aws` has written."""
+        variables = dict(line.split("=", 1) for line in Path(path).read_text().splitlines())
+        return cls(variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"])
+
+
 DUMMY = Credentials("example", "only-an-example")
 REGION = "us-east-1"
 TARGET_PREFIX = "DynamoDB_20120810."
@@ -36,14 +45,10 @@ def isolate_environment():
 isolate_environment()
 
 
-def endpoint(node):
-    return f"{'https' if node.tls else 'http'}://{node.host_port}"
-
-
 def environment(node, credentials=None):
     """Returns the environment of a client program that uses `node`."""
     key_id, secret = credentials or DUMMY
-    return {**os.environ, "AWS_ENDPOINT_URL": endpoint(node), "AWS_ACCESS_KEY_ID": key_id,
+    return {**os.environ, "AWS_ENDPOINT_URL": node.url, "AWS_ACCESS_KEY_ID": key_id,
             "AWS_SECRET_ACCESS_KEY": secret}
 
 
@@ -54,7 +59,7 @@ def client(node, credentials=None, attempts=1, authority=None, kind="client", se
     from botocore.config import Config
     key_id, secret = credentials or DUMMY
     return getattr(boto3, kind)(
-        service, endpoint_url=endpoint(node), aws_access_key_id=key_id, aws_secret_access_key=secret,
+        service, endpoint_url=node.url, aws_access_key_id=key_id, aws_secret_access_key=secret,
         verify=authority, config=Config(**{"retries": {"total_max_attempts": attempts}, **config}))
 
 
@@ -82,14 +87,23 @@ def encoded(headers, body):
     return f"POST / HTTP/1.1\r\n{lines}\r\n".encode() + body
 
 
+class Result(str):
+    """Compares as its name. A failed assertion also shows the answer, which has the reason."""
+
+    answer = None
+
+    def __repr__(self):
+        return super().__repr__() if self == "ok" else f"{super().__repr__()} {self.answer!r}"
+
+
 def result_of(answer):
     """Returns "ok", the name of the exception, or the status and body of an answer in another format."""
-    if answer.status == 200:
-        return "ok"
     try:
-        return answer.json()["__type"].rpartition("#")[2]
+        result = Result("ok" if answer.status == 200 else answer.json()["__type"].rpartition("#")[2])
     except (ValueError, KeyError):
         return f"{answer.status} {answer.body[:200]!r}"
+    result.answer = answer
+    return result
 
 
 class Caller:

@@ -12,7 +12,7 @@ from harness.certificates import write_secret
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.control import control
-from harness.dynamo_cluster import SHORT_GRACE
+from harness.local_database import SHORT_GRACE
 from harness.member_changes import wait_for_membership
 from harness.node_queries import ask_json
 

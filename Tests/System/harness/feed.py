@@ -5,7 +5,6 @@ from collections import namedtuple
 from urllib.parse import quote, urlencode
 
 from harness.checks import PATIENCE, CheckFailed, wait_until
-from harness.http_client import request
 from harness.node_queries import ask_json
 from harness.tables import attempt, call, refusal
 
@@ -87,7 +86,7 @@ class Reader:
 
     def __init__(self, node, path, fields=(), timeout_seconds=30 * PATIENCE):
         self.connection = node.connect(timeout_seconds)
-        self.connection.send(request("GET", f"/api/v1/tables/{path}", None, fields))
+        self.connection.send(node.request("GET", f"/api/v1/tables/{path}", None, fields))
         self.response = None
         self.events = self._events()
 

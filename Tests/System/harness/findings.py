@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from harness.checks import PATIENCE, CheckFailed
-from harness.dynamo_cluster import DynamoCluster
+from harness.campaign_database import CampaignDatabase
 
 Finding = dict[str, Any]
 
@@ -78,8 +78,8 @@ def poll_until(condition: Callable[[], Any], sentence: str, seconds: int = 60) -
 class Doctor:
     """Prints each report whose verdict or codes differ from those of the one before."""
 
-    def __init__(self, cluster: DynamoCluster) -> None:
-        self.cluster: DynamoCluster = cluster
+    def __init__(self, cluster: CampaignDatabase) -> None:
+        self.cluster: CampaignDatabase = cluster
         self.printed: tuple[str, list[Cause]] | None = None
 
     def ask(self, expected: Cause | None = None) -> Report:

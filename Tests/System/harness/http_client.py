@@ -3,7 +3,6 @@
 Requests may be pipelined: `send` any number, then `receive` as many responses in the same order.
 """
 
-import contextlib
 import json
 import socket
 
@@ -37,26 +36,15 @@ class Response:
     def json(self):
         return json.loads(self.body)
 
-
-class Access:
-    """How this process reaches nodes where a call does not say it: the ssl.SSLContext of encrypted connections, and the
-    lines that each request has in its head, such as a token. A test whose nodes all require both sets them once."""
-    tls = None
-    fields = ()
+    def __repr__(self):
+        return f"<{self.status} {self.body[:400]!r}>"
 
 
-@contextlib.contextmanager
-def token(name):
-    usual, Access.fields = Access.fields, (f"Authorization: Bearer {name}",)
-    try:
-        yield
-    finally:
-        Access.fields = usual
-
-
-def request(method, target, body=None, fields=()):
+def request(method, target, body=None, fields=(), token=None):
     """Returns the bytes of one request. `fields` are more lines of its head."""
-    lines = "".join(f"{field}\r\n" for field in (*Access.fields, *fields))
+    if token:
+        fields = (f"Authorization: Bearer {token}", *fields)
+    lines = "".join(f"{field}\r\n" for field in fields)
     head = f"{method} {target} HTTP/1.1\r\nHost: hedgehog\r\n{lines}"
     if body is None:
         return (head + "\r\n").encode()
@@ -66,11 +54,11 @@ def request(method, target, body=None, fields=()):
 class Connection:
     """Must not be shared between threads."""
 
-    def __init__(self, address, timeout_seconds=30, tls=None):
-        """`tls` is the ssl.SSLContext of an encrypted connection."""
+    def __init__(self, address, timeout_seconds=30, tls=None, token=None):
+        """`tls` is the ssl.SSLContext of an encrypted connection. `ask` sends the `token` with each request."""
+        self.token = token
         self.socket = socket.create_connection(address, timeout=timeout_seconds)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        tls = tls or Access.tls
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_hostname=address[0])
         self.buffer = b""
@@ -104,7 +92,7 @@ class Connection:
         return response
 
     def ask(self, method, target, body=None, fields=()):
-        self.send(request(method, target, body, fields))
+        self.send(request(method, target, body, fields, self.token))
         return self.receive(is_head=method == "HEAD")
 
     def close(self):

@@ -34,9 +34,9 @@ def machine(number):
     return f"127.70.{os.environ.get('LANE', 6)}.{number}"
 
 
-def start_balancer(test, folder, is_patient=False):
-    """Starts haproxy with a copy of the files in `folder`, and returns its process."""
-    settings = shutil.copytree(folder, Path(test.folder, "haproxy"), dirs_exist_ok=True) / "haproxy.cfg"
+def start_balancer(at_end, home, folder, is_patient=False):
+    """Copies the files of `folder` into `home`, starts haproxy with them, and returns its process."""
+    settings = shutil.copytree(folder, Path(home, "haproxy"), dirs_exist_ok=True) / "haproxy.cfg"
     text = settings.read_text()
     for old, new in PATIENT_BALANCER.items() if is_patient else ():
         text = text.replace(old, new)
@@ -46,35 +46,37 @@ def start_balancer(test, folder, is_patient=False):
     defaults = "    default-server sni req.hdr(host),field(1,:) check-sni hedgehogdb\n"
     settings.write_text(text.replace("    default-server", defaults + "    default-server", 1)
                         if HAPROXY == "haproxy" else text)
-    with open(Path(test.folder, "haproxy.log"), "ab") as output:
+    with open(Path(home, "haproxy.log"), "ab") as output:
         process = subprocess.Popen([HAPROXY, "-db", "-f", settings], stdout=output, stderr=output, cwd="/")
-    test.at_end(process.wait)
-    test.at_end(process.kill)
+    at_end(process.wait)
+    at_end(process.kill)
     return process
 
 
 class Installation:
-    """`programs` is the folder of the two programs, if they are installed."""
+    """`at_end` takes a function to call when the test ends. All files are within `home`, which other users must be
+    able to reach. `programs` is the folder of the two programs, if they are installed."""
 
-    def __init__(self, test, programs=None, is_patient=True):
-        self.test = test
+    def __init__(self, at_end, home, programs=None, is_patient=True):
+        self.at_end = at_end
+        self.home = home
         self.is_patient = is_patient
-        self.folder = Path(test.folder, "hedgehogdb-cluster")
+        self.folder = Path(home, "hedgehogdb-cluster")
         self.port = free_port()
         self.variables = ""
         self.balancer = None
-        os.chmod(test.folder, 0o755)
+        os.chmod(home, 0o755)
         if not programs:
             # The nodes' user may not be able to reach the build.
             programs = program_folder()
             shutil.copy(BINARY, programs)
         path = f"{programs}:{Path(BINARY).parent}:/usr/sbin:/usr/bin:/sbin:/bin"
         self.environment = {"PATH": path, "OTEL_TRACES_EXPORTER": "none", **(PATIENT_NODES if is_patient else {})}
-        test.at_end(self.kill_all)
+        at_end(self.kill_all)
 
     def run(self, commands, fails=False):
         """Runs commands beside the cluster's folder, with the variables that init-cluster has printed last."""
-        done = subprocess.run(["bash", "-ec", f"{self.variables}\n{commands}"], cwd=self.test.folder, text=True,
+        done = subprocess.run(["bash", "-ec", f"{self.variables}\n{commands}"], cwd=self.home, text=True,
                               env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, timeout=900)
         output = done.stdout + done.stderr
         is_right = bool(done.returncode) == fails
@@ -83,7 +85,7 @@ class Installation:
 
     def create(self, hosts):
         return self.follow(f"{hosts} --balancer localhost:{self.port} --owner {OWNER} "
-                           f"--config-dir '{self.test.folder}/the settings' --data-dir {self.test.folder}/data")
+                           f"--config-dir '{self.home}/the settings' --data-dir {self.home}/data")
 
     def follow(self, options):
         """Runs init-cluster, and all commands that it prints. Returns its output."""
@@ -101,7 +103,7 @@ class Installation:
 
     def kill(self, *ids):
         """The pid of a node may be that of runuser, whose child is the node."""
-        for file in (Path(self.test.folder, f"{node}.pid") for node in ids):
+        for file in (Path(self.home, f"{node}.pid") for node in ids):
             pid = int(file.read_text())
             with contextlib.suppress(OSError):
                 children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
@@ -110,12 +112,12 @@ class Installation:
             file.unlink()
 
     def kill_all(self):
-        self.kill(*(file.stem for file in Path(self.test.folder).glob("node-*.pid")))
+        self.kill(*(file.stem for file in Path(self.home).glob("node-*.pid")))
 
     def install_balancer(self):
         """Starts haproxy with the present files. As in a reload, an earlier one then finishes its requests and ends."""
         earlier = self.balancer
-        self.balancer = start_balancer(self.test, self.folder / "balancer", self.is_patient)
+        self.balancer = start_balancer(self.at_end, self.home, self.folder / "balancer", self.is_patient)
         if earlier:
             wait_until(lambda: self.is_listening(self.balancer), "the new haproxy listens")
             earlier.send_signal(signal.SIGUSR1)

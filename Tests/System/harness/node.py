@@ -3,16 +3,20 @@
 import contextlib
 import os
 import random
+import re
 import shlex
 import signal
 import socket
 import subprocess
 import time
+from pathlib import Path
 
-from harness.checks import PATIENCE
-from harness.http_client import Connection, Unanswered, ask_once
+from harness.checks import PATIENCE, CheckFailed, wait_until
+from harness.endpoint import Endpoint
+from harness.http_client import Unanswered
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+FIXTURES = Path(ROOT, "Tests/System/fixtures")
 BINARY = os.environ.get("HEDGEHOGDB") or os.path.join(ROOT, ".build/release/hedgehogdb")
 CONTROL = os.path.join(os.path.dirname(BINARY), "hedgehogctl")
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -42,29 +46,18 @@ def free_port():
             return port
 
 
-class Node:
+class Node(Endpoint):
     def __init__(self, folder, flags=(), command_prefix=(), node_id="node-1", address=None):
+        super().__init__(address or ("127.0.0.1", free_port()), node_id)
         os.makedirs(folder, exist_ok=True)
         self.folder = folder
-        self.node_id = node_id
         self.store = os.path.join(folder, "store")
         self.log_path = os.path.join(folder, "log")
-        self.address = address or ("127.0.0.1", free_port())
         self.flags = [*flags, *shlex.split(os.environ.get("FLAGS", ""))]
         self.command_prefix = list(command_prefix)
         self.binary = BINARY
-        # The ssl.SSLContext with which the test sends requests to this node; None if the node does not use TLS.
-        self.tls = None
         self.process = None
         self.started_at = 0.0
-
-    @property
-    def host_port(self):
-        return f"{self.address[0]}:{self.address[1]}"
-
-    @property
-    def url(self):
-        return f"http://{self.host_port}"
 
     def start(self):
         if not os.access(self.binary, os.X_OK):
@@ -96,20 +89,33 @@ class Node:
     def readiness(self):
         """Returns an empty text if the node is ready, else the response of /readyz or the error of the connection."""
         try:
-            response = ask_once(self.address, "GET", "/readyz", timeout_seconds=2, tls=self.tls)
+            response = self.ask("GET", "/readyz", timeout_seconds=2)
         except (OSError, Unanswered) as error:
             return str(error)
         return "" if response.status == 200 else response.body.decode("utf-8", "replace").strip()
 
+    def wait_for_readiness_text(self, pattern, sentence, seconds=60):
+        """Waits until the response of /readyz, with any status, has a match of the regular expression. A failure names
+        the last response, the state of the process and the end of the log."""
+        def matches():
+            nonlocal last
+            try:
+                last = self.ask("GET", "/readyz", timeout_seconds=2).body.decode("utf-8", "replace")
+            except (OSError, Unanswered) as error:
+                last = str(error)
+            return re.search(pattern, last)
+
+        last = None
+        try:
+            wait_until(matches, sentence, seconds)
+        except CheckFailed as failure:
+            state = "still runs" if self.process.poll() is None else f"ended with status {self.process.returncode}"
+            raise CheckFailed(f"{failure}; {self.node_id} {state}, and its last /readyz was: {last}\n"
+                              f"{self.log_tail()}") from None
+
     def start_and_wait(self):
         self.start()
         return self.wait_until_ready()
-
-    def connect(self, timeout_seconds=30):
-        return Connection(self.address, timeout_seconds, self.tls)
-
-    def ask(self, method, target, body=None):
-        return ask_once(self.address, method, target, body, tls=self.tls)
 
     def kill(self):
         self.process.kill()
@@ -156,8 +162,9 @@ class Node:
             return text in file.read()
 
     def log_tail(self, line_count=15):
+        """Leaves out the requests for /readyz, with which a waiting test fills the log."""
         try:
             with open(self.log_path, encoding="utf-8", errors="replace") as file:
-                return "".join(file.readlines()[-line_count:])
+                return "".join([line for line in file if '"path":"/readyz"' not in line][-line_count:])
         except OSError:
             return "(no log)"

@@ -2,7 +2,7 @@
 
 import urllib.parse
 
-from harness.http_client import Unanswered, request
+from harness.http_client import Unanswered
 from harness.node import NodeFailure
 
 KEYS_PER_BATCH = 50
@@ -114,7 +114,7 @@ def unequal_keys(node, table, keys):
     connection = node.connect()
     for start in range(0, len(keys), KEYS_PER_BATCH):
         chunk = keys[start:start + KEYS_PER_BATCH]
-        connection.send(b"".join(request("GET", "/api/v1/debug/replica-nodes?" + urllib.parse.urlencode(
+        connection.send(b"".join(node.request("GET", "/api/v1/debug/replica-nodes?" + urllib.parse.urlencode(
             {"table": table, "key": key}, quote_via=urllib.parse.quote)) for key in chunk))
         for key in chunk:
             response = connection.receive()
@@ -136,7 +136,7 @@ def present_anywhere(nodes, table, keys):
         connection = node.connect()
         for start in range(0, len(keys), KEYS_PER_BATCH):
             chunk = keys[start:start + KEYS_PER_BATCH]
-            connection.send(b"".join(request("GET", item_target(table, key, "eventual")) for key in chunk))
+            connection.send(b"".join(node.request("GET", item_target(table, key, "eventual")) for key in chunk))
             for key in chunk:
                 if connection.receive().status != 404:
                     found.append((key, node.node_id))

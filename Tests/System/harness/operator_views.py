@@ -10,7 +10,7 @@ from dashboard_queries import boards, filled, panels
 from harness.browser import Browser
 from harness.checks import CheckFailed, wait_until
 from harness.drill_cluster import DrillCluster
-from harness.dynamo_cluster import BEARER
+from harness.local_database import BEARER
 from harness.findings import Finding
 from harness.prometheus_server import PrometheusServer
 from prometheus_config import committed

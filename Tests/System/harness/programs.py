@@ -22,6 +22,13 @@ def program_folder() -> Path:
     return folder
 
 
+def public_folder() -> Path:
+    """Returns a new folder within `program_folder`. Other users cannot enter the folders of pytest."""
+    folder = Path(tempfile.mkdtemp(dir=program_folder()))
+    folder.chmod(0o755)
+    return folder
+
+
 @functools.cache
 def fault_library(name: str) -> Path:
     """Compiles faults/NAME.c for LD_PRELOAD, and returns the path of the library."""

@@ -13,12 +13,13 @@ import sys
 import tempfile
 import time
 import traceback
-from collections import namedtuple
 
 from harness.arguments import ArgumentError, Values, read_arguments, table_of
 from harness.checks import Checks, CheckFailed
 from harness.http_client import Malformed, Unanswered
 from harness.node import BINARY, ROOT, NodeFailure
+from harness.pytest_command import run_rules
+from harness.rows import Rules
 
 VENV = os.path.join(ROOT, ".build/venv")
 # The name of an environment variable. It is set once the programs and packages that a test needs are installed, so that
@@ -26,17 +27,6 @@ VENV = os.path.join(ROOT, ".build/venv")
 PREPARED = "SYSTEM_TEST_PREPARED"
 EXPECTED_FAILURES = (CheckFailed, NodeFailure, Unanswered, Malformed)
 REPEATED_FAILURES, REPEATED_CHARACTERS = 5, 400
-
-
-class Test(namedtuple("Test", "name module summary parameters setup products needs_packages cuts_links "
-                      "needs_node", defaults=((), ("checks",), (), False, False, True))):
-    """One row of a table of tests.
-
-    `module` has a function run(test_run), which returns nothing when the test passed and raises when it cannot go on.
-    `setup` are the sets of tools that scripts/setup installs. `products` are products of the Swift package beside the
-    two executables. `needs_packages` runs the test with the Python packages of scripts/requirements.txt. `cuts_links`
-    runs it in a network namespace of its own where the machine permits it. `needs_node` builds hedgehogdb first.
-    """
 
 
 class TestRun:
@@ -103,7 +93,7 @@ def main(program, tests):
         print_parameters(program, test, sys.stderr)
         return 2
     prepare(test)
-    return run(test, values)
+    return run_rules(test, values) if isinstance(test, Rules) else run(test, values)
 
 
 def print_tests(program, tests, stream):
@@ -115,11 +105,13 @@ def print_tests(program, tests, stream):
 
 def print_usage(program, test, stream):
     print_parameters(program, test, stream)
-    with open(os.path.join(os.path.dirname(os.path.abspath(sys.argv[0])), test.module + ".py"),
-              encoding="utf-8") as file:
-        print("\n" + ast.get_docstring(ast.parse(file.read())), file=stream)
+    if isinstance(test, Rules):
+        print(f"\nRuns pytest on {test.files} in Tests/System.", file=stream)
+    else:
+        with open(os.path.join(os.path.dirname(os.path.abspath(sys.argv[0])), test.path), encoding="utf-8") as file:
+            print("\n" + ast.get_docstring(ast.parse(file.read())), file=stream)
     print("\nEnvironment: HEDGEHOGDB and CHECK_HISTORY (executables to use; without them, they are built first),\n"
-          "CASE (runs only the cases of these names, comma-separated; an unknown name lists them),\n"
+          "CASE (runs only the cases of these names, comma-separated; an unknown name fails),\n"
           "FLAGS (more flags of hedgehogdb), KEEP=1 (keeps stores and logs of a passed test too),\n"
           "LOAD_FOLDER (where stores and logs are; without it, in the temporary folder of the system)", file=stream)
 

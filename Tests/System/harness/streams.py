@@ -3,7 +3,7 @@
 import time
 
 from harness.checks import CheckFailed, wait_until
-from harness.dynamo_cluster import item
+from harness.dynamo_values import item
 from harness.node_queries import metric
 
 
@@ -81,6 +81,11 @@ class Consumer:
 
     def read(self, count):
         return self.read_until(lambda: len(self.records) >= count, f"the stream has {count} records")
+
+
+def create_stream(cluster, table):
+    """Creates a table with the key `id` and a stream, and returns a consumer that asks each node in turn."""
+    return Consumer(cluster.caller, cluster.create(table, stream(), id="S")["LatestStreamArn"])
 
 
 def freeze_with_outbox(caller, others, table):

@@ -5,8 +5,7 @@ import json
 import time
 
 from harness.checks import CheckFailed, wait_until
-from harness.dynamo_cluster import item, values
-from harness.http_client import request
+from harness.dynamo_values import item, values
 from harness.node_queries import metric
 
 PATH = "/api/v1/transactions"
@@ -54,7 +53,8 @@ def freeze_in_transfer(coordinator, witnesses, table, rows):
         wait_until(lambda: hold(0), "no intent is left")
         fields = [f"{name}: {table}-{number}" for name in ("Idempotency-Key", "X-Request-ID")]
         with contextlib.closing(coordinator.connect()) as connection:
-            connection.send(request("POST", PATH, encoded([add(table, "a", -1), add(table, "b", 1)]), fields))
+            transfer = encoded([add(table, "a", -1), add(table, "b", 1)])
+            connection.send(coordinator.request("POST", PATH, transfer, fields))
             time.sleep(0.0001 * 1.1 ** (number % 70))
             coordinator.pause()
             time.sleep(0.05)

@@ -9,7 +9,7 @@ import json
 import threading
 import time
 
-from harness.http_client import Connection, Malformed, Unanswered
+from harness.http_client import Malformed, Unanswered
 
 RESPONSE_SECONDS = 7
 PAUSE_SECONDS = 0.05
@@ -21,7 +21,7 @@ SECONDS_PER_LIST = 15
 class ConditionalWriter:
     def __init__(self, number, cluster, table):
         self.number, self.table = number, table
-        self.addresses = [node.address for node in cluster.nodes]
+        self.nodes = list(cluster.nodes)
         self.turn, self.connection = number, None
         self.requests = 0
         self.counted = 0
@@ -78,8 +78,7 @@ class ConditionalWriter:
         while True:
             try:
                 if self.connection is None:
-                    address = self.addresses[self.turn % len(self.addresses)]
-                    self.connection = Connection(address, RESPONSE_SECONDS)
+                    self.connection = self.nodes[self.turn % len(self.nodes)].connect(RESPONSE_SECONDS)
                 response = self.connection.ask(method, target, body, fields)
                 if response.status != 503:
                     return response

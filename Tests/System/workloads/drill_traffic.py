@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import subprocess
 import threading
 import time
 from collections import Counter
@@ -13,13 +12,10 @@ from botocore.client import BaseClient
 from botocore.exceptions import BotoCoreError, ClientError
 
 from faults.slow_parts import DelayingLink
-from harness.checks import CheckFailed
 from harness.drill_cluster import DrillCluster
 from harness.dynamo import client
-from harness.dynamo_cluster import item
-from harness.findings import poll_until
-from harness.node import ROOT, Node
-from harness.node_queries import metric
+from harness.dynamo_values import item
+from harness.node import Node
 from harness.repetition import repeated
 
 PAUSE_SECONDS: float = 0.25
@@ -33,7 +29,7 @@ class Application:
         self.node_id: str = node.node_id
         # Tests give AWS clients only endpoints on loopback, so a proxy leads into the namespace of the node.
         port = DelayingLink(node, is_advertised=False).listener.getsockname()[1]
-        entrance = SimpleNamespace(tls=True, host_port=f"127.0.0.1:{port}")
+        entrance = SimpleNamespace(url=f"https://127.0.0.1:{port}")
         self.client: BaseClient = client(entrance, cluster.credentials, authority=cluster.authority,
                                          connect_timeout=3, read_timeout=7)
         self.sent: int = 0
@@ -81,29 +77,11 @@ def noticed(applications: list[Application]) -> str:
 
 
 @contextlib.contextmanager
-def beside_wrk(cluster: DrillCluster, script: str, connections: int, *options: str) -> Iterator[None]:
-    def served() -> float:
-        if wrk.poll() is not None:
-            raise CheckFailed(f"wrk has ended with status {wrk.returncode}")
-        return metric(cluster.nodes[0], "hedgehog_http_requests_total", table="wrk")
-
-    command = ["wrk", "-t1", f"-c{connections}", "-d24h", "--timeout", "60s", "-s", script, cluster.url, "--", *options]
-    environment = {**os.environ, "HEDGEHOG_TOKEN_FILE": str(cluster.token_file), "CURL_CA_BUNDLE": cluster.authority}
-    with subprocess.Popen(command, cwd=ROOT, env=environment, stdout=subprocess.DEVNULL) as wrk:
-        try:
-            goal = served() + 20
-            poll_until(lambda: served() >= goal, "wrk sends requests")
-            yield
-        finally:
-            wrk.kill()
-
-
-@contextlib.contextmanager
 def light_traffic(cluster: DrillCluster) -> Iterator[list[Application]]:
     """Sends at most 40 requests a second with wrk, and four to each node with boto3."""
     applications = [Application(cluster, node) for node in cluster.nodes]
     with contextlib.ExitStack() as stack:
-        stack.enter_context(beside_wrk(cluster, "Tests/System/workloads/paced.lua", 4, "keys=50", "consistency=strong"))
+        stack.enter_context(cluster.beside_wrk("keys=50", "consistency=strong", connections=4, is_paced=True))
         for application in applications:
             stack.enter_context(repeated(application.send_next, PAUSE_SECONDS))
         yield applications

@@ -12,7 +12,7 @@ import threading
 import time
 import urllib.parse
 
-from harness.http_client import Connection, Malformed, Unanswered
+from harness.http_client import Malformed, Unanswered
 
 TABLE = "faults"
 NO_TABLE = b'table \\"%s\\" not found' % TABLE.encode()
@@ -108,10 +108,10 @@ class History:
 class Caller:
     """Sends requests to one node over a kept connection. Must not be shared between threads."""
 
-    def __init__(self, number, node_number, address, history):
+    def __init__(self, number, node_number, node, history):
         self.number = number
         self.node_number = node_number
-        self.address = address
+        self.node = node
         self.history = history
         self.connection = None
 
@@ -128,7 +128,7 @@ class Caller:
         method = request.op.upper()
         try:
             if self.connection is None:
-                self.connection = Connection(self.address, RESPONSE_SECONDS)
+                self.connection = self.node.connect(RESPONSE_SECONDS)
         except OSError:
             request.outcome = "not_applied"  # the request was not sent
             return None
@@ -162,8 +162,8 @@ class Caller:
 
 
 class Client(Caller):
-    def __init__(self, number, node_number, address, history, seed, mix=USUAL):
-        super().__init__(number, node_number, address, history)
+    def __init__(self, number, node_number, node, history, seed, mix=USUAL):
+        super().__init__(number, node_number, node, history)
         self.mix = mix
         self.chance = random.Random(f"{seed}/{number}")
         self.keys = keys_of(0)
@@ -242,7 +242,7 @@ class Client(Caller):
 def read_all_keys(cluster, history, last_generation):
     """Reads every shared key strongly through every node and records the reads. They end the history of each key."""
     for number in cluster.numbers:
-        caller = Caller(FINAL_CLIENT + number, number, cluster.node(number).address, history)
+        caller = Caller(FINAL_CLIENT + number, number, cluster.node(number), history)
         for generation in range(last_generation + 1):
             for key in keys_of(generation):
                 if not repeat(caller, "get", key, FINAL_TRIES).is_served:

@@ -1,0 +1,26 @@
+"""The stream of the fixture `5-streams`: its log has records that have expired since, and an outbox has the next."""
+
+from harness.checks import require
+from harness.dynamo import Caller, definition
+from harness.dynamo_values import item
+from harness.streams import Consumer, freeze_with_outbox, stream
+
+TABLE = "streamed"
+
+
+def fill(node, others):
+    """Leaves the other nodes frozen, and returns the number that the last change has written."""
+    caller = Caller(node)
+    arn = caller.call("CreateTable", **definition(TABLE, id="S"), **stream())["TableDescription"]["LatestStreamArn"]
+    caller.call("PutItem", TableName=TABLE, Item=item(id="a", n=0))
+    Consumer(lambda: caller, arn).read(1)
+    return freeze_with_outbox(caller, others, TABLE)
+
+
+def check(node, last):
+    caller = Caller(node)
+    arn = caller.call("DescribeTable", TableName=TABLE)["Table"]["LatestStreamArn"]
+    change = Consumer(lambda: caller, arn).read(1)[-1]["dynamodb"]
+    require([change["OldImage"], change["NewImage"]] == [item(id="a", n=last - 1), item(id="a", n=last)],
+            "the change in the outbox reaches its stream")
+    require(int(change["SequenceNumber"][1:]) // 4 == last + 1, "the shard goes on with its numbers")
