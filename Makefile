@@ -11,7 +11,7 @@ read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER JUDGE_TI
 others = $(if $(word 2,$(MAKECMDGOALS)),,$(filter-out $(1) $(read_from_environment),$(.VARIABLES)))
 arguments = $(call given,$(1),command% environment%) $(call given,$(call others,$(1)),command%)
 forward = @$(1) $@ $(call arguments,$(shell $(1) $@ --parameters))
-names_in = $(shell sed -n 's/^    Test."\([a-z-]*\)".*/\1/p' $(1))
+names_in = $(shell sed -n 's/^    [A-Za-z]*."\([a-z-]*\)".*/\1/p' $(1))
 system_tests := $(call names_in,Tests/System/system_tests.py)
 benchmarks := $(call names_in,Tests/Benchmarks/benchmarks.py)
 SEEDS ?= 1000
@@ -73,7 +73,7 @@ lint: ## check lengths, imports, words, names and documents, and test the rules 
 	@python3 Tests/Lint/test_ci.py
 	@python3 Tests/Lint/test_compile.py
 	@python3 Tests/Lint/test_diagnosis_coverage.py
-	@python3 Tests/System/test_arguments.py
+	@python3 Tests/Lint/test_arguments.py
 
 run-cluster: ## build and start the cluster (NODES=3 ZONES= BIND=127.0.0.1 DATA=.cluster TLS=1 TOKENS=1 OPTIMIZE=0)
 	@scripts/cluster check

@@ -14,14 +14,16 @@ sys.path.insert(0, str(Path(__file__).parents[2] / "scripts"))
 from ci import repository  # noqa: E402
 from ci.baseline import unexplained_rises  # noqa: E402
 from ci.order import ordered, rotation  # noqa: E402
-from ci.table import LANES, NEVER, Area  # noqa: E402
+from ci.table import LANES, TESTS, Area, Lane, full_runs  # noqa: E402
 
-FILES = repository.system_test_files()
-QUEUE = [check for checks in LANES.values() for check in checks]
+QUEUE = {lane: checks for lane, checks in LANES.items() if not lane.is_core}
+BUSY, FAULTS, ALONE = LANES[Lane.BUSY], LANES[Lane.FAULTS], LANES[Lane.ALONE]
+SYSTEM = repository.ROOT / "Tests/System"
+RESCUE = "Tests/System/campaigns/rescue.py"
 
 
-def targets(lane, count, paths=()):
-    return [check.target for check in ordered(LANES[lane], rotation(count), paths, FILES)]
+def targets(checks, count, paths=()):
+    return [check.target for check in ordered(checks, rotation(count), paths)]
 
 
 def steps_of_counts():
@@ -40,33 +42,32 @@ class TurnTests(unittest.TestCase):
         for number, steps in enumerate(steps_of_counts()):
             waiting = set(checks)
             for count in itertools.islice(itertools.accumulate(steps, initial=1500), runs):
-                waiting -= set(ordered(checks, rotation(count), paths, FILES)[:room])
+                waiting -= set(ordered(checks, rotation(count), paths)[:room])
                 if not waiting:
                     break
             self.assertEqual(waiting, set(), f"steps number {number}")
 
     def test_every_check_gets_its_turn_if_only_one_of_each_lane_fits(self):
-        for checks in LANES.values():
+        for checks in QUEUE.values():
             self.assert_turns(checks, (), room=1, runs=15 * len(checks))
 
     def test_every_check_runs_soon_if_half_of_each_lane_fits(self):
-        for checks in LANES.values():
+        for checks in QUEUE.values():
             self.assert_turns(checks, (), room=(len(checks) + 1) // 2, runs=20)
 
     def test_every_check_gets_its_turn_behind_an_area_that_is_always_touched(self):
-        touched = sum(Area.TELEMETRY in check.areas for check in LANES["busy"])
-        self.assert_turns(LANES["busy"], ["monitoring/README.md"], room=touched + 1, runs=15 * len(LANES["busy"]))
+        touched = sum(Area.TELEMETRY in check.areas for check in BUSY)
+        self.assert_turns(BUSY, ["monitoring/README.md"], room=touched + 1, runs=15 * len(BUSY))
 
     def test_every_check_gets_its_turn_if_touched_areas_and_changed_tests_take_all_the_time(self):
-        for lane, paths in ("faults", [FILES["rescue"]]), ("alone", ["monitoring/README.md"]):
-            checks = LANES[lane]
-            urgent = sum(check.target == "rescue" or Area.TELEMETRY in check.areas for check in checks)
-            self.assertGreater(urgent, 0, lane)
+        for checks, paths in (FAULTS, [RESCUE]), (ALONE, ["packaging/build"]):
+            urgent = sum(check.file == RESCUE or Area.PACKAGING in check.areas for check in checks)
+            self.assertGreater(urgent, 0, paths)
             self.assert_turns(checks, paths, room=urgent, runs=15 * len(checks))
 
     def test_touched_checks_take_turns_among_themselves(self):
-        seconds = {targets("busy", count, ["monitoring/README.md"])[1] for count in range(0, 4000, 40)}
-        self.assertEqual(seconds, {check.target for check in LANES["busy"] if Area.TELEMETRY in check.areas})
+        seconds = {targets(BUSY, count, ["scripts/certificates"])[1] for count in range(0, 4000, 40)}
+        self.assertEqual(seconds, {check.target for check in BUSY if Area.ACCESS in check.areas})
 
     def test_every_sample_of_the_mutants_gets_its_turn(self):
         self.assertEqual({rotation(count) % 4 for count in range(0, 200, 4)}, {0, 1, 2, 3})
@@ -75,30 +76,51 @@ class TurnTests(unittest.TestCase):
 class OrderTests(unittest.TestCase):
     def test_the_rotation_comes_first_and_then_a_changed_test_and_the_touched_area(self):
         for count in range(50):
-            order = targets("faults", count, ["Sources/Model/Streams/Shard.swift", "Tests/System/rescue.py"])
-            self.assertEqual(order[0], targets("faults", count)[0])
-            changed, touched = {"rescue"} - {order[0]}, {"stream-faults", "stream-losses"} - {order[0]}
+            order = targets(FAULTS, count, ["Sources/Items/Streams/Shard.swift", RESCUE])
+            self.assertEqual(order[0], targets(FAULTS, count)[0])
+            changed, touched = {"rescue"} - {order[0]}, {"stream-faults", "increments"} - {order[0]}
             self.assertCountEqual(order[1:][:len(changed)], changed)
             self.assertCountEqual(order[1 + len(changed):][:len(touched)], touched)
-            self.assertCountEqual(order, [check.target for check in LANES["faults"]])
+            self.assertCountEqual(order, [check.target for check in FAULTS])
 
 
 class TableTests(unittest.TestCase):
-    def test_every_system_test_is_in_the_core_or_the_queue_or_is_excluded_by_name(self):
-        core = re.findall(r"^ *check ([a-z-]+)", (repository.ROOT / ".ci/run").read_text(), re.MULTILINE)
+    def test_every_system_test_states_its_runs_in_ci(self):
+        self.assertEqual([row.name for row in TESTS if row.ci is None], [])
+
+    def test_the_core_runs_every_script_that_is_no_campaign(self):
+        core = {check.target for lane, checks in LANES.items() if lane.is_core for check in checks}
+        scripts = {row.name for row in TESTS if hasattr(row, "module") and not row.module.startswith("campaigns.")}
         # `make test` runs three-nodes, and `make check-tracing` runs check-otlp.
-        run = {*core, *(check.target for check in QUEUE), "three-nodes", "check-otlp"}
-        self.assertEqual(FILES.keys() - run, NEVER)
+        self.assertEqual(scripts - core, {"three-nodes", "check-otlp"})
+
+    def test_the_core_runs_every_pytest_file(self):
+        (rules,) = (row for row in TESTS if row.name == LANES[Lane.RULES][0].target)
+        folders = {path.relative_to(SYSTEM).parts[0] for path in SYSTEM.rglob("test_*.py")}
+        self.assertEqual(folders, set(rules.files.split()))
+
+    def test_every_pattern_of_a_row_has_files(self):
+        patterns = [pattern for row in TESTS for pattern in getattr(row, "files", "").split()]
+        self.assertEqual([pattern for pattern in patterns if not any(SYSTEM.glob(pattern))], [])
+
+    def test_check_all_runs_every_check_of_ci(self):
+        full = {run.split()[0] for is_alone in (False, True) for run in full_runs(is_alone)}
+        self.assertEqual({check.target for checks in LANES.values() for check in checks} - full, set())
 
     def test_ci_serves_every_lane(self):
-        served = re.findall(r'"queue_lane (\w+)', (repository.ROOT / ".ci/run").read_text())
-        self.assertEqual(set(served), set(LANES))
+        script = (repository.ROOT / ".ci/run").read_text()
+        core = {f"core-{name}" for name in re.findall(r"core_lane (\w+)", script)}
+        self.assertEqual({*core, *re.findall(r'"queue_lane (\w+)', script)}, {lane.value for lane in Lane})
 
     def test_every_area_has_files_and_checks(self):
         paths = repository.git("ls-files").splitlines()
         for area in Area:
-            self.assertTrue(any(re.search(area.value, path) for path in paths), area)
-            self.assertTrue(any(area in check.areas for check in QUEUE), area)
+            self.assertTrue(any(map(area.has, paths)), area)
+            self.assertTrue(any(area in check.areas for checks in QUEUE.values() for check in checks), area)
+
+    def test_every_source_file_has_an_area(self):
+        paths = repository.git("ls-files", "--cached", "--others", "--exclude-standard", "Sources").splitlines()
+        self.assertEqual([path for path in paths if not any(area.has(path) for area in Area)], [])
 
 
 class BaselineTests(unittest.TestCase):

@@ -1,8 +1,7 @@
 """Decides in which order the checks of a lane run."""
 
 import hashlib
-import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 
 from ci.table import Check
 
@@ -13,18 +12,18 @@ def rotation(commit_count: int) -> int:
     return int.from_bytes(hashlib.sha256(str(commit_count).encode()).digest()[:4], "big")
 
 
-def ordered(checks: list[Check], places: int, paths: Collection[str], files: Mapping[str, str]) -> list[Check]:
+def ordered(checks: list[Check], places: int, paths: Collection[str]) -> list[Check]:
     """Returns first the check that `places` alone chooses, so that each gets its turn even if the next two groups
     always fill the time. Then come the checks whose own file is among the changed `paths`, those of the areas that the
-    paths touch, and the rest. Each group is rotated by `places`. `files` has the file of each system test."""
+    paths touch, and the rest. Each group is rotated by `places`."""
     first = rotated(checks, places)[:1]
     changed: list[Check] = []
     touched: list[Check] = []
     rest: list[Check] = []
     for check in checks:
-        if files.get(check.target) in paths:
+        if check.file in paths:
             changed.append(check)
-        elif any(re.search(area.value, path) for area in check.areas for path in paths):
+        elif any(area.has(path) for area in check.areas for path in paths):
             touched.append(check)
         else:
             rest.append(check)

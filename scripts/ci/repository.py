@@ -1,6 +1,5 @@
 """Reads from the repository what the order of the queue depends on."""
 
-import re
 import subprocess
 from pathlib import Path
 
@@ -20,9 +19,3 @@ def commit_count() -> int:
 def latest_paths() -> set[str]:
     newest = int(git("log", "-1", "--format=%ct"))
     return set(git("log", f"--max-age={newest - LATEST_SECONDS}", "--name-only", "--format=").splitlines())
-
-
-def system_test_files() -> dict[str, str]:
-    """Returns the main file of each system test, by its target."""
-    table = (ROOT / "Tests/System/system_tests.py").read_text(encoding="utf-8")
-    return {target: f"Tests/System/{module}.py" for target, module in re.findall(r'Test\("([a-z-]+)", "(\w+)"', table)}
