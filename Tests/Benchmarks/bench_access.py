@@ -16,7 +16,6 @@ import statistics
 from bench_observability import compare
 from generators import wrk
 from harness.certificates import Certificates, write_secret
-from harness.http_client import Access
 from harness.node import Node
 from load_items import put_items
 from machine import pinned, print_machine
@@ -42,15 +41,14 @@ class AccessBenchmark:
         """Yields a new node with an empty table: the memory layout of a process changes its speed."""
         flags = [*(["--auth-token-file", self.tokens] if has_token else []),
                  *(self.certificates.flags("node-1") if has_tls else [])]
-        Access.tls = self.certificates.context() if has_tls else None
-        Access.fields = (f"Authorization: Bearer {self.token}",) if has_token else ()
         node = Node(f"{self.folder}/node", flags=flags, command_prefix=pinned(0))
+        node.tls = self.certificates.context() if has_tls else None
+        node.token = self.token if has_token else None
         try:
             node.start_and_wait()
             node.ask("POST", "/api/v1/tables", b'{"name":"load"}')
             yield node
         finally:
-            Access.tls, Access.fields = None, ()
             node.end()
             shutil.rmtree(node.folder)
 
@@ -58,8 +56,9 @@ class AccessBenchmark:
         """Returns the runs of GET and PUT."""
         with self.new_node(has_token, has_tls) as node:
             put_items(node, ITEMS)
-            return [wrk([node.address[1]], requests_file(self.folder, Traffic(method, ITEMS)), self.values.connections,
-                        self.values.seconds_each, pinned(1), "https" if has_tls else "http").checked()
+            return [wrk([node.address[1]], requests_file(self.folder, Traffic(method, ITEMS), node.token),
+                        self.values.connections, self.values.seconds_each, pinned(1),
+                        "https" if has_tls else "http").checked()
                     for method in ("GET", "PUT")]
 
 

@@ -55,7 +55,7 @@ class Measurement:
         require(statuses[200] >= 0.99 * count, f"the transactions commit: {statuses} {refusals}")
 
     def point(self) -> dict[str, Any]:
-        agent = Agent(self.test, Path(self.test.folder, "archive"), [self.node], "--once")
+        agent = Agent(self.test.at_end, Path(self.test.folder, "archive"), [self.node], "--once")
         require(agent.start().wait() == 0, f"a point is made: {agent.errors}")
         return agent.points[0]
 
@@ -94,7 +94,7 @@ class Measurement:
             has_archive = number % 4 in (1, 2)
             control(self.node, "archive", "stop")
             self.cluster.make_table("t")
-            agent = Agent(self.test, Path(self.test.folder, f"writers-{number}"), [self.node],
+            agent = Agent(self.test.at_end, Path(self.test.folder, f"writers-{number}"), [self.node],
                           "--every", f"{self.values.every}s")
             if has_archive:
                 agent.start()

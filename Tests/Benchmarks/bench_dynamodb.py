@@ -34,8 +34,8 @@ HEADINGS = ("requests/s", "p50 ms", "p99 ms", "CPU us")
 
 
 class Orders(Hedgehog):
-    def __init__(self, test, items, prepare=lambda node: None):
-        super().__init__(test, 3, flags=["--access-log", "errors"])
+    def __init__(self, test, items, prepare=lambda node: None, count=3):
+        super().__init__(test, count, flags=["--access-log", "errors"])
         self.values, self.items = test.values, items - items % ORDERS_PER_CUSTOMER
         self.caller = dynamo.Caller(self.nodes[0])
         for node in self.nodes:
@@ -50,7 +50,8 @@ class Orders(Hedgehog):
         numbers = range(self.items)
         for start in numbers[::LOAD_STEP_ITEMS]:
             import_lines(self.nodes[0], name, [compact(line_of(n)) for n in numbers[start:start + LOAD_STEP_ITEMS]])
-        wait_until(lambda: all(metric(node, "hedgehog_storage_items", table=name) == self.items for node in self.nodes),
+        copies = 3 * self.items
+        wait_until(lambda: sum(metric(node, "hedgehog_storage_items", table=name) for node in self.nodes) == copies,
                    f"each replica has all items of {name}", CONVERGENCE_SECONDS)
         self.wait_until_idle(COMPACTION_SECONDS)
 

@@ -35,7 +35,7 @@ class Measurement:
         test.at_end(cluster.end)
         cluster.start_all()
         cluster.make_table("t")
-        self.agent = Agent(test, Path(test.folder, "archive"), cluster.nodes)
+        self.agent = Agent(test.at_end, Path(test.folder, "archive"), cluster.nodes)
         self.remote: list[str] = ["--remote", str(Path(test.folder, "remote"))]
 
     def wait_for_points(self, count: int) -> None:

@@ -49,7 +49,8 @@ GROUPS = {
 # Only these groups have targets. The runs of the others take half the time.
 JUDGED_GROUPS = ("main", "512-connections", "three-nodes")
 # sections.py runs these groups, which have their own servers and tables.
-SECTION_GROUPS = ("large", "busy", "tls", "ycsb", "distant", "syncs", "transactions", "statements", "streams")
+SECTION_GROUPS = ("large", "busy", "tls", "ycsb", "distant", "syncs", "transactions", "statements", "streams",
+                  "application")
 ALL_GROUPS = (*GROUPS, *SECTION_GROUPS)
 
 

@@ -34,7 +34,26 @@ def order(number):
 
 
 def typed(attributes):
-    return {name: {"S" if isinstance(value, str) else "N": str(value)} for name, value in attributes.items()}
+    return {name: typed_value(value) for name, value in attributes.items()}
+
+
+def typed_value(value):
+    if isinstance(value, dict):
+        return {"M": typed(value)}
+    if isinstance(value, list):
+        return {"L": [typed_value(each) for each in value]}
+    return {"S" if isinstance(value, str) else "N": str(value)}
+
+
+def untyped(attributes):
+    return {name: untyped_value(value) for name, value in attributes.items()}
+
+
+def untyped_value(value):
+    (kind, content), = value.items()
+    if kind == "L":
+        return [untyped_value(each) for each in content]
+    return {"M": untyped, "N": json.loads, "S": str}[kind](content)
 
 
 PARAMETERS = {
@@ -92,6 +111,10 @@ def request_for(node, operation, table, number, items):
         parameters = batch(table, items)
     else:
         parameters = {"TableName": table, **PARAMETERS[operation](number)}
+    return sdk_request(node, operation, parameters)
+
+
+def sdk_request(node, operation, parameters):
     body = json.dumps(parameters).encode()
     return dynamo.encoded(dynamo.signed(dynamo.Caller(node).headers(operation), body, dynamo.DUMMY) | SDK_HEADERS, body)
 

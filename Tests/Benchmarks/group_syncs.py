@@ -15,13 +15,16 @@ from traffic import TABLE
 
 SETUP, PARAMETERS = ("yardsticks", "profile"), ()
 DELAY_MILLISECONDS = 10
-# With -D, the started process is the server itself, so it can be ended and its CPU time read.
-SLOW_SYNCS = ["strace", "-D", "-f", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fsync,fdatasync",
-              "-e", f"inject=fsync,fdatasync:delay_exit={DELAY_MILLISECONDS * 1000}"]
 CLIENTS = 3, 48
 STRONG_PUT = PUT._replace(consistency="strong")
 OPERATIONS = "strong PUT", "etcd put", "UpdateItem", "TransactWriteItems", "TransactWriteItems with a token"
 GOALS = {("TransactWriteItems", 3): 9, ("TransactWriteItems", 48): 13}
+
+
+def slow_syncs(milliseconds=DELAY_MILLISECONDS):
+    """With -D, the started process is the server itself, so it can be ended and its CPU time read."""
+    return ["strace", "-D", "-f", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=fsync,fdatasync",
+            "-e", f"inject=fsync,fdatasync:delay_exit={milliseconds * 1000}"]
 
 
 def measure(test):
@@ -36,10 +39,10 @@ def measure(test):
         return 1000 * clients / run.rate / sync_milliseconds
 
     sync_milliseconds = DELAY_MILLISECONDS + fdatasync_milliseconds(test.folder)
-    store = Orders(test, 5000, lambda node: node.command_prefix.extend(SLOW_SYNCS))
+    store = Orders(test, 5000, lambda node: node.command_prefix.extend(slow_syncs()))
     store.cluster.make_table(TABLE)
     etcd = Etcd(test, 3)
-    etcd.prefix = [*etcd.prefix, *SLOW_SYNCS]
+    etcd.prefix = [*etcd.prefix, *slow_syncs()]
     etcd.start(PUT.items, PUT.item_bytes)
     syncs(("UpdateItem", 48), "warm-up")
     runs = alternate([(name, count) for name in OPERATIONS for count in CLIENTS], test.values.rounds, syncs)

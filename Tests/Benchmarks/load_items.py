@@ -1,7 +1,6 @@
 """Puts items of 191 bytes with single requests, under the keys that traffic.py uses."""
 
 from harness.checks import CheckFailed
-from harness.http_client import request
 
 SEED_CONNECTIONS = 32
 SEED_BATCH = 16
@@ -14,8 +13,9 @@ def put_items(node, count):
         batch = []
         for connection in connections:
             mine, numbers = numbers[:SEED_BATCH], numbers[SEED_BATCH:]
-            connection.send(b"".join(request("PUT", f"/api/v1/tables/load/items/item-{number:08d}", document(number))
-                                     for number in mine))
+            connection.send(b"".join(
+                node.request("PUT", f"/api/v1/tables/load/items/item-{number:08d}", document(number))
+                for number in mine))
             batch.append((connection, len(mine)))
         for connection, sent in batch:
             for _ in range(sent):

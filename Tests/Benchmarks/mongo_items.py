@@ -9,6 +9,7 @@ import random
 import select
 import socket
 import time
+from collections import namedtuple
 
 from harness.checks import CheckFailed
 from item_stores import ItemStore
@@ -22,6 +23,8 @@ LOAD_STEP_ITEMS = 2000
 TIMEOUT_SECONDS = 120
 KEY_MARK = b"K" * len(key_of(0))
 FOUND, MATCHED = b"\x02fill\0", element("n", 1)
+
+ClientsRun = namedtuple("ClientsRun", "answers seconds server_cpu_seconds own_cpu_seconds")
 
 
 def expect(connection, mark):
@@ -54,11 +57,8 @@ class MongoItems(ItemStore):
     def _fill(self, number):
         return item_of(number, self.item_bytes)[len('{"fill":"'):-len('"}')]
 
-    def _connect(self):
-        return socket.create_connection(("127.0.0.1", self.ports[0]), TIMEOUT_SECONDS)
-
     def _call(self, command, mark):
-        with self._connect() as connection:
+        with connect(self) as connection:
             connection.sendall(message(command))
             expect(connection, mark)
 
@@ -80,22 +80,33 @@ class MongoItems(ItemStore):
 
     def perform(self, workload, seconds, seed):
         generator = random.Random(seed)
-        with contextlib.ExitStack() as stack, select.epoll() as poll, on_core(1):
-            clients = {}
-            for _ in range(CLIENTS):
-                connection = stack.enter_context(self._connect())
-                poll.register(connection, select.EPOLLIN)
-                clients[connection.fileno()] = exchanges(connection, self._requests(workload, generator))
-            for client in 2 * list(clients.values()):  # the server starts a thread for each client
-                next(client)
-            answers, began, before, own = 0, time.monotonic(), self.cpu_seconds(), time.process_time()
-            while (elapsed := time.monotonic() - began) < seconds:
-                for descriptor, _ in poll.poll(0.1):
-                    next(clients[descriptor])
-                    answers += 1
-            self.generator_shares.append((time.process_time() - own) / elapsed)
-            operations = answers / workload.requests_per_operation
-            return Throughput(operations / elapsed, 1e6 * (self.cpu_seconds() - before) / operations)
+        with on_core(1):
+            run = run_clients(self, [self._requests(workload, generator) for _ in range(CLIENTS)], seconds)
+        self.generator_shares.append(run.own_cpu_seconds / run.seconds)
+        operations = run.answers / workload.requests_per_operation
+        return Throughput(operations / run.seconds, 1e6 * run.server_cpu_seconds / operations)
+
+
+def connect(server):
+    return socket.create_connection(("127.0.0.1", server.ports[0]), TIMEOUT_SECONDS)
+
+
+def run_clients(server, requests_of_clients, seconds):
+    """Each client has an iterator of its messages, each with bytes that its answer must contain."""
+    with contextlib.ExitStack() as stack, select.epoll() as poll:
+        clients = {}
+        for requests in requests_of_clients:
+            connection = stack.enter_context(connect(server))
+            poll.register(connection, select.EPOLLIN)
+            clients[connection.fileno()] = exchanges(connection, requests)
+        for client in 2 * list(clients.values()):  # the server starts a thread for each client
+            next(client)
+        answers, began, before, own = 0, time.monotonic(), server.cpu_seconds(), time.process_time()
+        while (elapsed := time.monotonic() - began) < seconds:
+            for descriptor, _ in poll.poll(0.1):
+                next(clients[descriptor])
+                answers += 1
+        return ClientsRun(answers, elapsed, server.cpu_seconds() - before, time.process_time() - own)
 
 
 def exchanges(connection, requests):

@@ -9,13 +9,12 @@ import itertools
 import os
 import random
 import select
-import socket
 import time
 import uuid
 
 from dynamodb_traffic import order
 from harness.checks import CheckFailed, wait_until
-from mongo_items import TIMEOUT_SECONDS, expect
+from mongo_items import connect, expect
 from mongodb import element, message, mongod, receive
 from servers import Server
 from throughput import Throughput
@@ -27,31 +26,42 @@ KEY_MARKS = [letter * len(key_of(0)) for letter in (b"A", b"B")]
 NUMBER_MARK = b"NNNNNNNN"
 
 
-class MongoTransactions(Server):
-    def __init__(self, test, items):
+class ReplicaSet(Server):
+    """The first of the three members becomes the primary."""
+
+    def __init__(self, test):
         super().__init__(test, 3)
-        self.items = items
+        self.version_command = (mongod(), "--version")
+
+    def start_members(self, *flags):
         for port in self.ports:
             os.mkdir(os.path.join(self.folder, str(port)))
             self.spawn(mongod(), "--dbpath", port, "--bind_ip", "127.0.0.1", "--port", port, "--replSet", "bench",
-                       "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", 0.5)
+                       "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", 0.5, *flags)
         self.wait_for_ports()
         members = [{"_id": index, "host": f"127.0.0.1:{port}", "priority": int(index == 0)}
                    for index, port in enumerate(self.ports)]
         self._ask({"replSetInitiate": {"_id": "bench", "members": members}, "$db": "admin"})
         wait_until(lambda: element("isWritablePrimary", True) in self._ask({"hello": 1}), "MongoDB elects a primary",
                    90)
+
+    def _ask(self, command):
+        return self._exchange(message(command))
+
+    def _exchange(self, raw):
+        with connect(self) as connection:
+            connection.sendall(raw)
+            return receive(connection)
+
+
+class MongoTransactions(ReplicaSet):
+    def __init__(self, test, items):
+        super().__init__(test)
+        self.items = items
+        self.start_members()
         documents = [{"_id": key_of(number), **order(number)} for number in range(items)]
         if element("n", items) not in self._ask({"insert": TABLE, "documents": documents, "writeConcern": {"w": 3}}):
             raise CheckFailed("MongoDB refuses the documents")
-
-    def _connect(self):
-        return socket.create_connection(("127.0.0.1", self.ports[0]), TIMEOUT_SECONDS)
-
-    def _ask(self, command):
-        with self._connect() as connection:
-            connection.sendall(message(command))
-            return receive(connection)
 
     def _client(self, connection):
         """Yields after each message. It ends after a transaction once `is_stopping` is set."""
@@ -80,7 +90,7 @@ class MongoTransactions(Server):
         with contextlib.ExitStack() as stack, select.epoll() as poll:
             clients = {}
             for _ in range(connections):
-                connection = stack.enter_context(self._connect())
+                connection = stack.enter_context(connect(self))
                 poll.register(connection, select.EPOLLIN)
                 clients[connection.fileno()] = self._client(connection)
             began, before = time.monotonic(), self.cpu_seconds()

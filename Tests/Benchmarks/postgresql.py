@@ -63,12 +63,12 @@ class Postgres(Server):
         self.address = f"hostaddr=127.0.0.1 port={self.ports[0]} user=postgres dbname=postgres"
         self.version_command = (program("postgres"), "--version")
 
-    def create_store(self):
+    def create_store(self, encoding="SQL_ASCII"):
         if AS_OWNER:
             os.chmod(self.test_folder, 0o711)
             shutil.chown(self.folder, "postgres")
         subprocess.run([*AS_OWNER, program("initdb"), "--no-sync", "--no-locale", "--auth=trust", "--username=postgres",
-                        "store"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
+                        f"--encoding={encoding}", "store"], cwd=self.folder, stdout=subprocess.DEVNULL, check=True)
 
     def start_server(self):
         self.spawn(*AS_OWNER, program("postgres"), "-D", "store", *(f"--{setting}" for setting in self.settings))
@@ -76,7 +76,9 @@ class Postgres(Server):
                    f"PostgreSQL in {self.folder} starts", START_SECONDS)
 
     def execute(self, *statements):
-        output_of([program("psql"), "-X", "-d", self.address, *(f"--command={text}" for text in statements)])
+        """Returns a line for each row of the results."""
+        return output_of([program("psql"), "-X", "--quiet", "--no-align", "--tuples-only", "-d", self.address,
+                          *(f"--command={text}" for text in statements)])
 
     def stop(self, signal_number):
         for process in self.processes:
@@ -89,23 +91,10 @@ class Postgres(Server):
         self.stop(signal.SIGQUIT)
 
 
-class PostgresItems(ItemStore, Postgres):
-    def __init__(self, test, memory_bytes):
-        super().__init__(test, memory_bytes)
-        self.pgbench = self.workload = self.rates = None
+class PostgresWithClients(Postgres):
+    """After `start_clients`, `pgbench` is their process, and `rates` yields the rate of each second."""
 
-    def start(self, items, item_bytes):
-        self.create_store()
-        self.start_server()
-        self.fill = FILL[:item_bytes - len(str(FIRST_KEY))].decode()
-        # The free space lets an update stay in its page and leave the index unchanged.
-        self.execute(f"CREATE TABLE items WITH (fillfactor = 90) AS SELECT n::text AS key, '{self.fill}' || n AS item "
-                     f"FROM (SELECT generate_series({FIRST_KEY}, {FIRST_KEY + items - 1}) AS n) AS numbers",
-                     "SET maintenance_work_mem = '512MB'", "ALTER TABLE items ADD PRIMARY KEY (key)",
-                     "VACUUM ANALYZE items", "CREATE EXTENSION pg_prewarm")
-
-    def warm(self):
-        self.execute("SELECT pg_prewarm('items'), pg_prewarm('items_pkey')")
+    pgbench = rates = None
 
     def end(self):
         self._end_clients()
@@ -127,23 +116,42 @@ class PostgresItems(ItemStore, Postgres):
             self.pgbench.communicate()
         self.pgbench = None
 
-    def _start_clients(self, workload, seed):
+    def start_clients(self, script, clients, seed, variables, warming_seconds):
         """The process of a new client is slow until it has mapped the pages of the shared buffers."""
         self._end_clients()
-        script = pathlib.Path(self.folder, "script")
-        script.write_text(script_of(workload, self.items))
+        path = pathlib.Path(self.folder, "script")
+        path.write_text(script)
         command = [*self.generator_prefix, program("pgbench"), "--no-vacuum", "--protocol=prepared", "--progress=1",
-                   f"--client={CLIENTS}", "--time=86400", f"--random-seed={seed}", f"--file={script}",
-                   f"--define=fill={self.fill}", self.address]
+                   f"--client={clients}", "--time=86400", f"--random-seed={seed}", f"--file={path}",
+                   *(f"--define={name}={value}" for name, value in variables.items()), self.address]
         self.pgbench = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-        self.workload, self.rates = workload, reported_rates(self.pgbench.stderr)
-        for _ in range(self.items // ITEMS_PER_WARMING_SECOND):
+        self.rates = reported_rates(self.pgbench.stderr)
+        for _ in range(warming_seconds):
             next(self.rates)
+
+
+class PostgresItems(ItemStore, PostgresWithClients):
+    workload = None
+
+    def start(self, items, item_bytes):
+        self.create_store()
+        self.start_server()
+        self.fill = FILL[:item_bytes - len(str(FIRST_KEY))].decode()
+        # The free space lets an update stay in its page and leave the index unchanged.
+        self.execute(f"CREATE TABLE items WITH (fillfactor = 90) AS SELECT n::text AS key, '{self.fill}' || n AS item "
+                     f"FROM (SELECT generate_series({FIRST_KEY}, {FIRST_KEY + items - 1}) AS n) AS numbers",
+                     "SET maintenance_work_mem = '512MB'", "ALTER TABLE items ADD PRIMARY KEY (key)",
+                     "VACUUM ANALYZE items", "CREATE EXTENSION pg_prewarm")
+
+    def warm(self):
+        self.execute("SELECT pg_prewarm('items'), pg_prewarm('items_pkey')")
 
     def perform(self, workload, seconds, seed):
         """The clients of a workload stay connected, and are stopped between its runs."""
         if workload != self.workload:
-            self._start_clients(workload, seed)
+            self.workload = workload
+            self.start_clients(script_of(workload, self.items), CLIENTS, seed, {"fill": self.fill},
+                               self.items // ITEMS_PER_WARMING_SECOND)
         self.pgbench.send_signal(signal.SIGCONT)
         for _ in range(2):
             next(self.rates)

@@ -2,17 +2,21 @@
 
 The node runs under callgrind, which counts the instructions outside the kernel, and then under strace, which counts the
 system calls. A strong PUT is counted on its coordinator, one of three nodes, and all other requests on a single node.
-The transaction is a TransactWriteItems that updates two items. 16 connections send their requests while the node is
+The transaction is a TransactWriteItems that updates two items. The Query returns 25 of the orders of application.py,
+and PutItem replaces one and moves it in a global index. 16 connections send their requests while the node is
 paused, so that it handles all of them in one iteration of its event loop. Periodic work is left out, and traces and the
 log of slow requests are off, because their amount follows the time and not the number of requests.
 Before each count, reads of a large item make the node sample for `top` as it does at about 2,000 requests a second.
 
 The numbers are compared with those in request_cost.json. WRITE=1 stores the new ones there: an improvement updates the
 file in the same commit. A commit that raises a number says why, in a line "Bought: ..." (scripts/check-baseline).
+CASE=Query,strong-PUT counts only these kinds, and WRITE=1 then leaves the numbers of the others as they are.
 """
 
 import contextlib
+import functools
 import glob
+import itertools
 import json
 import os
 import re
@@ -20,14 +24,17 @@ import signal
 import subprocess
 from collections import Counter, namedtuple
 
+from application import SELLER_MARK, SHAPES, OrderBook, filled_value
+from application_nodes import ORDERS, create_orders_table, dynamodb_call, import_line
 from harness.checks import CheckFailed
 from harness.cluster import Cluster
 from harness.dynamo import Caller, definition
-from harness.dynamo_cluster import item
+from harness.dynamo_values import item
 from harness.http_client import request
 from harness.node import BINARY, PATIENT
 from harness.transactions import update
 from load_items import document, put_items
+from traffic import import_lines
 
 KNOWN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "request_cost.json")
 CONNECTIONS = 16
@@ -35,9 +42,13 @@ ITEMS = 1008
 LARGE_ITEM = "/api/v1/tables/load/items/large"
 # The threads of a node share their work a little differently each time, so the least of several counts is taken.
 COUNTS = 3
+# strace is fast, and fewer requests would give too much weight to the calls of periodic work.
+FEWEST_TRACED_REQUESTS = 144
 STALLS = 10
 ALLOCATIONS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
 TYPED_TABLE = "typed"
+CUSTOMERS = 16
+SELLERS = itertools.count()
 # Patterns for the symbols of the functions that do periodic work: timers, the tick of the commit thread, and the
 # encoding of the history's samples.
 PERIODIC = ["*Reactor5TimerC5start*To", "*Storage9CommitterC4tick*F", "*HedgehogNode13PendingRecordO7encoded*_SbtF"]
@@ -79,13 +90,46 @@ def transfer(node, number):
     return Caller(node).request("TransactWriteItems", {"TransactItems": actions})
 
 
+@functools.cache
+def order_book():
+    shape = SHAPES["orders"]
+    return OrderBook(shape, CUSTOMERS * shape.orders_each)
+
+
+def order_request(node, operation, number, seller=0):
+    book = order_book()
+    name, parameters = dynamodb_call(operation, book.shape, book.templates[number])
+    return Caller(node).request(name, filled_value(parameters, book.marks_of(number) | {SELLER_MARK: seller}))
+
+
+def query(node, number):
+    return order_request(node, "query", number % CUSTOMERS * order_book().shape.orders_each)
+
+
+def put_item(node, number):
+    return order_request(node, "put", number, next(SELLERS))
+
+
+def create_table(node, name):
+    if name == TYPED_TABLE:
+        Caller(node).call("CreateTable", **definition(TYPED_TABLE, id="S"))
+        return
+    create_orders_table(node)
+    import_lines(node, ORDERS, order_book().encoded(import_line))
+    page = Caller(node).send(query(node, 0))
+    if page.json().get("Count") != order_book().shape.orders_each:
+        raise CheckFailed(f"a Query does not return all orders of its customer: {page!r}")
+
+
 # `encode` returns the request for a numbered item. Callgrind is slow, so the costly kinds divide the numbers of items
-# and of requests by `divisor`.
-Kind = namedtuple("Kind", "name encode divisor is_typed", defaults=(1, False))
+# and of requests by `divisor`. `table` is the DynamoDB table that the kind needs, and `profiles` how often callgrind
+# counts it.
+Kind = namedtuple("Kind", "name encode divisor table profiles", defaults=(1, None, COUNTS))
 # The kinds for each size of a cluster. UpdateItem creates the items that GetItem reads.
 KINDS = {
-    1: [Kind("GET", native("GET")), Kind("PUT", native("PUT")), Kind("UpdateItem", update_item, 3, True),
-        Kind("GetItem", get_item, 3, True), Kind("transaction", transfer, 7, True)],
+    1: [Kind("GET", native("GET")), Kind("PUT", native("PUT")), Kind("UpdateItem", update_item, 3, TYPED_TABLE),
+        Kind("GetItem", get_item, 3, TYPED_TABLE), Kind("transaction", transfer, 7, TYPED_TABLE),
+        Kind("Query", query, 31, ORDERS, profiles=2), Kind("PutItem", put_item, 12, ORDERS, profiles=2)],
     3: [Kind("strong PUT", native("PUT", "?consistency=strong"))],
 }
 
@@ -116,8 +160,8 @@ class Clients:
 
     def warm_up(self, kind):
         # The table is made only now, so that it does not count for the native requests.
-        if kind.is_typed and TYPED_TABLE not in Caller(self.node).call("ListTables")["TableNames"]:
-            Caller(self.node).call("CreateTable", **definition(TYPED_TABLE, id="S"))
+        if kind.table and kind.table not in Caller(self.node).call("ListTables")["TableNames"]:
+            create_table(self.node, kind.table)
         without_stall(self.perform, kind, ITEMS)
 
     def perform(self, kind, count):
@@ -186,7 +230,7 @@ def read_profile(path):
     return instructions, calls
 
 
-def count_instructions(test, count):
+def count_instructions(test, count, kinds):
     """Returns the instructions, allocations and retains of each kind of request to a cluster of `count` nodes."""
     profile = os.path.join(test.folder, f"profile-{count}")
     cluster = start(test, "callgrind", count, [
@@ -219,15 +263,15 @@ def count_instructions(test, count):
         return [total / sent for total in totals]
 
     results = {}
-    for kind in KINDS[count]:
+    for kind in kinds:
         clients.warm_up(kind)
-        counts = [profiled(kind) for _ in range(COUNTS)]
+        counts = [profiled(kind) for _ in range(kind.profiles)]
         results[kind.name] = [min(costs) for costs in zip(*counts)]
     cluster.end()
     return results
 
 
-def count_system_calls(test, count):
+def count_system_calls(test, count, kinds):
     cluster = start(test, "strace", count, [])
     node = cluster.nodes[0]
     clients = Clients(node)
@@ -238,7 +282,7 @@ def count_system_calls(test, count):
         with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
             tracer.stderr.readline()  # "Process ... attached"
             try:
-                sent = clients.perform(kind, test.values.requests)
+                sent = clients.perform(kind, max(test.values.requests, FEWEST_TRACED_REQUESTS * kind.divisor))
             finally:
                 tracer.send_signal(signal.SIGINT)
                 tracer.communicate()
@@ -246,27 +290,41 @@ def count_system_calls(test, count):
             return int(next(line for line in file if line.rstrip().endswith("total")).split()[3]) / sent
 
     results = {}
-    for kind in KINDS[count]:
+    for kind in kinds:
         clients.warm_up(kind)
         results[kind.name] = min(without_stall(traced, kind) for _ in range(COUNTS))
     cluster.end()
     return results
 
 
+def wanted_kinds(test, count):
+    names = {kind.name for kind in KINDS[count] if test.wants(kind.name)}
+    if "GetItem" in names:
+        names.add("UpdateItem")
+    return [kind for kind in KINDS[count] if kind.name in names]
+
+
 def run(test):
     values = test.values
     found = {}
     for count in KINDS:
-        instructions, system_calls = count_instructions(test, count), count_system_calls(test, count)
+        kinds = wanted_kinds(test, count)
+        if not kinds:
+            continue
+        instructions, system_calls = count_instructions(test, count, kinds), count_system_calls(test, count, kinds)
         for kind, (executed, allocations, retains) in instructions.items():
             found[kind] = {"instructions": round(executed), "allocations": round(allocations, 1),
                            "retains": round(retains), "system calls": round(system_calls[kind], 2)}
-    if values.write:
-        with open(KNOWN, "w", encoding="utf-8") as file:
-            file.write(json.dumps(found, indent=2) + "\n")
     with open(KNOWN, encoding="utf-8") as file:
         known = json.load(file)
+    if values.write:
+        known |= found
+        with open(KNOWN, "w", encoding="utf-8") as file:
+            file.write(json.dumps(known, indent=2) + "\n")
     for kind, costs in found.items():
+        if kind not in known:
+            test.checks.expect(False, f"one {kind} takes {costs}, but has no baseline; store it with WRITE=1")
+            continue
         for name, cost in costs.items():
             before = known[kind][name]
             percent = values.tolerance + (STRONG_PUT_PERCENT if kind == "strong PUT" else 0)

@@ -53,14 +53,28 @@ def accepts_connections(port):
     return False
 
 
+def wait_until_all_idle(servers, most_seconds=5):
+    """Waits for background work such as a compaction, which would slow down the next run of any server."""
+    deadline = time.monotonic() + most_seconds
+    while time.monotonic() < deadline:
+        before = [server.cpu_seconds() for server in servers]
+        time.sleep(0.1)
+        if all(server.cpu_seconds() - seconds < 0.025 for server, seconds in zip(servers, before, strict=True)):
+            return
+
+
 class Server:
     """One or three processes. A subclass has `start(items, item_bytes)`, which returns when it serves these items."""
+
+    # Whether even a single process shares both cores with its generator.
+    shares_cores = False
 
     def __init__(self, test, count=1):
         self.test_folder = test.folder
         self.folder = tempfile.mkdtemp(prefix=f"{type(self).__name__.lower()}-", dir=test.folder)
         self.ports = [free_port() for _ in range(count)]
-        self.prefix, self.generator_prefix = (pinned(0), pinned(1)) if count == 1 else (pinned(0, 1), pinned(0, 1))
+        has_own_core = count == 1 and not self.shares_cores
+        self.prefix, self.generator_prefix = (pinned(0), pinned(1)) if has_own_core else (pinned(0, 1), pinned(0, 1))
         self.processes = []
         self.access_logs = []
         test.at_end(self.end)
@@ -87,13 +101,7 @@ class Server:
         return ticks / TICKS
 
     def wait_until_idle(self, most_seconds=5):
-        """Waits for background work such as a compaction, which would slow down the next run of any server."""
-        deadline = time.monotonic() + most_seconds
-        while time.monotonic() < deadline:
-            before = self.cpu_seconds()
-            time.sleep(0.1)
-            if self.cpu_seconds() - before < 0.025:
-                return
+        wait_until_all_idle([self], most_seconds)
 
     def measure(self, traffic, seconds, connections=64, rate=None):
         """Runs the generator once: with a constant `rate` if there is one, else as fast as the server responds."""

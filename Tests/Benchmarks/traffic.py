@@ -7,7 +7,7 @@ import random
 from collections import namedtuple
 
 from harness.checks import CheckFailed
-from harness.http_client import Access, ask_once, request
+from harness.http_client import ask_once, request
 
 TABLE = "load"
 ITEMS_PATH = f"/api/v1/tables/{TABLE}/items"
@@ -49,7 +49,7 @@ def import_lines(node, table, lines):
         raise CheckFailed(f"an import of {len(lines)} items ended with {last_line!r}")
 
 
-def requests_of(traffic):
+def requests_of(traffic, token=None):
     """Yields requests for existing items. Mixes choose keys by Zipf's law; all other traffic chooses them evenly."""
     generator = random.Random(f"{traffic.operation} {traffic.seed}")
     numbers = generator.sample(range(traffic.first, traffic.first + traffic.items), min(traffic.items, MOST_REQUESTS))
@@ -61,22 +61,19 @@ def requests_of(traffic):
     for number in numbers:
         if traffic.operation == "scan":
             start = key_of(min(number, traffic.items - SCAN_PAGE_ITEMS))
-            yield request("GET", f"{ITEMS_PATH}?limit={SCAN_PAGE_ITEMS}&start={start}")
+            yield request("GET", f"{ITEMS_PATH}?limit={SCAN_PAGE_ITEMS}&start={start}", token=token)
         elif generator.random() < write_share:
-            yield request("PUT", f"{ITEMS_PATH}/{key_of(number)}{query}", item_of(number + 1, traffic.item_bytes))
+            yield request("PUT", f"{ITEMS_PATH}/{key_of(number)}{query}", item_of(number + 1, traffic.item_bytes),
+                          token=token)
         else:
-            yield request("GET", f"{ITEMS_PATH}/{key_of(number)}{query}")
-
-
-def requests_file(folder, traffic):
-    """Returns the path of a file with the requests, each after a line with its length in bytes."""
-    return written_requests(folder, traffic, Access.fields)
+            yield request("GET", f"{ITEMS_PATH}/{key_of(number)}{query}", token=token)
 
 
 @functools.cache
-def written_requests(folder, traffic, fields):
-    path = os.path.join(folder, f"requests-{hash((traffic, fields)):x}")
-    write_requests(path, requests_of(traffic))
+def requests_file(folder, traffic, token=None):
+    """Returns the path of a file with the requests, each after a line with its length in bytes."""
+    path = os.path.join(folder, f"requests-{hash((traffic, token)):x}")
+    write_requests(path, requests_of(traffic, token))
     return path
 
 
