@@ -12,11 +12,14 @@ import pytest
 pytest.register_assert_rewrite("api", "compatibility", "operations")
 
 from faults import network as networks  # noqa: E402
-from harness.local_database import USED, LocalDatabase  # noqa: E402
+from harness.local_database import FLAGS, USED, LocalDatabase  # noqa: E402
 from harness.node import BINARY  # noqa: E402
 from harness.pytest_options import KINDS, REMOTE  # noqa: E402
 from harness.remote_database import RemoteDatabase  # noqa: E402
 from harness.tables import call  # noqa: E402
+
+# A deleted table keeps its label in the metrics for a minute, in which the tests can delete more than the default 100.
+SHARED_FLAGS = [*FLAGS, "--metrics-max-tables", "1000"]
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -35,7 +38,8 @@ def shared_clusters(machine, pytestconfig, tmp_path_factory):
         if kind == REMOTE:
             given = pytestconfig.option
             return RemoteDatabase(given.url.split(","), given.token_file, given.ca_file, given.aws_key_file)
-        database = LocalDatabase(tmp_path_factory.mktemp(kind), KINDS[kind], **(USED if kind == "used" else {}))
+        options = USED if kind == "used" else {}
+        database = LocalDatabase(tmp_path_factory.mktemp(kind), KINDS[kind], base_flags=SHARED_FLAGS, **options)
         stack.callback(database.end)
         database.start()
         if kind == "used":
