@@ -21,7 +21,7 @@ SETUP, PARAMETERS = ("yardsticks",), ()
 CLIENTS = 3, 48
 ETCD_CASES = {"etcd put": PUT, "etcd range": GET}
 OPERATIONS = "PutItem", "UpdateItem", "etcd put", "GetItem", "etcd range", "TransactWriteItems"
-GOALS = {("PutItem", 3): 2.5, ("PutItem", 48): 3, ("UpdateItem", 3): 2.5, ("UpdateItem", 48): 3, ("GetItem", 48): 1.3}
+GOALS = {("PutItem", 3): 1.5, ("PutItem", 48): 3, ("UpdateItem", 3): 2.5, ("UpdateItem", 48): 3, ("GetItem", 48): 1.3}
 
 
 def round_trip_seconds(port):
