@@ -21,6 +21,7 @@ package struct Assessment: Sendable {
         all += ReplicaRules(survey: survey).findings
         all += RequestRules(survey: survey).findings
         all += RefusalRules(survey: survey).findings
+        all += WasteRules(survey: survey).findings
         all += BacklogRules(survey: survey).findings
         all += SettingRules(survey: survey).findings
         let explained = Self.explain(Self.distinct(Self.sorted(all + reported)))

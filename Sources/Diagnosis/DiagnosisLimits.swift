@@ -8,6 +8,10 @@ enum DiagnosisLimits {
     static let regularClientRequests: Int = 10
     /// A share of its own requests that one client notices.
     static let notableClientShare: Double = 0.5
+    /// Invalid or abandoned requests count if a member has had some in so many different seconds of its span.
+    static let wastedSeconds: Int = 8
+    /// A share of its own requests that one client may waste.
+    static let wastedClientShare: Double = 0.25
 
     /// A share of the span that a node may lose to stalls or waits.
     static let lostTimeShare: Double = 0.2

@@ -29,6 +29,8 @@ package struct Finding: Equatable, Sendable {
     package internal(set) var cause: Identity?
     /// The members at which its cause or its symptoms can lie, such as both ends of a link; nil for any member.
     private(set) var members: Set<String>?
+    /// The cause and the place, for a line of history whose `profile` lacks them. The summary has them, too.
+    package private(set) var particulars: String?
 
     /// Nil for a code that only another version knows.
     package var kind: FindingCode? { FindingCode(rawValue: code) }
@@ -50,6 +52,12 @@ package struct Finding: Equatable, Sendable {
     func concerning(_ members: Set<String>?) -> Finding {
         var finding = self
         finding.members = members
+        return finding
+    }
+
+    func naming(_ particulars: String) -> Finding {
+        var finding = self
+        finding.particulars = particulars
         return finding
     }
 

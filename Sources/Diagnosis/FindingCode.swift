@@ -34,6 +34,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case streamReaderBehind = "stream_reader_behind"
     case recovering
     case highLoad = "high_load"
+    case requestsInvalid = "requests_invalid"
 
     // Symptoms
     case memberUnknown = "member_unknown"
@@ -43,6 +44,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case overloaded
     case requestsFailing = "requests_failing"
     case requestsSlow = "requests_slow"
+    case requestsAbandoned = "requests_abandoned"
     case replicaBehind = "replica_behind"
     case hintsDropped = "hints_dropped"
     case writesUndecided = "writes_undecided"
@@ -76,6 +78,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
 private let backlog: [FindingCode] = [
     .overloaded, .requestsFailing, .requestsSlow, .memberSlow, .replicationFailing, .replicaBehind, .hintsDropped,
     .writesUndecided, .transactionsUnfinished, .streamBehind, .expiryBehind, .recordBehind, .purgeBlocked,
+    .requestsAbandoned,
 ]
 
 /// Follows when a whole process or machine answers late or not at all.
@@ -120,15 +123,17 @@ extension Finding {
         case .streamUnsynced: ("\(member) ran with --sync interval, although tables had streams", [])
         case .streamReaderBehind: ("a consumer of a stream was far behind", [])
         case .recovering: ("\(member) was recovering", backlog)
-        case .highLoad: ("the load made requests wait", [.requestsSlow])
+        case .highLoad: ("the load made requests wait", [.requestsSlow, .requestsAbandoned])
+        case .requestsInvalid: ("many requests were invalid", [])
         case .memberUnknown: ("the health of \(member) was unknown", [])
         case .replicationFailing:
             ("\(member) refused or did not answer replicated writes", [.replicaBehind, .hintsDropped])
         case .connectionsRefused: ("\(member) refused or closed connections", [.clientsRefused])
         case .clientsRefused: ("\(member) refused clients", [])
-        case .overloaded: ("requests were throttled\(place)", [.requestsSlow])
+        case .overloaded: ("requests were throttled\(place)", [.requestsSlow, .requestsAbandoned])
         case .requestsFailing: ("requests failed\(place)", [])
-        case .requestsSlow: ("requests waited long\(place)", [])
+        case .requestsSlow: ("requests waited long\(place)", [.requestsAbandoned])
+        case .requestsAbandoned: ("clients gave up on many requests", [])
         case .replicaBehind: ("\(member) was out of step", [])
         case .hintsDropped: ("hints for \(member) were dropped", [])
         case .writesUndecided: ("conditional writes stayed undecided\(place)", [])

@@ -105,6 +105,7 @@ package final class DynamoCall {
         // Messages about requests may quote their values, which do not belong in logs.
         if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
         details.exception = error.kind.rawValue
+        details.mistake = error.mistake
         if error.isAboutItemSize { details.refusal = .tooLarge }
         guard let large = LargeCancellation(error) else { return send(error, error.writeMembers) }
         guard exchange.isOpen else { return }

@@ -114,6 +114,7 @@ package final class RequestContext {
     package func note(_ error: Failure) {
         shed = error.shed
         if let reason = RefusalReason(error) { details.refusal = reason }
+        if let mistake = ClientMistake(error) { details.mistake = mistake }
         noteInAnswer(error)
     }
 

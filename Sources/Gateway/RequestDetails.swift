@@ -12,6 +12,7 @@ package final class RequestDetails {
     /// The id of the access key in a signature that was refused.
     package var keyID: String?
     package var refusal: RefusalReason?
+    package var mistake: ClientMistake?
     /// Whether the HTTP server had no room for a client's request. Its operation is then `invalid` in the native API.
     package var isOfRejectedClient: Bool = false
     /// The item for which the request counts among the busiest keys. A batch picks one of its items at random.

@@ -52,19 +52,7 @@ package final class RequestObserver {
             table: context.table?.series ?? metrics.global,
             exemplar: spanID.flatMap { spans.exemplar(context.identity.trace.traceID, $0) })
         if context.operation.isOfClients || context.givenDetails?.isOfRejectedClient == true {
-            let isRefused = context.givenDetails?.refusal != nil
-            let isThrottled = context.givenDetails?.isThrottled ?? false
-            if isThrottled, status == 400 { metrics.countThrottled(context.operation) }
-            let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
-            traffic.note(
-                exchange, bytes: bytes, isThrottled: isThrottled, isRefused: isRefused, chance: random.next(), at: now)
-            let isLate = isSlow && duration / allowance(of: context, bytes: bytes) > slowNanoseconds
-            if isRefused || explained != nil, let trouble = ClientTrouble(context, explained, isSlow: isLate) {
-                outcomes.count(trouble, of: client(of: exchange, context, at: now))
-            } else if exchange.outcome.status != nil {
-                // A request whose client has left early, and without an answer, has no outcome.
-                outcomes.countServed(client(of: exchange, context, at: now))
-            }
+            countOutcome(of: exchange, context, explained, isSlow: isSlow, at: now)
         }
         if context.identity.refusedRequestID { metrics.countInvalidRequestID() }
         let outcome = AccessLog.Outcome(
@@ -81,6 +69,38 @@ package final class RequestObserver {
         guard isSlow, let explained else { return }
         metrics.countSlow(context.operation)
         log.slowRequest(explained.logFields)
+    }
+
+    @inline(__always)
+    private func countOutcome(
+        of exchange: Exchange, _ context: RequestContext, _ explained: ExplainedRequest?, isSlow: Bool, at now: UInt64
+    ) {
+        let isRefused = context.givenDetails?.refusal != nil
+        let isThrottled = context.givenDetails?.isThrottled ?? false
+        if isThrottled, exchange.statusCode == 400 { metrics.countThrottled(context.operation) }
+        let bytes = exchange.outcome.requestBytes + exchange.outcome.responseBodyBytes
+        traffic.note(
+            exchange, bytes: bytes, isThrottled: isThrottled, isRefused: isRefused, chance: random.next(), at: now)
+        let duration = now - context.arrivalNanoseconds
+        let isLate = isSlow && duration / allowance(of: context, bytes: bytes) > slowNanoseconds
+        var isCounted: Bool = true
+        if isRefused || explained != nil, let trouble = ClientTrouble(context, explained, isSlow: isLate) {
+            outcomes.count(trouble, of: client(of: exchange, context, at: now))
+        } else if exchange.outcome.status != nil {
+            outcomes.countServed(client(of: exchange, context, at: now))
+        } else {
+            isCounted = false
+        }
+        guard exchange.outcome.hasClientLeft || context.givenDetails?.mistake != nil else { return }
+        countWasted(exchange, context, isCounted: isCounted, at: now)
+    }
+
+    @inline(never)
+    private func countWasted(_ exchange: Exchange, _ context: RequestContext, isCounted: Bool, at now: UInt64) {
+        guard let request = WastedRequest(exchange, context) else { return }
+        let kind = request.kind(of: exchange, client: ClientName(exchange).text)
+        guard outcomes.count(request.outcome, kind, isCounted: isCounted, at: now) else { return }
+        explainer.keepExample(request, of: exchange, at: now)
     }
 
     private func allowance(of context: RequestContext, bytes: Int) -> UInt64 {

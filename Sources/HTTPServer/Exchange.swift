@@ -19,6 +19,8 @@ package final class Exchange {
         package fileprivate(set) var requestBytes: Int
         /// Whether the client received no response or only part of one.
         package fileprivate(set) var wasCut = false
+        /// Whether the client had closed its sending side when the response began.
+        package fileprivate(set) var hadInputEnded: Bool = false
     }
 
     /// A part of a request body that is passed to the handler as it arrives.
@@ -180,6 +182,7 @@ extension Exchange {
         precondition(stage == .waiting, "a response began while another was under way")
         stage = next
         outcome.status = status
+        outcome.hadInputEnded = connection.hasInputEnded
         return connection
     }
 

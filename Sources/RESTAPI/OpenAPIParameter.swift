@@ -71,7 +71,7 @@ struct OpenAPIParameter {
         case "kind":
             Self(
                 description: "The requests to list; by default the failed and the slow ones.",
-                schema: #"{"type":"string","enum":["failed","slow","running"]}"#)
+                schema: #"{"type":"string","enum":["failed","slow","running","invalid","abandoned"]}"#)
         case "confirm": Self(description: "The name of the table once more; required if it has items.")
         case "trace_id": Self(description: "The X-Trace-ID of an answer.")
         case "request_id": Self(description: "The X-Request-ID of an answer.")

@@ -452,6 +452,7 @@ enum OpenAPISchema: String, CaseIterable {
             "route":{"type":"string"},"path":{"type":"string"},"table":{"type":"string"},"index":{"type":"string"},\
             "key":{"type":"string"},"client":{"type":"string"},"peer":{"type":"string"},"status":{"type":"integer"},\
             "code":{"type":"string"},"exception":{"type":"string"},"duration_ms":{"type":"number"},\
+            "outcome":{"enum":["invalid","abandoned"]},\
             "cause":{"type":"string"},"cause_phase":{"type":"string"},"cause_node":{"type":"string"},\
             "phases_ms":{"type":"object","additionalProperties":{"type":"number"}}}}}}}
             """

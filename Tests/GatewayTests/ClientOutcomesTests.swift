@@ -18,6 +18,23 @@ final class ClientOutcomesTests {
         if let trouble { outcomes.count(trouble, of: client) } else { outcomes.countServed(client) }
     }
 
+    @Test("Wasted requests of any number of kinds take bounded room, and each named kind has one example in a span")
+    func wastedKinds() {
+        func isExample(table: Int) -> Bool {
+            let kind = WastedRequests.Kind(outcome: "invalid", client: "shop", table: "table-\(table)")
+            return outcomes.count(.invalid, kind, isCounted: true, at: now)
+        }
+        let limit = ClientOutcomes.wastedKindsPerOutcome
+        #expect((0..<1_000).filter(isExample) == Array(0..<limit))
+        now += 1_000_000_000
+        #expect(!isExample(table: 0))
+        let groups = outcomes.take().wasted ?? []
+        #expect(groups.count == limit + 1)
+        #expect(groups.map(\.count).reduce(0, +) == 1_001)
+        #expect(groups.first?.seconds == 0b11)
+        #expect(isExample(table: 0))
+    }
+
     @Test("Each request has one outcome, in the tally of one span and in the metric")
     func oneOutcome() {
         send("shop")

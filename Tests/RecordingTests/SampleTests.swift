@@ -90,6 +90,8 @@ struct SampleTests {
         traffic.refusedKeys = ["two": 7]
         traffic.formerlyServed = ["shop"]
         traffic.causes = ["read": ["a": 8]]
+        let kind = WastedRequests.Kind(outcome: "invalid", client: "shop", operation: "o", table: "t", code: "c")
+        traffic.wasted = [WastedRequests(kind, count: 10, unanswered: 9, seconds: .max)]
         // No sample has these fields. The node that is asked for a verdict adds the first, and the second is no event.
         #expect(equalFields(condition, NodeCondition()) == ["unconnectablePeers", "layout"])
         #expect(equalFields(traffic, TrafficTally()) == [])

@@ -177,6 +177,18 @@ groups:
             tries to get in; the access log shows the addresses.
           findings: clients_refused, key_mismatch
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogclientsrefused"
+      - alert: HedgehogRequestsInvalid
+        expr: |
+          (sum by (job) (rate(hedgehog_client_wasted_requests_total{outcome="invalid"}[1m])) > 0.3)
+          / sum by (job) (rate(hedgehog_client_requests_total[1m])) >= 0.05
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests are invalid"
+          description: >-
+            They cannot succeed as they are. hedgehogctl doctor names the client and the table.
+          findings: requests_invalid
+          runbook_url: "{{ $externalLabels.runbooks }}#hedgehogrequestsinvalid"
       - alert: HedgehogHandshakesFailing
         expr: sum by (job, node_id, result) (rate(hedgehog_tls_handshakes_total{result!="complete"}[5m])) > 0.1
         for: 5m

@@ -1,4 +1,4 @@
-// The failed, slow and running requests of all nodes, grouped by their causes.
+// The failed, slow, running, invalid and abandoned requests of all nodes, grouped by their causes.
 
 import {byCause, causeOf} from "./causes.js";
 import {element, problem, show, silentNotice, table} from "./element.js";
@@ -15,6 +15,8 @@ const KINDS = {
   failed: ["Failed", "Requests that the cluster did not serve, or throttled."],
   slow: ["Slow", "Requests that took longer than --slow-ms."],
   running: ["Running", "Requests without a complete answer, the oldest first."],
+  invalid: ["Invalid", "Examples of requests that cannot succeed as they are."],
+  abandoned: ["Abandoned", "Examples of requests whose clients had gone before the answer."],
 };
 const COLUMNS = [{name: "Time", kind: "name"}, {name: "Node", kind: "name"}, {name: "Request", kind: "value"},
   {name: "Cause", kind: "value"}];
@@ -133,7 +135,7 @@ export async function requestList(kind, limit) {
 
 function row(request) {
   const time = moment(request.started_at);
-  const hasTrace = "status" in request && !isLimited();
+  const hasTrace = "status" in request && !request.outcome && !isLimited();
   const facts = [request.exception ?? request.status, request.client && `by ${request.client}`].filter(Boolean);
   return [
     hasTrace ? element("a", {href: `#/traces/${request.trace_id}?at=${request.started_at}`}, time) : time,

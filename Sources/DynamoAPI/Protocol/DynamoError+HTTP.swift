@@ -26,6 +26,21 @@ extension DynamoError {
         self.init(kind, failure.message)
     }
 
+    /// Nil unless the request cannot succeed as it is.
+    var mistake: ClientMistake? {
+        switch kind {
+        case .validation, .serialization, .unknownOperation, .tokenMismatch:
+            ClientMistake(code: kind.rawValue, message: message, isAboutMissingResource: false)
+        case .resourceNotFound, .tableNotFound:
+            ClientMistake(code: kind.rawValue, message: message, isAboutMissingResource: true)
+        case .transactionCanceled: reasons.compactMap { $0?.mistake }.first
+        case .conditionFailed, .duplicateItem, .expiredIterator, .trimmedData, .transactionInProgress,
+            .transactionConflict, .resourceInUse, .limitExceeded, .missingSignature, .incompleteSignature,
+            .invalidSignature, .unknownClient, .accessDenied, .throttling, .unavailable, .unknownOutcome:
+            nil
+        }
+    }
+
     var status: Status {
         switch kind {
         case .unknownOutcome: .internalServerError

@@ -5,7 +5,7 @@ internal import Replication
 /// A request that has failed, was slow, or still runs, with all that is needed to list it and to make its spans. It
 /// keeps neither the head nor the body of the request, and takes a few KiB.
 package final class ExplainedRequest: Sendable {
-    /// Why the cluster did not serve a request. A mistake of the client is no fault.
+    /// Why the cluster did not serve a request. Only an example has its client's mistake here.
     struct Fault: Sendable {
         /// The code of the error, or `cut`.
         let code: String
@@ -28,11 +28,13 @@ package final class ExplainedRequest: Sendable {
     let cause: RequestCause
     let fault: Fault?
     let isSlow: Bool
+    /// Set if it is kept as an example of this outcome, and not as a failed or slow request.
+    let exampleOf: WastedOutcome?
     private let isRunning: Bool
 
     init(
         _ attributes: RequestAttributes, _ root: Root, _ cause: RequestCause, fault: Fault?, isSlow: Bool,
-        isRunning: Bool
+        isRunning: Bool, exampleOf: WastedOutcome? = nil
     ) {
         self.attributes = attributes
         self.root = root
@@ -40,6 +42,7 @@ package final class ExplainedRequest: Sendable {
         self.fault = fault
         self.isSlow = isSlow
         self.isRunning = isRunning
+        self.exampleOf = exampleOf
     }
 
     package var record: AccessRecord { attributes.request }
@@ -76,6 +79,7 @@ package final class ExplainedRequest: Sendable {
         if let client = record.client { json.member("client", client) }
         json.member("peer", record.peer)
         if !isRunning { json.member("status", record.status) }
+        if let exampleOf { json.member("outcome", exampleOf.rawValue) }
         if let fault { json.member("code", fault.code) }
         if let exception = record.subject?.exception { json.member("exception", exception) }
         json.member("duration_ms") { $0.raw { $0.appendMilliseconds(nanoseconds: record.durationNanoseconds) } }

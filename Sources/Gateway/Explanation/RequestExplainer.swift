@@ -15,7 +15,7 @@ package final class RequestExplainer {
     private static let backlogNanoseconds: UInt64 = 100_000_000
 
     package private(set) var history: RequestHistory = RequestHistory()
-    /// Receives each request that has failed or was slow.
+    /// Receives each request that has failed or was slow, and each example.
     package var onExplained: ((ExplainedRequest) -> Void)?
     /// `UInt64.max` if no request counts as slow.
     let slowNanoseconds: UInt64
@@ -95,6 +95,17 @@ package final class RequestExplainer {
             for span in request.waitSpans(withCalls: decision == .retroactive) { tracing.exportRetroactive(span) }
         }
         return request
+    }
+
+    /// Keeps an invalid or abandoned request for the lists. It makes no spans.
+    func keepExample(_ wasted: WastedRequest, of exchange: Exchange, at now: UInt64) {
+        let root = spans.root(of: exchange, until: now)
+        let fault = ExplainedRequest.Fault(code: wasted.code, message: spans.showsKeys ? wasted.message : wasted.code)
+        let request = ExplainedRequest(
+            spans.attributes(of: exchange, root, isRecorded: false), root, cause(of: exchange.context, at: now),
+            fault: fault, isSlow: false, isRunning: false, exampleOf: wasted.outcome)
+        history.add(request)
+        onExplained?(request)
     }
 
     /// Explains the time that a running request has taken so far.

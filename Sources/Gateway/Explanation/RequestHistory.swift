@@ -1,6 +1,7 @@
 internal import Observability
 
-/// The latest failed and the latest slow requests of a node. Only others of their kind displace them.
+/// The latest failed and slow requests of a node, and its examples of invalid and abandoned ones. Only others of their
+/// kind displace them.
 package struct RequestHistory {
     /// A ring of the latest requests.
     package struct List {
@@ -22,13 +23,20 @@ package struct RequestHistory {
 
     package private(set) var failed: List = List()
     package private(set) var slow: List = List()
+    package private(set) var invalid: List = List()
+    package private(set) var abandoned: List = List()
 
     mutating func add(_ request: ExplainedRequest) {
-        if request.fault != nil { failed.append(request) }
-        if request.isSlow { slow.append(request) }
+        switch request.exampleOf {
+        case .invalid: invalid.append(request)
+        case .abandoned: abandoned.append(request)
+        case nil:
+            if request.fault != nil { failed.append(request) }
+            if request.isSlow { slow.append(request) }
+        }
     }
 
-    /// Returns the requests of both lists for which `matches` is true, each of them once.
+    /// Returns the failed and slow requests for which `matches` is true, each of them once.
     package func requests(where matches: (ExplainedRequest) -> Bool) -> [ExplainedRequest] {
         var seen: Set<SpanID> = []
         return (failed.newestFirst + slow.newestFirst).filter { matches($0) && seen.insert($0.spanID).inserted }

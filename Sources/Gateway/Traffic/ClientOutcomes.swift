@@ -14,12 +14,15 @@ package final class ClientOutcomes {
     private static let unknownKeysOfStrangers: Int = 32
     private static let unknownKeysOfRegulars: Int = 128
     private static let unknownKeysPerClient: Int = 8
+    /// The first kinds of a span get groups of their own, and a frequent kind is hardly ever late.
+    static let wastedKindsPerOutcome: Int = 8
 
     private let registry: MetricRegistry
     private let served: Counter
     private let slow: Counter
     private let failed: Counter
     private let refused: Counter
+    private let wasted: LabelTable<WastedOutcome, Counter>
     private let clock: () -> UInt64
     private var table: ClientTable = ClientTable()
     /// The counts of the running span that `table` does not hold.
@@ -33,6 +36,7 @@ package final class ClientOutcomes {
         slow = registry.counter(.clientRequests, "slow")
         failed = registry.counter(.clientRequests, "failed")
         refused = registry.counter(.clientRequests, "refused")
+        wasted = LabelTable { registry.counter(.wastedRequests, $0.rawValue) }
     }
 
     /// The requests since the last `take`.
@@ -101,6 +105,19 @@ package final class ClientOutcomes {
             }
             if let keyID { countRefusedKey(ClientName.printable(keyID), reason, of: client) }
         }
+    }
+
+    /// Returns true for the first request of its kind in the span, which is to be kept as an example. `isCounted` tells
+    /// whether the request also has one of the other outcomes.
+    func count(_ outcome: WastedOutcome, _ kind: WastedRequests.Kind, isCounted: Bool, at now: UInt64) -> Bool {
+        registry.increment(wasted[outcome])
+        let isKnown = shared.wasted?.contains { $0.kind == kind } ?? false
+        let kinds = shared.wasted?.count { $0.kind.outcome == kind.outcome } ?? 0
+        let isNew = !isKnown && kinds < Self.wastedKindsPerOutcome
+        let group = isKnown || isNew ? kind : WastedRequests.Kind(outcome: kind.outcome)
+        let second: UInt32 = 1 << UInt32(now / 1_000_000_000 % 32)
+        shared.add(wasted: WastedRequests(group, count: 1, unanswered: isCounted ? 0 : 1, seconds: second))
+        return isNew
     }
 
     private func count(_ cause: ClientTrouble.Cause) {

@@ -2,10 +2,10 @@ internal import Document
 internal import Gateway
 internal import RESTAPI
 
-/// The routes that list failed, slow and running requests, for this node or for all members.
+/// The routes that list the requests of each `Kind`, for this node or for all members.
 struct RequestRoutes {
     enum Kind: String {
-        case failed, slow, running
+        case failed, slow, running, invalid, abandoned
     }
 
     /// The requests that a client asks for and may see.
@@ -18,7 +18,9 @@ struct RequestRoutes {
         init(_ context: RequestContext) throws(Failure) {
             let given = try context.query.single("kind")
             kind = given.flatMap { Kind(rawValue: String(decoding: $0, as: UTF8.self)) }
-            if let given, kind == nil { throw .badParameter("kind", given: given, allowed: "failed, slow or running") }
+            if let given, kind == nil {
+                throw .badParameter("kind", given: given, allowed: "failed, slow, running, invalid or abandoned")
+            }
             limit = try context.query.limit(default: 100, maximum: RequestHistory.capacity)
             tables = TableSelection(table: try context.query.single("table"), client: context.client)
         }
@@ -46,6 +48,12 @@ struct RequestRoutes {
         case nil: return explainer.history.requests(where: isIncluded)
         case .failed: return explainer.history.failed.newestFirst.filter(isIncluded)
         case .slow: return explainer.history.slow.newestFirst.filter(isIncluded)
+        case .invalid:
+            let examples = explainer.history.invalid.newestFirst.filter(isIncluded)
+            guard selection.tables.client?.tablePrefix != nil else { return examples }
+            // The error of a request for several tables may quote a value of one that this token cannot read.
+            return examples.filter { $0.record.operation != .batch && $0.record.operation != .transaction }
+        case .abandoned: return explainer.history.abandoned.newestFirst.filter(isIncluded)
         case .running:
             let exchanges = running().filter {
                 let context = $0.context

@@ -33,7 +33,15 @@ extension PastRoutes {
 
 extension RequestRoutes.Selection {
     fileprivate func includes(_ request: RecordedRequest) -> Bool {
-        let isOfKind = kind == nil || (kind == .failed ? request.isFailed : request.isSlow)
+        let isOfKind: Bool =
+            switch kind {
+            case nil: request.exampleOf == nil
+            case .failed: request.isFailed
+            case .slow: request.isSlow
+            case .invalid: request.exampleOf == WastedOutcome.invalid.rawValue
+            case .abandoned: request.exampleOf == WastedOutcome.abandoned.rawValue
+            case .running: false
+            }
         return isOfKind && tables.includes(request.table ?? "")
     }
 

@@ -36,6 +36,8 @@ package struct TrafficTally: Codable, Equatable, Sendable {
     package var formerlyServed: Set<String> = []
     /// The slow and the failed requests by their longest phase, and then by the node of that phase.
     package var causes: [String: [String: Int]] = [:]
+    /// Nil if there were none, and in the evidence of earlier versions.
+    package var wasted: [WastedRequests]?
 
     package init() {}
 
@@ -47,5 +49,14 @@ package struct TrafficTally: Codable, Equatable, Sendable {
         refusedKeys.merge(other.refusedKeys, uniquingKeysWith: &+)
         formerlyServed.formUnion(other.formerlyServed)
         causes.merge(other.causes) { $0.merging($1, uniquingKeysWith: &+) }
+        for requests in other.wasted ?? [] { add(wasted: requests) }
+    }
+
+    package mutating func add(wasted requests: WastedRequests) {
+        if let index = wasted?.firstIndex(where: { $0.kind == requests.kind }) {
+            wasted?[index].add(requests)
+        } else {
+            wasted = (wasted ?? []) + [requests]
+        }
     }
 }

@@ -2,8 +2,8 @@
 extension MetricFamily {
     static let health: [MetricFamily] = [
         storageRunning, rocksDBWriteStalls, eventLoopStalled, processorWaits, systemPressure, memoryEvents,
-        peerPhaseTime, peerPhaseWaits, peerSlowTime, peerSegments, clientRequests, recentStarts, sharedSetting,
-        historyBytes, historyLimitBytes, historyWrittenBytes, historyDropped, historyDamagedFiles,
+        peerPhaseTime, peerPhaseWaits, peerSlowTime, peerSegments, clientRequests, wastedRequests, recentStarts,
+        sharedSetting, historyBytes, historyLimitBytes, historyWrittenBytes, historyDropped, historyDamagedFiles,
     ]
 
     package static let storageRunning: MetricFamily = gauge(
@@ -52,6 +52,11 @@ extension MetricFamily {
         "hedgehog_client_requests_total",
         "Requests of clients in both APIs: served, slow but served, failed, or refused before they began because of "
             + "their token, signature, origin or size, or of too many connections.",
+        labels: ["outcome"])
+    package static let wastedRequests: MetricFamily = counter(
+        "hedgehog_client_wasted_requests_total",
+        "Requests of clients in both APIs that were invalid, or abandoned by their client before the answer. Those "
+            + "that were answered or slow also count in hedgehog_client_requests_total.",
         labels: ["outcome"])
     package static let recentStarts: MetricFamily = gauge(
         "hedgehog_recent_starts",

@@ -1,4 +1,4 @@
-/// A request that has failed or was slow.
+/// A request that has failed or was slow, or an example of another outcome.
 package struct RecordedRequest: Equatable, Sendable {
     /// Its end, in cluster time.
     package var milliseconds: UInt64
@@ -11,10 +11,12 @@ package struct RecordedRequest: Equatable, Sendable {
     package var json: [UInt8]
     /// The whole entry; nil if keys are not recorded, or were removed.
     package var jsonWithKeys: [UInt8]?
+    /// A `WastedOutcome`, or an outcome of a later version.
+    package var exampleOf: String?
 
     package init(
         milliseconds: UInt64, isFailed: Bool, isSlow: Bool, table: String? = nil, omittedBefore: UInt64 = 0,
-        json: [UInt8], jsonWithKeys: [UInt8]? = nil
+        json: [UInt8], jsonWithKeys: [UInt8]? = nil, exampleOf: String? = nil
     ) {
         self.milliseconds = milliseconds
         self.isFailed = isFailed
@@ -23,6 +25,7 @@ package struct RecordedRequest: Equatable, Sendable {
         self.omittedBefore = omittedBefore
         self.json = json
         self.jsonWithKeys = jsonWithKeys
+        self.exampleOf = exampleOf
     }
 }
 
@@ -37,6 +40,7 @@ extension RecordedRequest: StandaloneRecord {
         omittedBefore = UInt64(try input.count())
         json = try input.blob(atMost: RecordingLimits.jsonBytes)
         if try input.flag() { jsonWithKeys = try input.blob(atMost: RecordingLimits.jsonBytes) }
+        if !input.rest.isEmpty { exampleOf = try input.optionalText() }
     }
 
     func write(to output: inout ChunkOutput) {
@@ -47,6 +51,7 @@ extension RecordedRequest: StandaloneRecord {
         output.blob(json)
         output.flag(jsonWithKeys != nil)
         if let jsonWithKeys { output.blob(jsonWithKeys) }
+        output.optionalText(exampleOf)
     }
 
     mutating func removeKeys() { jsonWithKeys = nil }

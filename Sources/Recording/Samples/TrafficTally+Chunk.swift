@@ -24,7 +24,7 @@ extension TrafficTally {
     func write(to output: inout ChunkOutput) {
         all.write(to: &output)
         output.count(failedTransactions)
-        let named = leadingClients
+        let named = leadingClients.union((wasted ?? []).map(\.kind.client))
         output.dictionary(clients.filter { named.contains($0.key) }) { $1.write(to: &$0) }
         output.list(formerlyServed.intersection(named).sorted()) { $0.text($1) }
         // A key keeps both of its counts or neither, because the rules compare them.

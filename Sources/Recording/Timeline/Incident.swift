@@ -45,7 +45,8 @@ struct Incident: Sendable {
         json.member("type", "incident")
         json.member("at", time: range.lowerBound)
         json.member("until", time: range.upperBound)
-        json.member("summary", "\(finding.profile.past); \(requests.clause)")
+        let particulars = isExamined ? finding.particulars.map { ": " + $0 } : nil
+        json.member("summary", "\(finding.profile.past)\(particulars ?? ""); \(requests.clause)")
         json.member("code", finding.code)
         json.member("severity", finding.severity.rawValue)
         if let node = finding.node { json.member("node_id", node) }

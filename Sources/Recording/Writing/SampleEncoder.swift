@@ -38,6 +38,7 @@ final class SampleEncoder {
         writeMetrics(sample.metrics)
         sample.traffic.write(to: &content)
         sample.condition.write(to: &content)
+        WastedRequests.write(sample.traffic.wasted, to: &content)
         let bytes = content.bytes
         content.bytes = []
         do {

@@ -4,13 +4,15 @@ internal import Recording
 
 struct RequestsCommand: CallingCommand {
     enum Kind: String, EnumerableFlag {
-        case failed, slow, running
+        case failed, slow, running, invalid, abandoned
 
         static func help(for kind: Kind) -> ArgumentHelp? {
             switch kind {
             case .failed: "Only requests that the cluster did not serve, or throttled."
             case .slow: "Only requests that took longer than --slow-ms of their node."
             case .running: "The requests that are running now, the oldest first."
+            case .invalid: "Examples of requests that cannot succeed as they are."
+            case .abandoned: "Examples of requests whose clients had gone before the answer."
             }
         }
     }

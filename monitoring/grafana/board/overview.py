@@ -338,7 +338,7 @@ def by_node(board):
         ),
     )
     board.add(
-        24,
+        12,
         7,
         series(
             "Requests not served in time",
@@ -346,6 +346,17 @@ def by_node(board):
             "only one node suggest that it has another token file or limit.",
             "reqps",
             per("node_id, outcome", rate("hedgehog_client_requests_total", '{@,outcome!="served"}')),
+        ),
+    )
+    board.add(
+        12,
+        7,
+        series(
+            "Invalid and abandoned requests",
+            "Requests per second of both APIs that cannot succeed as they are, or whose clients had gone before the "
+            "answer. hedgehogctl doctor names their client and their table.",
+            "reqps",
+            per("outcome", rate("hedgehog_client_wasted_requests_total", "{@}")),
         ),
     )
 
