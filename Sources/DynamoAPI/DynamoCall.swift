@@ -106,7 +106,7 @@ package final class DynamoCall {
         if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
         details.exception = error.kind.rawValue
         details.mistake = error.mistake
-        if error.isAboutItemSize { details.refusal = .tooLarge }
+        if error.isAboutItemSize { details.refusal = .itemTooLarge }
         guard let large = LargeCancellation(error) else { return send(error, error.writeMembers) }
         guard exchange.isOpen else { return }
         routes.metrics.count(head.operation, error.kind)

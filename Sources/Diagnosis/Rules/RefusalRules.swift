@@ -2,6 +2,13 @@ internal import Observability
 
 /// Finds connections and requests that are refused before they begin.
 struct RefusalRules {
+    /// By the reason of a refusal. All other reasons concern the sender.
+    private static let adviceOnSizes: [String: String] = [
+        "too_large": "Send smaller requests, or raise --max-item-bytes on all members.",
+        "item_too_large": "An item of a DynamoDB table holds at most 400 KB, and no setting raises that. Split it into "
+            + "several items, or compress its large attributes. `hedgehogctl top --by refused` names the clients.",
+    ]
+
     let survey: Survey
 
     var findings: [Finding] {
@@ -49,7 +56,7 @@ struct RefusalRules {
         let regular = refused.filter { name, _ in
             survey.traffic.formerlyServed.contains(name) || survey.traffic.clients[name]?.served ?? 0 > 0
         }
-        let isOneStray = refused.count == 1 && regular.isEmpty && reason != "too_large"
+        let isOneStray = refused.count == 1 && regular.isEmpty && Self.adviceOnSizes[reason] == nil
         let isNotable = all.isNotable(all.refusedCount) || survey.traffic.all.isNotable(survey.traffic.all.refusedCount)
         let hurtsRegular = regular.contains { name, here in
             let everywhere = survey.traffic.clients[name] ?? here
@@ -63,9 +70,8 @@ struct RefusalRules {
             hurtsRegular || (isNotable && !isOneStray) ? .warning : .notice, .clientsRefused, at: member.node,
             "\(member.node) has refused \(all.refusedCount) of \(all.total) requests, most as \(reason)\(client)\(key)",
             impact: "These requests have no effect, and repeating them does not help.",
-            advice: reason == "too_large"
-                ? "Send smaller requests, or raise --max-item-bytes on all members."
-                : "Its log has each reason. Check that client's token or key, its rights and its clock.")
+            advice: Self.adviceOnSizes[reason]
+                ?? "Its log has each reason. Check that client's token or key, its rights and its clock.")
     }
 
     private func connections(_ member: Evidence) -> Finding? {

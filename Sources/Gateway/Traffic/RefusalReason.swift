@@ -10,6 +10,8 @@ package enum RefusalReason: String, Sendable {
     case wrongSignature = "wrong_signature"
     case skewedDate = "skewed_date"
     case tooLarge = "too_large"
+    /// An item is above DynamoDB's own limit, which no setting raises.
+    case itemTooLarge = "item_too_large"
     case tooManyConnections = "too_many_connections"
 
     /// Returns nil for an error that is no refusal.
