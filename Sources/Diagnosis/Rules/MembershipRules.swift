@@ -138,7 +138,8 @@ struct MembershipRules {
             .warning, .membersDisagree, at: member.node,
             "\(member.node) and another node reject each other: \(rejection)",
             impact: "The two replicate nothing to each other.",
-            advice: "Compare their secrets, certificates, versions and data directories.")
+            advice: "Compare their secrets, certificates, versions and data directories."
+        ).naming(rejection)
     }
 
     private func refusedMessages(_ member: Evidence) -> Finding? {
@@ -163,7 +164,8 @@ struct MembershipRules {
             .warning, .clockWrong, at: isAgreed ? nil : member.node, "as \(member.node) sees it, \(warning)",
             impact: isAgreed
                 ? "Nothing, while most clocks are right." : "Requests that depend on an expiry fail there.",
-            advice: "Run NTP on all machines.")
+            advice: "Run NTP on all machines."
+        ).naming(warning)
     }
 
     private func change(_ member: Evidence) -> Finding? {
