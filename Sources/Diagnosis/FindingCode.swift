@@ -66,6 +66,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case feedReadersReset = "feed_readers_reset"
     case purgeBlocked = "purge_blocked"
     case versionsDiffer = "versions_differ"
+    case featureLevelHeld = "feature_level_held"
     case telemetryDropped = "telemetry_dropped"
     case historyIncomplete = "history_incomplete"
     case encryptionWithoutEffect = "encryption_without_effect"
@@ -153,6 +154,7 @@ extension Finding {
         case .feedReadersReset: ("readers of changes had to copy their tables again", [])
         case .purgeBlocked: ("\(member) could not purge old tombstones", [])
         case .versionsDiffer: ("the members ran different versions", [])
+        case .featureLevelHeld: ("the feature level was held back", [])
         case .telemetryDropped: ("log lines or spans were dropped\(place)", [])
         case .historyIncomplete: ("\(member) lost records of its history", [])
         case .encryptionWithoutEffect: ("tables showed encryption as enabled, but it had no effect", [])

@@ -10,7 +10,7 @@ struct SettingRules {
     let survey: Survey
 
     var findings: [Finding] {
-        var findings = differences + [versions].compactMap { $0 } + BackupRules(survey: survey).findings
+        var findings = differences + [versions, heldLevel].compactMap { $0 } + BackupRules(survey: survey).findings
         findings += survey.members.compactMap(certificate)
         findings += survey.members.flatMap(unsafeSettings)
         findings += survey.joined.compactMap(unsyncedStreams)
@@ -50,6 +50,17 @@ struct SettingRules {
         return Finding(
             .notice, .versionsDiffer, at: nil, "the members run the versions \(versions.sorted().listed)",
             impact: "Features of the newer version may be missing.", advice: "Finish the upgrade.")
+    }
+
+    private var heldLevel: Finding? {
+        let holders = survey.members.filter { $0.condition.heldFeatureLevel != nil }
+        guard let level = holders.first?.condition.heldFeatureLevel else { return nil }
+        return Finding(
+            .notice, .featureLevelHeld, at: nil,
+            "the feature level is held at \(level) by --max-feature-level on \(holders.map(\.node).sorted().listed)",
+            impact: "The features of later levels are missing.",
+            advice: "Once you need no way back to the earlier version, restart these members without that setting, "
+                + "one at a time. The level then rises for good.")
     }
 
     private func certificate(_ member: Evidence) -> Finding? {

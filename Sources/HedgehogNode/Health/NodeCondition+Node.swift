@@ -28,6 +28,8 @@ extension NodeCondition {
         }
         guard clusterProblem == nil else { return }
         recoveryProblem = node.recoveryProblem
+        let allowed = node.configuration.compatibility.allowedLevel
+        if let level = node.member.record?.level, level < .latest, allowed <= level { heldFeatureLevel = "\(level)" }
         readCluster(of: node.member)
         readStreams(of: node)
     }

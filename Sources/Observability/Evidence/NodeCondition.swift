@@ -65,6 +65,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var laggingStreamTable: String?
     /// The tables that have a stream, if the node does not sync every write.
     package var unsyncedStreamTables: String?
+    /// The cluster's feature level, if `--max-feature-level` of this node keeps it from rising.
+    package var heldFeatureLevel: String?
     package var idleOptions: [IdleOption] = []
     package var unsafeSettings: [String] = []
 

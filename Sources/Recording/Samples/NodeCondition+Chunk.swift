@@ -18,6 +18,7 @@ extension NodeCondition {
             "stream_failure": \.streamFailure,
             "lagging_stream_table": \.laggingStreamTable,
             "unsynced_stream_tables": \.unsyncedStreamTables,
+            "held_feature_level": \.heldFeatureLevel,
         ]
     }
 
