@@ -61,6 +61,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case membersChanging = "members_changing"
     case recordBehind = "record_behind"
     case recentIncident = "recent_incident"
+    case errorLogged = "error_logged"
     case nodeRestarted = "node_restarted"
     case feedBehind = "feed_behind"
     case feedReadersReset = "feed_readers_reset"
@@ -95,7 +96,7 @@ extension Finding {
         return switch kind {
         case .noCluster: ("\(member) was no member of a cluster", silence)
         case .diskHung: ("\(member)'s disk hung", backlog + [.writesStalled, .diskSlow, .writesRefused])
-        case .writesRefused: ("\(member) refused writes", backlog)
+        case .writesRefused: ("\(member) refused writes", backlog + [.errorLogged])
         case .noQuorum: ("\(member) reached no quorum", backlog)
         case .versionsConflict: ("\(member) found different values for one version", [])
         case .crashLoop: ("\(member) restarted again and again", silence)
@@ -114,7 +115,7 @@ extension Finding {
         case .linkLossy: ("\(network) lost packets", silence + [.connectionsRefused])
         case .linkSlow: ("\(network) was slow", backlog + [.memberUnknown])
         case .memberSlow: ("\(member) was slower than the other members", backlog + [.memberUnknown])
-        case .dataDamaged: ("\(member) had damaged data", [])
+        case .dataDamaged: ("\(member) had damaged data", [.errorLogged])
         case .clockWrong: (node == nil ? "a clock was wrong" : "\(member) had no agreed cluster time", [.expiryBehind])
         case .keyMismatch: ("\(member) refused a key that other members accepted", [.clientsRefused])
         case .settingsDiffer: ("the settings of \(member) differed from the others'", [])
@@ -123,7 +124,7 @@ extension Finding {
         case .zoneRisk: ("the cluster would not have survived the loss of a zone", [])
         case .streamUnsynced: ("\(member) ran with --sync interval, although tables had streams", [])
         case .streamReaderBehind: ("a consumer of a stream was far behind", [])
-        case .recovering: ("\(member) was recovering", backlog)
+        case .recovering: ("\(member) was recovering", backlog + [.errorLogged])
         case .highLoad: ("the load made requests wait", [.requestsSlow, .requestsAbandoned])
         case .requestsInvalid: ("many requests were invalid", [])
         case .memberUnknown: ("the health of \(member) was unknown", [])
@@ -149,6 +150,7 @@ extension Finding {
         case .membersChanging: ("a change of the members was paused or took long", [])
         case .recordBehind: ("\(member) had an outdated cluster record", [])
         case .recentIncident: ("the hour before had an incident\(place)", [])
+        case .errorLogged: ("\(member) logged an error", [])
         case .nodeRestarted: ("\(member) started again after it was killed", [])
         case .feedBehind: ("a reader of changes was behind, or had stopped", [])
         case .feedReadersReset: ("readers of changes had to copy their tables again", [])

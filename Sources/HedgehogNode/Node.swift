@@ -115,6 +115,7 @@ package final class Node {
         events = NodeEvents(nodeID: configuration.nodeID, history: history)
         metrics.storage.recordOpening(nanoseconds: EventLoop.monotonicNanoseconds() - began)
         box.node = self
+        log.onError = { [weak events] in events?.loggedError($0) }
     }
 
     /// Serves until the node is told to stop, by a call or by one of `signals`. Then finishes the requests that are
@@ -208,7 +209,7 @@ extension Node {
         let observer = RequestObserver(
             metrics: metrics.http, log: log, spans: spans, policy: configuration.accessLog,
             logsProbes: configuration.logsProbes, explainer: explainer)
-        let collector = EvidenceCollector(of: services, observer: observer, runs: runs)
+        let collector = EvidenceCollector(of: services, observer: observer, runs: runs, log: log)
         self.collector = collector
         let api = API(node: services, observer: observer, spans: spans, explainer: explainer, collector: collector)
         let service = try Service(services, handler: api, limits: limits.with(configuration))

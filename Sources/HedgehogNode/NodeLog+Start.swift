@@ -84,7 +84,7 @@ extension NodeLog {
 
     func storeChanged(_ store: Store) {
         if let problem = store.problem {
-            write(.error, "store rejects writes", [LogField("reason", .text(problem))])
+            write(.error, "store rejects writes", [LogField("reason", .text(problem))], hasOwnEvent: true)
         } else {
             info("store accepts writes again")
         }

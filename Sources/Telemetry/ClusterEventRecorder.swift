@@ -181,7 +181,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         case .purgeBlocked(let partition, let why): purgeBlocked(partition, why)
         case .storeReplaced(let why):
             let line = "the disk was lost or rolled back: recovery started, not voting until it is complete"
-            log.write(.error, line, [LogField("reason", .text(why))])
+            log.write(.error, line, [LogField("reason", .text(why))], hasOwnEvent: true)
             onMilestone?(.recoveryBegan)
         case .restoredRow:
             writeLimited("restored row", as: .info, "restored a damaged row from the other replicas", [])

@@ -11,4 +11,11 @@ import Testing
         #expect(scene.lines == ["notice feature_level_held"])
         #expect(scene.first.summary == "the feature level is held at 6 by --max-feature-level on node-1 and node-3")
     }
+
+    @Test("A logged error is a notice, and a symptom while its fault lasts") func loggedError() {
+        var scene = Scene { $0[2].condition.loggedError = "store rejects writes" }
+        #expect(scene.lines == ["notice error_logged node-2"])
+        scene[2].condition.storeProblem = "the disk is full"
+        #expect(scene.lines == ["critical writes_refused node-2", "notice error_logged node-2 < writes_refused"])
+    }
 }

@@ -6,7 +6,8 @@ struct ProcessRules {
 
     var findings: [Finding] {
         survey.members.flatMap { member in
-            [restarts, stalls, processor, memory, descriptors, droppedTelemetry, history].compactMap { $0(member) }
+            [restarts, stalls, processor, memory, descriptors, loggedError, droppedTelemetry, history]
+                .compactMap { $0(member) }
         }
     }
 
@@ -116,6 +117,14 @@ struct ProcessRules {
             .notice, .historyIncomplete, at: member.node,
             "\(member.node) has found damage in \(files.whole) of the files of its history", impact: impact,
             advice: "A power failure can tear these files. If there was none, check the disk.")
+    }
+
+    private func loggedError(_ member: Evidence) -> Finding? {
+        guard let message = member.condition.loggedError else { return nil }
+        return Finding(
+            .notice, .errorLogged, at: member.node, "\(member.node) has logged an error in the last hour: \(message)",
+            impact: "Nothing is known, unless another finding says so.",
+            advice: "That line of its log has the reason and the remedy.")
     }
 
     private func droppedTelemetry(_ member: Evidence) -> Finding? {

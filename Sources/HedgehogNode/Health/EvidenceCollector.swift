@@ -20,6 +20,7 @@ final class EvidenceCollector {
     private let node: NodeServices
     private let observer: RequestObserver
     private let runs: RunTracker
+    private let log: NodeLog
     /// The oldest first. Only the first may be older than the span of evidence, so there are at most three.
     private var samples: [EvidenceSample] = []
     /// Some of these depend on the data directory, so a worker thread renews them.
@@ -28,10 +29,11 @@ final class EvidenceCollector {
     private var tableConditions: TableConditions?
     private var periods: Int = 0
 
-    init(of node: NodeServices, observer: RequestObserver, runs: RunTracker) {
+    init(of node: NodeServices, observer: RequestObserver, runs: RunTracker, log: NodeLog) {
         self.node = node
         self.observer = observer
         self.runs = runs
+        self.log = log
         settingWarnings = node.configuration.startWarnings(isBootstrapped: true)
     }
 
@@ -105,7 +107,7 @@ final class EvidenceCollector {
             clusterMilliseconds: node.member.clusterMilliseconds,
             metrics: node.registry.snapshot(of: selection),
             traffic: traffic,
-            conditionWithoutTables: NodeCondition(of: node, runs: runs, settingWarnings: settingWarnings),
+            conditionWithoutTables: NodeCondition(of: node, runs: runs, log: log, settingWarnings: settingWarnings),
             tables: currentTableConditions())
     }
 

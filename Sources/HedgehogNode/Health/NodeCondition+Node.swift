@@ -6,7 +6,7 @@ internal import TLS
 
 extension NodeCondition {
     /// Reads all that needs no pass over the tables. Loop thread only.
-    init(of node: NodeServices, runs: RunTracker, settingWarnings: [String]) {
+    init(of node: NodeServices, runs: RunTracker, log: NodeLog, settingWarnings: [String]) {
         self.init()
         uptimeSeconds = runs.uptimeSeconds
         restarts = runs.restarts
@@ -14,6 +14,7 @@ extension NodeCondition {
         storeProblem = node.store.problem
         if case .refusing(let refusal) = node.store.state { storeFault = refusal.fault.rawValue }
         damageWarning = node.damageWarning
+        loggedError = log.recentError
         let time = node.member.clusterTime
         clockWarning = node.member.clockProblem ?? time.warning
         isClusterTimeAgreed = time.isAgreed

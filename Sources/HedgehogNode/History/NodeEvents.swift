@@ -7,7 +7,7 @@ internal import Telemetry
 /// history can merge them. Reasons that could quote a key or a file of secrets stay in the log. Loop thread only.
 final class NodeEvents {
     private enum Kind: String {
-        case start, stop, reload, members, store
+        case start, stop, reload, members, store, error
         case memberState = "member_state"
         case indexBuilt = "index_built"
     }
@@ -58,6 +58,10 @@ final class NodeEvents {
 
     func storeChanged(isWritable: Bool) {
         record(.store, "\(nodeID)'s store " + (isWritable ? "accepted writes again" : "began to reject writes"))
+    }
+
+    func loggedError(_ message: String) {
+        record(.error, "\(nodeID) logged an error: \(message)")
     }
 
     func joined(_ cluster: ClusterRecord) {

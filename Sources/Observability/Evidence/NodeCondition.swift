@@ -67,6 +67,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var unsyncedStreamTables: String?
     /// The cluster's feature level, if `--max-feature-level` of this node keeps it from rising.
     package var heldFeatureLevel: String?
+    /// The message of the latest error in the log of the last hour, without its fields.
+    package var loggedError: String?
     package var idleOptions: [IdleOption] = []
     package var unsafeSettings: [String] = []
 

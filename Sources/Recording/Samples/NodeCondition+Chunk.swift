@@ -19,6 +19,7 @@ extension NodeCondition {
             "lagging_stream_table": \.laggingStreamTable,
             "unsynced_stream_tables": \.unsyncedStreamTables,
             "held_feature_level": \.heldFeatureLevel,
+            "logged_error": \.loggedError,
         ]
     }
 

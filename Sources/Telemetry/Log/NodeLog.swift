@@ -3,6 +3,7 @@ package final class NodeLog {
     /// How long, in milliseconds, a node that stops waits for its last log lines to be written if the reader of the log
     /// is stuck.
     private static let closeMilliseconds = 1000
+    private static let recentErrorNanoseconds: UInt64 = 3_600_000_000_000
 
     private let writer: LogWriter
     private var encoder: LogEncoder
@@ -12,6 +13,9 @@ package final class NodeLog {
     /// Exports a log line to a collector. The argument is a function that appends the encoded log record to a buffer.
     /// Nil if the log is not exported.
     var exportRecord: (((inout [UInt8]) -> Void) -> Void)?
+    /// Receives the message of each error that has no event of its own in the history.
+    package var onError: ((String) -> Void)?
+    private var latestError: (message: String, nanoseconds: UInt64)?
 
     package init(
         nodeID: NodeID, format: LogFormat, level: LogLevel, access: AccessLog, descriptor: Int32, file: LogFile?
@@ -27,11 +31,21 @@ package final class NodeLog {
 
     package var droppedLines: UInt64 { writer.droppedLines }
 
+    /// The message of the latest error of the last hour.
+    package var recentError: String? {
+        guard let latestError else { return nil }
+        let age = EventLoop.monotonicNanoseconds() - latestError.nanoseconds
+        return age < Self.recentErrorNanoseconds ? latestError.message : nil
+    }
+
     /// Writes a log line about an event and flushes it at once, so that the line is in the log even if the event ends
-    /// the process.
-    package func write(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
+    /// the process. `hasOwnEvent` tells that the history already gets an event about this error.
+    package func write(_ level: LogLevel, _ message: String, _ fields: [LogField] = [], hasOwnEvent: Bool = false) {
         event(level, message, fields)
         flush()
+        guard level == .error else { return }
+        latestError = (message, EventLoop.monotonicNanoseconds())
+        if !hasOwnEvent { onError?(message) }
     }
 
     package func info(_ message: String, _ fields: [LogField] = []) { write(.info, message, fields) }
