@@ -18,4 +18,11 @@ import Testing
         scene[2].condition.storeProblem = "the disk is full"
         #expect(scene.lines == ["critical writes_refused node-2", "notice error_logged node-2 < writes_refused"])
     }
+
+    @Test("Spans that no collector expects are not missed") func presumedCollector() {
+        var scene = Scene { $0[1].set(.tracingSpansDropped, "export_failed", to: 40) }
+        #expect(scene.lines == ["notice telemetry_dropped"])
+        scene[1].condition.presumedCollector = "http://localhost:4318/v1/traces"
+        #expect(scene.lines == [])
+    }
 }

@@ -134,7 +134,8 @@ struct ProcessRules {
                 .notice, .telemetryDropped, at: member.node, "\(member.node) has dropped \(lines.whole) log lines",
                 impact: "Nothing. Its log has gaps.", advice: "Check the file or the program that receives its log.")
         }
-        let records = member.metrics.increase(.tracingSpansDropped) + member.metrics.increase(.otlpRecordsDropped)
+        let spans = member.condition.presumedCollector == nil ? member.metrics.increase(.tracingSpansDropped) : 0
+        let records = spans + member.metrics.increase(.otlpRecordsDropped)
         guard records > 0 else { return nil }
         return Finding(
             .notice, .telemetryDropped, at: nil,

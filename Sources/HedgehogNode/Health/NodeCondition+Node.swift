@@ -15,6 +15,7 @@ extension NodeCondition {
         if case .refusing(let refusal) = node.store.state { storeFault = refusal.fault.rawValue }
         damageWarning = node.damageWarning
         loggedError = log.recentError
+        presumedCollector = node.tracing.presumedCollector
         let time = node.member.clusterTime
         clockWarning = node.member.clockProblem ?? time.warning
         isClusterTimeAgreed = time.isAgreed

@@ -69,6 +69,8 @@ package struct NodeCondition: Codable, Equatable, Sendable {
     package var heldFeatureLevel: String?
     /// The message of the latest error in the log of the last hour, without its fields.
     package var loggedError: String?
+    /// The default address for spans, if nobody has configured one, and no collector has accepted any there.
+    package var presumedCollector: String?
     package var idleOptions: [IdleOption] = []
     package var unsafeSettings: [String] = []
 

@@ -11,6 +11,7 @@ extension TracingSettings {
         settings.readBatching(&reader)
         settings.readOwn(&reader)
         settings.readDestination(&reader)
+        settings.hasGivenEndpoint = reader.text(reader.first(names("ENDPOINT", .traces))) != nil
         settings.readOtherSignals(&reader)
         let levels = ["debug": true, "info": true, "warn": true, "error": false, "none": false]
         settings.logsProblems = reader.choice("OTEL_LOG_LEVEL", of: levels, default: "info")

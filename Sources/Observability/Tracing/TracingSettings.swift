@@ -76,6 +76,8 @@ package struct TracingSettings: Equatable, Sendable {
     package var maximumTracesPerSecond = 100
     package var limits = SpanLimits()
     package var destination = Destination.collector(Collector(url: "http://localhost:4318/v1/traces"))
+    /// Whether a variable names the collector of spans.
+    package var hasGivenEndpoint: Bool = false
     package var batching = Batching()
     /// The collectors to which metrics and log records are sent; nil, the default, if they are not sent anywhere.
     package var metricsCollector: Collector?

@@ -20,6 +20,7 @@ extension NodeCondition {
             "unsynced_stream_tables": \.unsyncedStreamTables,
             "held_feature_level": \.heldFeatureLevel,
             "logged_error": \.loggedError,
+            "presumed_collector": \.presumedCollector,
         ]
     }
 

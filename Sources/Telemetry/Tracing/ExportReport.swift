@@ -12,6 +12,7 @@ final class ExportReport {
     private let loop: EventLoop
     private var throttle = LogRateLimiter<String>()
     private var droppedSinceLine = 0
+    private(set) var hasReachedCollector: Bool = false
 
     init(
         on signal: TelemetrySignal, metrics: TracingMetrics, log: NodeLog, logsProblems: Bool, destination: String,
@@ -43,6 +44,7 @@ final class ExportReport {
 
     /// Counts a batch of spans that the collector accepted, except for the spans that it rejected.
     func accepted(_ batch: ExportBatch, _ partial: PartialSuccess) {
+        hasReachedCollector = true
         // A faulty collector may report more rejected spans than the batch contained, so the number is limited to the
         // size of the batch.
         let rejected = Int(max(0, min(Int64(batch.count), partial.rejectedSpans)))

@@ -33,7 +33,7 @@ final class TelemetryExport {
     private let resource: TraceResource
     private let loop: EventLoop
     private let workers: WorkQueue
-    private let report: ExportReport
+    let report: ExportReport
     private let timer: Timer
     private(set) var queue: ExportQueue
     private var phase = Phase.idle

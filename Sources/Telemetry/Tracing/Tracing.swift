@@ -57,6 +57,12 @@ package final class Tracing {
     /// `hedgehogctl trace`.
     var isExported: Bool { export != nil }
 
+    /// The default address for spans, if there is no sign that anybody expects them there.
+    package var presumedCollector: String? {
+        guard case .collector(let collector) = settings.destination, !settings.hasGivenEndpoint else { return nil }
+        return export?.report.hasReachedCollector == true ? nil : collector.url
+    }
+
     /// Whether the metrics page includes exemplars, which link a metric sample to a recorded trace.
     package var hasExemplars: Bool { isExported && settings.hasExemplars }
 
