@@ -421,6 +421,7 @@ enum OpenAPISchema: String, CaseIterable {
             "required":["type","at","summary"],"properties":{"type":{"enum":["incident","event","gap"]},\
             "at":{"type":"string"},"until":{"type":"string"},"summary":{"type":"string"},"node_id":{"type":"string"},\
             "code":{"type":"string"},"severity":{"enum":["critical","warning"]},"ongoing":{"type":"boolean"},\
+            "before_cluster":{"type":"boolean"},\
             "detail":{"type":"string"},"advice":{"type":"string"},"effects":{"type":"array","items":{"type":"string"}},\
             "requests":{"type":"object","additionalProperties":{"type":"integer"}},\
             "kind":{"type":"string"},"nodes":{"type":"array","items":{"type":"string"}},"client":{"type":"string"},\

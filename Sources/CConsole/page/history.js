@@ -80,7 +80,7 @@ export async function showHistory(place, {names: [since = "12h"]}) {
 
 function showEntries(list, past, type, text, limit) {
   if (past.error) return show(list, problem(past.error));
-  const matches = past.entries.filter((entry) => (!type || entry.type === type)
+  const matches = past.entries.filter((entry) => (type ? entry.type === type : !entry.before_cluster)
     && [entry.summary, entry.table, entry.client, entry.code, entry.kind].join(" ").toLowerCase().includes(text));
   const nothing = past.entries.length > 0 ? "No entry matches." : "Nothing is recorded for this time.";
   show(list,

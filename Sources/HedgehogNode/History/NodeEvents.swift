@@ -67,7 +67,8 @@ final class NodeEvents {
     func joined(_ cluster: ClusterRecord) {
         let members = cluster.nodeIDs.map(\.description).joined(separator: ", ")
         let sentence = cluster.change == nil ? "the cluster has the members \(members)" : "\(nodeID) began to join"
-        record(.members, sentence, ["cluster_id": cluster.clusterID.description, "epoch": "\(cluster.epoch)"])
+        let fields = [RecordedEvent.joinedClusterField: cluster.clusterID.description, "epoch": "\(cluster.epoch)"]
+        record(.members, sentence, fields)
     }
 
     func note(_ milestone: ClusterMilestone) {

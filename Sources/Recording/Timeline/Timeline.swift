@@ -11,6 +11,7 @@ package struct Timeline: Sendable {
     private var isCut: Bool
     /// The members of that time of which no examined moment has evidence.
     private let unseen: [String]
+    private let bootstrap: UInt64?
 
     /// `evidence` has the members' answers for `search.moments`.
     package init(_ search: IncidentSearch, evidence: [PastEvidence]) {
@@ -19,6 +20,7 @@ package struct Timeline: Sendable {
         events = RangeDeletions.joined(TimelineEvent.merged(recorded))
             .filter { $0.endMilliseconds >= search.range.lowerBound && !$0.deletesNothing }
         gaps = search.outlines.flatMap(\.gaps)
+        bootstrap = Self.bootstrapTime(among: events, of: search.outlines)
         isCut = search.outlines.contains(where: \.isCut)
         let windows = evidence.flatMap(\.windows)
         unseen = Set(windows.flatMap(\.evidence.condition.peers)).subtracting(windows.map(\.evidence.node)).sorted()
@@ -54,7 +56,9 @@ package struct Timeline: Sendable {
     /// The body of the answer. `asked` has all members whose history was sought, and `silent` those that gave none.
     package func json(asked: [String], silent: [(node: String, reason: String)]) -> [UInt8] {
         var entries: [(milliseconds: UInt64, write: (inout JSONWriter) -> Void)] = []
-        for gap in TimelineGap.merged(gaps) { entries.append((gap.range.lowerBound, gap.writeMembers)) }
+        for gap in TimelineGap.merged(gaps) {
+            entries.append((gap.range.lowerBound, { gap.writeMembers(to: &$0, bootstrap: bootstrap) }))
+        }
         for incident in incidents { entries.append((incident.range.lowerBound, incident.writeMembers)) }
         for event in events { entries.append((event.milliseconds, event.writeMembers)) }
         entries.sort { $0.milliseconds < $1.milliseconds }
@@ -69,6 +73,16 @@ package struct Timeline: Sendable {
             json.member("cut", isCut)
             json.silent(lacking)
         }
+    }
+
+    /// A member that has lost its disk records its joining again. So most members must have joined together, and the
+    /// history of each must begin within the range.
+    private static func bootstrapTime(among events: [TimelineEvent], of outlines: [MemberOutline]) -> UInt64? {
+        guard outlines.allSatisfy({ $0.gaps.contains(where: \.isLeading) }),
+            let joining = events.first(where: { $0.fields[RecordedEvent.joinedClusterField] != nil }),
+            joining.nodes.count * 2 > outlines.count
+        else { return nil }
+        return joining.milliseconds
     }
 
     private mutating func findIncidents(_ search: IncidentSearch, _ warnings: [UInt64: [Finding]]) {

@@ -69,4 +69,6 @@ struct TimelineEvent: Codable, Sendable {
 extension RecordedEvent {
     /// The kind of the event that stands for a loss of quorum, which may end before the next sample.
     package static let quorumLostKind: String = "quorum_lost"
+    /// Only the event with which a node joins or forms its cluster has this field.
+    package static let joinedClusterField: String = "cluster_id"
 }

@@ -29,6 +29,9 @@ struct TimelineGap: Codable, Sendable {
         TimelineGap(range, .notExamined, of: nil, "not fully searched for incidents; ask for a shorter time")
     }
 
+    /// Whether it lies before the first sample of its member.
+    var isLeading: Bool { reason == Reason.notRecorded.rawValue || reason == Reason.beyondRetention.rawValue }
+
     /// Joins the gaps that overlap and say the same.
     static func merged(_ gaps: [TimelineGap]) -> [TimelineGap] {
         var result: [TimelineGap] = []
@@ -44,12 +47,15 @@ struct TimelineGap: Codable, Sendable {
         return result
     }
 
-    func writeMembers(to json: inout JSONWriter) {
+    /// `bootstrap` is the time at which the cluster was formed, if that is known.
+    func writeMembers(to json: inout JSONWriter, bootstrap: UInt64?) {
         json.member("type", "gap")
         json.member("at", time: range.lowerBound)
         json.member("until", time: range.upperBound)
         json.member("summary", summary)
         json.member("reason", reason)
         if let node { json.member("node_id", node) }
+        guard isLeading, let latest = bootstrap?.addingSaturated(TimelineLimits.noticingMilliseconds) else { return }
+        if range.upperBound <= latest { json.member("before_cluster", true) }
     }
 }

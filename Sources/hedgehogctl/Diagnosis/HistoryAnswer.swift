@@ -10,6 +10,7 @@ struct HistoryAnswer: Decodable {
         let until: String?
         let summary: String
         let ongoing: Bool?
+        let beforeCluster: Bool?
         let keys: [String: String]?
         let kind: String?
         let table: String?
@@ -57,7 +58,7 @@ struct HistoryAnswer: Decodable {
     func text(in zone: LocalZone, connection: ConnectionOptions) -> String {
         var lines: [String] = []
         var heading = ""
-        for entry in entries {
+        for entry in entries where entry.beforeCluster != true {
             let start = zone.parts(zone.milliseconds(ofTimestamp: entry.at) ?? 0)
             let day = "\(start.date), times in \(start.zone)"
             if day != heading { lines += lines.isEmpty ? [day] : ["", day] }
