@@ -108,3 +108,25 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname="HedgehogPeerMessagesForged",alertstate="firing"})
         eval_time: 15m
         exp_samples: []
+  # HedgehogRequestsInvalid fires.
+  - interval: 15s
+    input_series:
+      - series: 'hedgehog_client_wasted_requests_total{job="hedgehogdb",node_id="node-1",outcome="invalid"}'
+        values: '0+500x40'
+      - series: 'hedgehog_client_requests_total{job="hedgehogdb",node_id="node-1",outcome="served"}'
+        values: '0+1000x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogRequestsInvalid",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{alertname="HedgehogRequestsInvalid"}', value: 1}]
+  # HedgehogRequestsInvalid stays quiet: one request in a hundred is invalid.
+  - interval: 15s
+    input_series:
+      - series: 'hedgehog_client_wasted_requests_total{job="hedgehogdb",node_id="node-1",outcome="invalid"}'
+        values: '0+10x40'
+      - series: 'hedgehog_client_requests_total{job="hedgehogdb",node_id="node-1",outcome="served"}'
+        values: '0+1000x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname="HedgehogRequestsInvalid",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
