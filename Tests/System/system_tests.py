@@ -82,6 +82,8 @@ FEATURES = [
           "six nodes work without one of three zones, and replace it in one change"),
     rules("causes", "operations/telemetry/test_causes.py",
           "beside wrk, a slow request names the disk, link, key, queue or loop that held it up"),
+    rules("applications", "operations/telemetry/test_applications.py",
+          "doctor and history name invalid and abandoned requests, and the slips of operators", tools=["faults"]),
     rules("doctor", "operations/telemetry/test_doctor.py",
           "hedgehogctl doctor and Prometheus name each failure of the manual's table",
           tools=["faults", "monitoring", "pictures"], cuts_links=True),
