@@ -10,11 +10,12 @@ from harness.tables import call
 
 def test_terminal_gets_no_control_characters(cluster, table):
     stored = '{"a":"\u202e\u009bé"}'
-    call(cluster.first, "PUT", f"{table}/items/k", stored.encode())
+    call(cluster.first, "PUT", f"{table}/items/k?consistency=strong", stored.encode())
+    get = "get", table, "k", "--consistency", "strong"
     for options in [], ["--json"]:
-        shown = on_terminal(cluster.first, "get", table, "k", *options, *cluster.access_options)
+        shown = on_terminal(cluster.first, *get, *options, *cluster.access_options)
         assert r'{"a":"\u202e\u009bé"}' in shown
-    assert cluster.command("get", table, "k").out == stored + "\n"
+    assert cluster.command(*get).out == stored + "\n"
 
 
 @pytest.mark.clusters("used")
