@@ -1,6 +1,7 @@
 """An operator runs the archive beside a cluster with tokens, and restores from it."""
 
 import json
+import math
 import os
 import shlex
 import shutil
@@ -13,6 +14,7 @@ from harness.archive_agent import Agent, listed
 from harness.checks import wait_until
 from harness.control import control, delete_all, exported, put_all
 from harness.node import FIXTURES, PATIENT
+from harness.tables import seconds_of
 from operations.backups.archives import ITEMS, fill, refusal, restored, start_agent, token_of, wait_for_gauge
 
 CHANGED = {key: value for key, value in ITEMS.items() if key not in ("eu:1", "eu:2")} | {"eu:3": {"n": "new"}}
@@ -45,8 +47,11 @@ def test_any_minute_is_restored_by_its_time_or_number_and_the_newest_by_default(
 
 
 def test_any_minute_of_the_list_chooses_its_point_and_is_sound(carts):
-    shown = " ".join(control(None, "archive", "list", carts.folder).out.splitlines()[1].split()[1:4])
-    assert json.loads(control(None, "verify", carts.folder, "--at", shown, "--json").out)["point"] == 1
+    """The list rounds up to seconds. After a slow snapshot, the next point may fall into the same second."""
+    seconds = [math.ceil(seconds_of(point["at"])) for point in carts.points]
+    number = seconds.count(seconds[0])
+    shown = " ".join(control(None, "archive", "list", carts.folder).out.splitlines()[number].split()[1:4])
+    assert json.loads(control(None, "verify", carts.folder, "--at", shown, "--json").out)["point"] == number
     assert control(None, "verify", carts.folder).code == 0
 
 
