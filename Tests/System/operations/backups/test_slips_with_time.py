@@ -1,6 +1,7 @@
 """Operators forget options, and clocks leap. The archive erases nothing, and names the cause."""
 
 import json
+import time
 
 from harness.control import exported
 from operations.backups.site import DAY, HOUR
@@ -50,6 +51,8 @@ def test_points_with_wrong_dates_block_no_other(site):
 
 
 def test_a_forgotten_remote_is_continued_after_its_newest_point_was_thinned(site):
+    # Thinning keeps the last point of each hour, so no hour may end between the points 2 and 3.
+    site.travel(HOUR - time.time() % HOUR)
     for _ in range(2):
         site.once("--remote", site.remote)
     assert site.remote in site.once().err
