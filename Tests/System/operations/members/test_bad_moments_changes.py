@@ -21,6 +21,7 @@ def test_a_joining_node_replaces_the_proposer_that_dies_meanwhile(fresh_cluster)
     first, second, third = cluster.nodes
     new = candidate(cluster, "--copy-rate", "1KiB")
     assert cluster.command("add-node", "node-4", node=second).code == 0
+    wait_until(lambda: status(second)["change"], "the member has the record of the change")
     assert cluster.command("pause-change", node=second).code == 0
     first.kill()
     wait_until(lambda: all(state(first, node) == "dead" for node in (second, third)), "the proposer is dead")
