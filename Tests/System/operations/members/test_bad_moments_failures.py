@@ -32,6 +32,7 @@ def test_a_dead_member_with_an_empty_disk_does_not_lower_the_feature_level(fresh
     first.kill()
     first.start_and_wait()
     for node in first, second:
+        wait_until(lambda node=node: state(first, node) != "dead", f"{node.node_id} has noticed the return")
         answer = node.ask("POST", "/api/v1/tables/edits/items/n/increment", b'{"pointer":"/n","by":1,"initial":0}')
         assert answer.status == 200
     third.start()
