@@ -19,6 +19,7 @@ from harness.control import put_all
 from harness.dynamo_values import item, values, where
 from harness.feed import make_feed, poll
 from harness.node import ROOT
+from harness.node_queries import table_counts
 from harness.prometheus_server import PrometheusServer
 from harness.reloading import times_logged
 from harness.tables import build_index
@@ -152,6 +153,7 @@ def test_without_quorum_bad_writes_and_late_expiry_show(fresh_cluster, prometheu
     first, *others = cluster.nodes
     cluster.set_ttl("works", True)
     cluster.call("PutItem", "works", Item=item(id="due", due=int(time.time()) + 10))
+    wait_until(lambda: table_counts(first, "works")[first.node_id] == 1, "the survivor holds the item")
     for node in others:
         node.kill()
     increment = first.request("POST", "/api/v1/tables/shop/items/k1/increment", b'{"pointer":"/n"}')
