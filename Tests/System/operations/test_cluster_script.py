@@ -93,6 +93,7 @@ def test_zones_are_killed_and_started_as_one_and_outlast_a_replacement(shell, po
     shell.check(f"make run-cluster NODES=6 ZONES=3 FIRST_PORT={port}", "zone a", "zone c")
     shell.check("make run-cluster ZONES=2", "a cluster of 3 zones", fails=True)
     shell.check("make kill ZONE=b", "node-2 (pid", "node-5 (pid")
+    wait_until(lambda: shell.run("make status")[1].count("  down ") == 2, "the killed nodes have ended")
     shell.check("make start ZONE=b", "node-2 is ready", "node-5 is ready")
     shell.check("make replace-node NODE=5", "node-7 is a member")
     shell.check("make status | grep node-7", "zone b")
