@@ -65,6 +65,8 @@ def test_older_iterators_fail_when_a_head_goes_back(five):
     fourth.wait_for_readiness_text("on one of them only", "the recovery cannot finish")
     assert five.command("accept-data-loss", fourth.node_id, "--yes", node=fourth).code == 0
     fifth.wait_until_ready()
+    # The mark of the loss spreads by heartbeats, and also ends the iterators that a node has issued without it.
+    wait_until(lambda: tables[0].results(older[0]) == {TRIMMED}, "the first node knows of the loss")
     for table, old in zip(tables, older, strict=True):
         new = table.consumer("LATEST")
         later = table.write("late", 48)
