@@ -129,8 +129,13 @@ class Caller:
             return connection.receive()
 
     def attempt(self, operation, body, headers=None):
-        """Returns the response, whatever its status."""
-        return self.send(self.request(operation, body, headers))
+        """Returns the response, whatever its status. A node that a busy machine has stalled for a second refuses the
+        writes that waited meanwhile. Like an SDK, and unlike `send`, this repeats such a write."""
+        request = self.request(operation, body, headers)
+        answer = self.send(request)
+        if answer.status >= 500 and b"this node was stalled" in answer.body:
+            return self.send(request)
+        return answer
 
     def call(self, operation, **body):
         """Returns the JSON answer to a request that must succeed."""
