@@ -26,6 +26,7 @@ from pathlib import Path
 
 from harness import dynamo  # noqa: F401 (its import gives AWS clients dummy credentials and no endpoint)
 from harness.checks import CheckFailed, wait_until
+from harness.findings import is_fault, without_machine_speed
 from harness.http_client import Connection, ask_once
 from harness.node import BINARY, ROOT, free_port
 
@@ -212,6 +213,10 @@ class Page:
             if not text.startswith("-"):
                 self.expect(text.encode() in Path(BINARY).read_bytes(), "finds", text, "hedgehogdb has no such text")
             self.execute(f"{command} || [ $? = 1 ]", [])
+        elif command == "hedgehogctl doctor":
+            _, output = self.terminal.run(f"{command} --json 2>/dev/null")
+            faults = list(filter(is_fault, without_machine_speed(json.loads(output)["findings"], None)))
+            self.expect(not faults, "runs", command, faults)
         else:
             self.execute(command, [])
 
