@@ -152,7 +152,18 @@ package final class DynamoRoutes {
             access.countRefused(error)
             return call.fail(error)
         }
+        if case .failure = request { call.details.table = table(ofUnparsed: call) }
         do { try request.get().run(call) } catch { call.fail(error) }
+    }
+
+    /// Most mistakes end the parsing, and operators still need their table. The loop searches only the start of the
+    /// body, where SDKs usually put the name.
+    private func table(ofUnparsed call: DynamoCall) -> TableName? {
+        let start = call.exchange.body.prefix(DynamoLimits.loopBytes * DynamoLimits.inPlaceFactor)
+        guard let quoted = JSONMembers(start)["TableName"], quoted.first == UInt8(ascii: "\""),
+            let name = TableName(stored: Array(quoted.dropFirst().dropLast()))
+        else { return nil }
+        return call.mayUse(name) ? name : nil
     }
 
     private func admit(_ call: DynamoCall, _ request: (any DynamoRequest)?) throws(Failure) {

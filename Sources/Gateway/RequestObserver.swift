@@ -98,7 +98,7 @@ package final class RequestObserver {
     @inline(never)
     private func countWasted(_ exchange: Exchange, _ context: RequestContext, isCounted: Bool, at now: UInt64) {
         guard let request = WastedRequest(exchange, context) else { return }
-        let kind = request.kind(of: exchange, client: ClientName(exchange).text)
+        let kind = request.kind(of: exchange)
         guard outcomes.count(request.outcome, kind, isCounted: isCounted, at: now) else { return }
         explainer.keepExample(request, of: exchange, at: now)
     }

@@ -54,11 +54,14 @@ package final class RequestSpans {
     }
 
     /// Returns attributes that keep nothing of the head of the request in memory but what they show.
-    func attributes(of exchange: Exchange, _ root: ExplainedRequest.Root, isRecorded: Bool) -> RequestAttributes {
-        let record = AccessRecord(
+    func attributes(
+        of exchange: Exchange, _ root: ExplainedRequest.Root, isRecorded: Bool, table: String? = nil
+    ) -> RequestAttributes {
+        var record = AccessRecord(
             exchange, exchange.context, durationNanoseconds: root.period.nanoseconds,
             wallNanoseconds: root.period.end &+ root.wallOffset, spanID: isRecorded ? root.spanID : nil,
             showsKeys: showsKeys)
+        if let table { record.table = table }
         return attributes(of: exchange, record, headBytes: .max)
     }
 

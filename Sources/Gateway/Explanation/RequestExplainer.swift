@@ -102,8 +102,9 @@ package final class RequestExplainer {
         let root = spans.root(of: exchange, until: now)
         let fault = ExplainedRequest.Fault(code: wasted.code, message: spans.showsKeys ? wasted.message : wasted.code)
         let request = ExplainedRequest(
-            spans.attributes(of: exchange, root, isRecorded: false), root, cause(of: exchange.context, at: now),
-            fault: fault, isSlow: false, isRunning: false, exampleOf: wasted.outcome)
+            spans.attributes(of: exchange, root, isRecorded: false, table: wasted.table), root,
+            cause(of: exchange.context, at: now), fault: fault, isSlow: false, isRunning: false,
+            exampleOf: wasted.outcome)
         history.add(request)
         onExplained?(request)
     }

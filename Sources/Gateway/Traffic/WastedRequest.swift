@@ -40,6 +40,8 @@ struct WastedRequest {
     let outcome: WastedOutcome
     let code: String
     let message: String
+    /// Empty if the request names none.
+    let table: String
 
     /// A failure or a refusal takes precedence. A reader that leaves a feed is normal, and so is a waiter that polls
     /// for a table.
@@ -58,20 +60,22 @@ struct WastedRequest {
         } else {
             return nil
         }
+        // Only this error shows that a name is valid. Any other text in its place could be a value.
+        let missing = code == ErrorCode.tableNotFound.rawValue ? Self.table(inPathOf: exchange) : nil
+        table = missing ?? context.tableName
     }
 
-    func kind(of exchange: Exchange, client: String) -> WastedRequests.Kind {
+    func kind(of exchange: Exchange) -> WastedRequests.Kind {
         let context = exchange.context
         // The route of a native request is a path, and that of a DynamoDB request names its operation.
         let named = context.route.template.flatMap { $0.hasPrefix("/") ? nil : $0 }
         return WastedRequests.Kind(
-            outcome: outcome.rawValue, client: client, operation: named ?? context.operation.rawValue,
-            table: missingTable(inPathOf: exchange) ?? context.tableName, code: code)
+            outcome: outcome.rawValue, client: ClientName(exchange).text,
+            operation: named ?? context.operation.rawValue, table: table, code: code)
     }
 
-    /// Only this error shows that the name is valid. Any other text in its place could be a value.
-    private func missingTable(inPathOf exchange: Exchange) -> String? {
-        guard code == ErrorCode.tableNotFound.rawValue, case .named(let range) = exchange.context.route.tables,
+    private static func table(inPathOf exchange: Exchange) -> String? {
+        guard case .named(let range) = exchange.context.route.tables,
             let name = try? exchange.decode(range, "table", .invalidTableName)
         else { return nil }
         return ClientName.printable(String(decoding: name, as: UTF8.self))

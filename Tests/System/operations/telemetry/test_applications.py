@@ -97,6 +97,7 @@ def test_requests_for_a_missing_table_are_invalid_until_it_exists(fresh_cluster)
         found = wait_for_finding(cluster, "requests_invalid")
     assert "get_item on the table carts from 127.0.0.1, with table_not_found" in found["summary"]
     assert "GET /api/v1/tables/carts/items/a" in follow(cluster, found["advice"])
+    assert "/items/a" in cluster.command("requests", "--invalid", "--table", "carts").out
     before = cluster.total(WASTED)
     call(cluster.first, "POST", "", {"name": "carts"})
     assert attempt(cluster.first, "GET", "carts/items/a").status == 404
