@@ -120,6 +120,6 @@ extension AttributeUpdate.Action {
 extension DynamoError {
     static let wrongOperand: DynamoError = .invalid("An operand in the update expression has an incorrect data type")
     static let updateTooLarge: DynamoError = .aboutItemSize("Item size to update has exceeded the maximum allowed size")
-    fileprivate static let invalidPath: DynamoError = .invalid(
+    package static let invalidPath: DynamoError = .invalid(
         "The document path provided in the update expression is invalid for update")
 }

@@ -29,6 +29,8 @@ extension DynamoError {
     /// Nil unless the request cannot succeed as it is.
     var mistake: ClientMistake? {
         switch kind {
+        // Programs set a member of a map, and create the map when they get this error.
+        case .validation where self == .invalidPath: nil
         case .validation, .serialization, .unknownOperation, .tokenMismatch:
             ClientMistake(code: kind.rawValue, message: message, isAboutMissingResource: false)
         case .resourceNotFound, .tableNotFound:

@@ -84,7 +84,8 @@ struct WastedRequest {
 
 extension Exchange.Outcome {
     /// TCP does not tell a client that has closed its connection from one that has closed only its sending side.
-    var hasClientLeft: Bool { wasCut || hadInputEnded }
+    /// A client that leaves during a long answer may have got all that it needs.
+    var hasClientLeft: Bool { hadInputEnded || (wasCut && status == nil) }
 }
 
 extension RequestOperation {

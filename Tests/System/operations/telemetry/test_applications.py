@@ -111,6 +111,8 @@ def test_errors_with_which_programs_reckon_are_not_invalid(fresh_cluster):
     put = {"TableName": "locks", "Item": item(id="a"), "ConditionExpression": "attribute_exists(id)"}
     assert cluster.result("PutItem", put) == "ConditionalCheckFailedException"
     assert cluster.result("TransactWriteItems", {"TransactItems": [{"Put": put}]}) == "TransactionCanceledException"
+    update = {"TableName": "locks", "Key": item(id="a"), "UpdateExpression": "SET absent.part = id"}
+    assert cluster.result("UpdateItem", update) == "ValidationException"
     assert cluster.result("DescribeTable", {"TableName": "later"}) == "ResourceNotFoundException"
     assert attempt(cluster.first, "PUT", "carts/items/a", {}, ["If-Match: *"]).status == 412
     assert attempt(cluster.first, "GET", "later").status == 404
