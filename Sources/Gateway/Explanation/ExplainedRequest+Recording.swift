@@ -5,7 +5,7 @@ internal import Replication
 
 extension ExplainedRequest {
     /// Requests with the same text share one part of the history's quota.
-    package var quotaCause: String { exampleOf?.rawValue ?? fault?.code ?? cause.phase.rawValue + cause.node }
+    package var quotaCause: String { fault?.code ?? cause.phase.rawValue + cause.node }
 
     /// May run on any thread.
     package func recorded(at milliseconds: UInt64, omittedBefore: UInt64) -> RecordedRequest {

@@ -29,7 +29,7 @@ package final class ExplainedRequest: Sendable {
     let fault: Fault?
     let isSlow: Bool
     /// Set if it is kept as an example of this outcome, and not as a failed or slow request.
-    let exampleOf: WastedOutcome?
+    package let exampleOf: WastedOutcome?
     private let isRunning: Bool
 
     init(

@@ -33,6 +33,8 @@ final class HistoryRecorder {
     private let writing: Mailbox<Bool> = Mailbox(capacity: 1)
     private var threads: [WorkerThread] = []
     private var quota: RequestQuota = RequestQuota()
+    /// [With one quota: a steady trickle of mistakes takes half of the room that an incident's requests need.]
+    private var exampleQuota: RequestQuota = RequestQuota()
     private var postedEvents: Int = 0
     /// No answer waits until this many events are settled, because one has waited for them in vain.
     private var overdueEvents: Int = 0
@@ -99,7 +101,12 @@ final class HistoryRecorder {
     }
 
     func record(_ request: ExplainedRequest) {
-        guard let omitted = quota.admit(cause: request.quotaCause, monotonicMilliseconds: loop.nowMilliseconds) else {
+        let now = loop.nowMilliseconds
+        let admitted =
+            request.exampleOf == nil
+            ? quota.admit(cause: request.quotaCause, monotonicMilliseconds: now)
+            : exampleQuota.admit(cause: request.quotaCause, monotonicMilliseconds: now)
+        guard let omitted = admitted else {
             omittedRequests += 1
             return
         }
