@@ -1,6 +1,7 @@
 """Faults that applications and operators cause. Doctor names them, its advice helps, and history tells them later."""
 
 import contextlib
+import itertools
 import json
 import shlex
 import threading
@@ -45,7 +46,7 @@ def restart(cluster):
     cluster.start()
 
 
-def send(node, request, timeout_seconds=30):
+def send(node, request, timeout_seconds):
     with contextlib.closing(node.connect()) as connection:
         connection.send(request)
         connection.socket.settimeout(timeout_seconds)
@@ -124,28 +125,34 @@ def test_errors_with_which_programs_reckon_are_not_invalid(fresh_cluster):
 
 @pytest.mark.parametrize("operation", ["put_item", "DynamoDB.PutItem"])
 def test_client_that_gives_up_is_named_and_a_longer_timeout_helps(fresh_cluster, operation):
+    def put(timeout_seconds):
+        key = str(next(keys))
+        if operation == "put_item":
+            request = node.request("PUT", f"/api/v1/tables/carts/items/{key}", b"{}")
+        else:
+            request = cluster.caller().request("PutItem", {"TableName": "carts", "Item": item(id=key)})
+        return send(node, request, timeout_seconds)
+
     def give_up():
         with contextlib.suppress(Unanswered):
-            send(node, request, timeout_seconds=0.05)
+            put(timeout_seconds=0.05)
 
+    keys = itertools.count()
     disks = []
     cluster = fresh_cluster(count=1, prepare=lambda node: disks.append(SlowDisk(node)))
     node = cluster.first
     if operation == "put_item":
         call(node, "POST", "", {"name": "carts"})
-        request = node.request("PUT", "/api/v1/tables/carts/items/a", b"{}")
     else:
         cluster.create("carts", id="S")
-        request = cluster.caller().request("PutItem", {"TableName": "carts", "Item": item(id="a")})
     disks[0].slow_down()
     with repeating(give_up):
         found = wait_for_finding(cluster, "requests_abandoned")
     assert f"{operation} on the table carts from 127.0.0.1" in found["summary"]
     assert "the client had gone before the answer" in follow(cluster, found["advice"])
-    # The first of these waits behind the abandoned writes.
-    assert send(node, request).status == 200
+    poll_until(lambda: "carts" not in cluster.command("requests", "--running").out, "the abandoned writes end")
     before = cluster.total(WASTED)
-    assert send(node, request).status == 200
+    assert put(timeout_seconds=60).status == 200
     assert cluster.total(WASTED) == before
 
 
