@@ -18,7 +18,7 @@ from pathlib import Path
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.control import delete_all, put_all, random_items
-from harness.node import ROOT
+from harness.node import PATIENT, ROOT
 from harness.tables import call
 
 PROGRAMS = [[sys.executable, "examples/notes.py"], ["node", "examples/notes.mjs"]]
@@ -47,7 +47,8 @@ content_type_overrides:
 
 
 def start_cluster(test, count):
-    cluster = Cluster(os.path.join(test.folder, f"cluster-{count}"), count=count, flags=["--access-log", "off"])
+    flags = [*PATIENT, "--access-log", "off"]
+    cluster = Cluster(os.path.join(test.folder, f"cluster-{count}"), count=count, flags=flags)
     test.at_end(cluster.end)
     cluster.start_all()
     return cluster

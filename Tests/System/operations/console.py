@@ -19,7 +19,7 @@ from harness.browser import Browser, PageFailure
 from harness.checks import wait_until
 from harness.cluster import Cluster
 from harness.http_client import request
-from harness.node import Node
+from harness.node import PATIENT, Node
 from harness.node_queries import count_of
 
 HOSTILE = {"text": "<script>attacked = 1</script><img src=x onerror='attacked = 1'> 🦔 \u202egnorw", "n": 2**60 + 1}
@@ -68,7 +68,7 @@ def run(test):
     pictures = os.path.abspath(test.values.pictures) if test.values.pictures else ""
     if pictures:
         os.makedirs(pictures, exist_ok=True)
-    cluster = Cluster(test.folder)
+    cluster = Cluster(test.folder, flags=PATIENT)
     test.at_end(cluster.end)
     cluster.start_all()
     cluster.wait_for_conditional_writes()
