@@ -44,7 +44,7 @@ const views = [
   [/^settings$/, showSettings],
   [/^activity$/, showActivity],
   [/^top(?:\/(requests|bytes|throttled|refused))?$/, showTop],
-  [/^requests(?:\/(failed|slow|running))?$/, showRequests],
+  [/^requests(?:\/(failed|slow|running|invalid|abandoned))?$/, showRequests],
   [/^traces(?:\/([^/]+))?$/, showTraces],
 ];
 
