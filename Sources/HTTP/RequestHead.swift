@@ -33,7 +33,7 @@ package struct RequestHead: Sendable {
     private(set) var fieldCount = 0
     /// The position of the first value of each header field that the server reads, indexed by the raw value of
     /// `KnownHeader`. The sets `present` and `repeated` have one bit for each field, numbered in the same way.
-    private var values = FieldRanges(repeating: FieldRange(start: 0, end: 0))
+    private var values = FieldRanges()
     private var present: UInt32 = 0
     private var repeated: UInt32 = 0
 
@@ -42,7 +42,7 @@ package struct RequestHead: Sendable {
     package func values(of header: KnownHeader) -> FieldCount<Range<Int>> {
         let bit = UInt32(1) << UInt32(header.rawValue)
         guard present & bit != 0 else { return .absent }
-        let first = values[Int(header.rawValue)].range
+        let first = values[header]
         return repeated & bit == 0 ? .single(first) : .repeated(first: first)
     }
 
@@ -119,7 +119,7 @@ package struct RequestHead: Sendable {
             return
         }
         present |= bit
-        values[Int(header.rawValue)] = FieldRange(field.value)
+        values[header] = field.value
     }
 
     /// Removes the bytes from `end` on from the head of a refused request. They were received but not parsed, and the
@@ -173,21 +173,19 @@ package struct RequestHead: Sendable {
 }
 
 /// The positions of the values of header fields in a request head, one for each field that the server reads.
-private typealias FieldRanges = InlineArray<26, FieldRange>
+private struct FieldRanges {
+    /// The low half of each element is the start, and the high half the end.
+    private var packed: SIMD32<UInt32> = SIMD32()
 
-private struct FieldRange {
-    let start: UInt16
-    let end: UInt16
-
-    init(start: UInt16, end: UInt16) {
-        self.start = start
-        self.end = end
+    subscript(header: KnownHeader) -> Range<Int> {
+        get {
+            let bounds = packed[Int(header.rawValue)]
+            return Int(bounds & 0xFFFF)..<Int(bounds >> 16)
+        }
+        set {
+            let start = UInt32(UInt16(newValue.lowerBound))
+            let end = UInt32(UInt16(newValue.upperBound))
+            packed[Int(header.rawValue)] = start | end << 16
+        }
     }
-
-    init(_ range: Range<Int>) {
-        start = UInt16(range.lowerBound)
-        end = UInt16(range.upperBound)
-    }
-
-    var range: Range<Int> { Int(start)..<Int(end) }
 }

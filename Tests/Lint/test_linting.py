@@ -188,6 +188,11 @@ class SwiftTests(unittest.TestCase):
     def test_forced_operations_are_found(self):
         self.assertEqual(len(faults_of(check_unsafe, "Sources/A/A.swift", "", "let a = try! b()\n")), 1)
 
+    def test_only_a_constant_may_be_an_inline_array(self):
+        for code, count in (("var a = InlineArray<4, Int>(repeating: 0)", 1), ("    var a: [4 of Int]", 1),
+                            ("typealias A = InlineArray<4, Int>", 1), ("    let a = InlineArray<4, Int> { $0 }", 0)):
+            self.assertEqual(len(faults_of(check_unsafe, "Sources/A/A.swift", "", code)), count, code)
+
     def test_imports_follow_the_layers(self):
         for path, code in (("Sources/HTTP/A.swift", "import Reactor\n"),
                            ("Sources/Base/A.swift", "import Foundation\n")):

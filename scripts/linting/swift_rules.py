@@ -21,6 +21,9 @@ IMPORT = re.compile(r"^\s*(?:@\w+(?:\([^)]*\))?\s+)*(?:package |internal |privat
                     r"import\s+(?:(?:struct|class|enum|func|protocol|typealias|var|let)\s+)?(\w+)", re.M)
 UNSAFE = re.compile(r"@unchecked\s+Sendable|nonisolated\(unsafe\)")
 FORCED = re.compile(r"\btry!|\bas!")
+# Swift 6.3.1 with -O can lose the store of an element: a later read of the whole array gives the earlier value. So only
+# a constant may be an InlineArray.
+MUTABLE_INLINE_ARRAY: re.Pattern[str] = re.compile(r"^(?! *let ).*(\bInlineArray\b|\[\w+ of \w)", re.M)
 COMMENT_REACH = 12  # the reason for unsafe code must be within so many lines above it
 
 
@@ -44,6 +47,9 @@ def check_unsafe(path, text, code, report):
     if path.startswith("Sources/"):
         for match in FORCED.finditer(code):
             report.add(path, line_of(code, match.start()), f"{match.group()} traps; parse or throw instead")
+        for match in MUTABLE_INLINE_ARRAY.finditer(code):
+            report.add(path, line_of(code, match.start()), "the optimizer can lose a store into an InlineArray; use "
+                       "fields or a SIMD vector")
 
 
 def check_imports(path, code, report, importers):

@@ -1,7 +1,8 @@
 /// A set of members, with one bit for each. Every operation keeps several such sets, and an array would need heap
 /// memory for each of them. It has room for the 256 members that a record can have (`MembershipLimits.nodes`).
 package struct MemberMask {
-    private var words = InlineArray<4, UInt64>(repeating: 0)
+    private var low: UInt128 = 0
+    private var high: UInt128 = 0
 
     package init() {}
 
@@ -9,17 +10,26 @@ package struct MemberMask {
         for member in members { insert(member) }
     }
 
-    package var isEmpty: Bool { words[0] | words[1] | words[2] | words[3] == 0 }
+    package var isEmpty: Bool { low | high == 0 }
 
-    package var count: Int { words.indices.reduce(0) { $0 + words[$1].nonzeroBitCount } }
+    package var count: Int { low.nonzeroBitCount + high.nonzeroBitCount }
 
-    package func contains(_ member: MemberIndex) -> Bool { words[Self.word(of: member)] & Self.bit(of: member) != 0 }
+    package func contains(_ member: MemberIndex) -> Bool {
+        (Self.isLow(member) ? low : high) & Self.bit(of: member) != 0
+    }
 
-    package mutating func insert(_ member: MemberIndex) { words[Self.word(of: member)] |= Self.bit(of: member) }
+    package mutating func insert(_ member: MemberIndex) {
+        if Self.isLow(member) { low |= Self.bit(of: member) } else { high |= Self.bit(of: member) }
+    }
 
-    package mutating func remove(_ member: MemberIndex) { words[Self.word(of: member)] &= ~Self.bit(of: member) }
+    package mutating func remove(_ member: MemberIndex) {
+        if Self.isLow(member) { low &= ~Self.bit(of: member) } else { high &= ~Self.bit(of: member) }
+    }
 
-    private static func word(of member: MemberIndex) -> Int { member.rawValue / UInt64.bitWidth }
+    private static func isLow(_ member: MemberIndex) -> Bool {
+        precondition((0..<2 * UInt128.bitWidth).contains(member.rawValue), "a member has no bit in the mask")
+        return member.rawValue < UInt128.bitWidth
+    }
 
-    private static func bit(of member: MemberIndex) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: member.rawValue) }
+    private static func bit(of member: MemberIndex) -> UInt128 { 1 &<< UInt128(truncatingIfNeeded: member.rawValue) }
 }
