@@ -325,6 +325,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case offerStoredAtOnce = "offer-stored-at-once"
     case identityUnusedByOwnRow = "identity-unused-by-own-row"
     case failedOfferForgotten = "failed-offer-forgotten"
+    case acceptedOfferForgotten = "accepted-offer-forgotten"
     case offeredVersionReused = "offered-version-reused"
     case offerIgnoresTable = "offer-ignores-table"
     case offerIgnoresTime = "offer-ignores-time"

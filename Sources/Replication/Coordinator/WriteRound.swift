@@ -272,7 +272,8 @@ extension WriteRound {
         sentAt = sentAtNanoseconds
         pending = offered
         pending.insert(own)
-        undecided = pending.count
+        // [Without this node: it and C refuse the row for a higher fence, and the attempt that B holds is forgotten.]
+        undecided = PlantedFault.acceptedOfferForgotten.isPlanted ? offered.count : pending.count
         holders.reserveCapacity(undecided)
         context.services.offeredRows.insert(item, at: replicas.place)
         context.call(own, .put(replicas.table, replicas.key, item), over: .writes) { [self] in

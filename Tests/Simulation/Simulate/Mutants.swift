@@ -134,6 +134,7 @@ struct Mutants {
         .offerLeavesFencedClock: .offerBetweenPuts,
         .offeredVersionReused: .offerSplitAndReplaced,
         .failedOfferForgotten: .offerSplitAndAbandoned,
+        .acceptedOfferForgotten: .offerAcceptedAndFenced,
         .identityUnusedByOwnRow: .offerOfRepeatedRequest,
         .offeredRowNotRead: .offerReadAtOnce,
         .offerBelowLevel: .offerAfterUpgrade,

@@ -69,6 +69,26 @@ extension OfferScript {
         expectResult(.conflict)
     }
 
+    func fenceAcceptedOffer() {
+        run.putEverywhere("a", item)
+        let edit = holdOffers()
+        drain()
+        let fence = Version(clock: HybridTimestamp(rawValue: a.clock.wallMilliseconds << 16), writeID: 2)
+        let place = RowPlace(table: item.subject.table.id, key: item.subject.key)
+        for node in [a, c] { node.store?.submit(fence: fence, at: place) { _ in } }
+        drain()
+        releaseOffer(to: b)
+        expectRow("a+x", on: b)
+        expectRow("a", on: a)
+        // So the next attempt builds on B's row.
+        network.holds = { $0.isFence && $0.to == c.index }
+        releaseOffer(to: c)
+        finish(edit)
+        releaseAll()
+        expectValue("a+x")
+        expectResult(.accepted)
+    }
+
     func offerBetweenPuts() {
         run.putEverywhere("a", item)
         let older = run.holdPut(at: c)

@@ -35,6 +35,7 @@ struct OfferScript {
         case .offerToFutureReplica: editDuringChange
         case .offerOnSlowDisk: editOnSlowDisk
         case .offerBehindFence: offerBehindFence
+        case .offerAcceptedAndFenced: fenceAcceptedOffer
         case .offerBetweenPuts: offerBetweenPuts
         case .offerSplitAndFound: findSplitOffer
         case .offerSplitAndReplaced: replaceSplitOffer

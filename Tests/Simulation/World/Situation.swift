@@ -332,6 +332,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case offerOnSlowDisk = "offer-on-slow-disk"
     /// An offer arrives between the fence and the write of a later edit.
     case offerBehindFence = "offer-behind-fence"
+    /// One replica accepts an offer. The other one and the coordinator refuse its row for a higher fence.
+    case offerAcceptedAndFenced = "offer-accepted-and-fenced"
     /// A replica stores an offer and a newer put, and then receives an older put.
     case offerBetweenPuts = "offer-between-puts"
     /// One replica refuses an offer. The other accepts it unnoticed, and grants the next fence.
