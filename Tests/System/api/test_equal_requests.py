@@ -7,6 +7,7 @@ import json
 import os
 
 import pytest
+from harness.checks import wait_until
 from harness.dynamo import result_of
 from harness.dynamo_values import item, puts
 from harness.node import BINARY
@@ -99,6 +100,7 @@ def test_an_upgrade_makes_no_repetition_a_mismatch(fresh_cluster, earlier):
     assert old.send(FIRST) == ALL_OK
     node.flags = [flag for flag in node.flags if flag not in HELD]
     restart(BINARY)
+    wait_until(lambda: cluster.total("hedgehog_cluster_feature_level") > 5, "the level has risen")
     for requests in held, old:
         assert requests.send(FIRST) == ALL_OK
         assert requests.send(OTHER) == ALL_MISMATCHED
