@@ -12,7 +12,8 @@ const PREPOSITIONS = {no_answer: "from", network: "to", send_queue: "to"};
 
 export const phaseName = (phase) => PHASES[phase] ?? phase;
 
-export function causeOf({code, cause_phase: phase, cause_node: node, duration_ms: milliseconds}) {
+export function causeOf({code, outcome, cause_phase: phase, cause_node: node, duration_ms: milliseconds}) {
+  if (outcome === "invalid") return `Invalid: ${code}`;
   if (code && milliseconds < PROMPT_MILLISECONDS) return `Failed at once: ${code}`;
   const wait = node ? `${phaseName(phase)} ${PREPOSITIONS[phase] ?? "at"} ${node}` : phaseName(phase);
   return code ? `${wait}: ${code}` : wait;
