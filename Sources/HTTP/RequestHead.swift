@@ -174,18 +174,32 @@ package struct RequestHead: Sendable {
 
 /// The positions of the values of header fields in a request head, one for each field that the server reads.
 private struct FieldRanges {
-    /// The low half of each element is the start, and the high half the end.
-    private var packed: SIMD32<UInt32> = SIMD32()
+    private typealias Words = (
+        UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64
+    )
+
+    /// Each field has 32 bits. Their low half is the start, and their high half the end.
+    private var words: Words = (0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
 
     subscript(header: KnownHeader) -> Range<Int> {
         get {
-            let bounds = packed[Int(header.rawValue)]
+            let offset = Self.offset(of: header)
+            let bounds = unsafe withUnsafeBytes(of: words) { unsafe $0.load(fromByteOffset: offset, as: UInt32.self) }
             return Int(bounds & 0xFFFF)..<Int(bounds >> 16)
         }
         set {
+            let offset = Self.offset(of: header)
             let start = UInt32(UInt16(newValue.lowerBound))
             let end = UInt32(UInt16(newValue.upperBound))
-            packed[Int(header.rawValue)] = start | end << 16
+            unsafe withUnsafeMutableBytes(of: &words) {
+                unsafe $0.storeBytes(of: start | end << 16, toByteOffset: offset, as: UInt32.self)
+            }
         }
+    }
+
+    private static func offset(of header: KnownHeader) -> Int {
+        let offset = Int(header.rawValue) * MemoryLayout<UInt32>.size
+        precondition(offset < MemoryLayout<Words>.size, "a known header has no room for its position")
+        return offset
     }
 }

@@ -49,7 +49,7 @@ def check_unsafe(path, text, code, report):
             report.add(path, line_of(code, match.start()), f"{match.group()} traps; parse or throw instead")
         for match in MUTABLE_INLINE_ARRAY.finditer(code):
             report.add(path, line_of(code, match.start()), "the optimizer can lose a store into an InlineArray; use "
-                       "fields or a SIMD vector")
+                       "fields or a tuple")
 
 
 def check_imports(path, code, report, importers):

@@ -1,8 +1,7 @@
 /// A set of members, with one bit for each. Every operation keeps several such sets, and an array would need heap
 /// memory for each of them. It has room for the 256 members that a record can have (`MembershipLimits.nodes`).
 package struct MemberMask {
-    private var low: UInt128 = 0
-    private var high: UInt128 = 0
+    private var words: (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
 
     package init() {}
 
@@ -10,26 +9,38 @@ package struct MemberMask {
         for member in members { insert(member) }
     }
 
-    package var isEmpty: Bool { low | high == 0 }
+    package var isEmpty: Bool { words == (0, 0, 0, 0) }
 
-    package var count: Int { low.nonzeroBitCount + high.nonzeroBitCount }
-
-    package func contains(_ member: MemberIndex) -> Bool {
-        (Self.isLow(member) ? low : high) & Self.bit(of: member) != 0
+    package var count: Int {
+        words.0.nonzeroBitCount + words.1.nonzeroBitCount + words.2.nonzeroBitCount + words.3.nonzeroBitCount
     }
 
-    package mutating func insert(_ member: MemberIndex) {
-        if Self.isLow(member) { low |= Self.bit(of: member) } else { high |= Self.bit(of: member) }
+    package func contains(_ member: MemberIndex) -> Bool { self[wordOf: member] & Self.bit(of: member) != 0 }
+
+    package mutating func insert(_ member: MemberIndex) { self[wordOf: member] |= Self.bit(of: member) }
+
+    package mutating func remove(_ member: MemberIndex) { self[wordOf: member] &= ~Self.bit(of: member) }
+
+    private subscript(wordOf member: MemberIndex) -> UInt64 {
+        get {
+            switch member.rawValue / UInt64.bitWidth {
+            case 0: words.0
+            case 1: words.1
+            case 2: words.2
+            case 3: words.3
+            default: preconditionFailure("a member has no bit in the mask")
+            }
+        }
+        set {
+            switch member.rawValue / UInt64.bitWidth {
+            case 0: words.0 = newValue
+            case 1: words.1 = newValue
+            case 2: words.2 = newValue
+            case 3: words.3 = newValue
+            default: preconditionFailure("a member has no bit in the mask")
+            }
+        }
     }
 
-    package mutating func remove(_ member: MemberIndex) {
-        if Self.isLow(member) { low &= ~Self.bit(of: member) } else { high &= ~Self.bit(of: member) }
-    }
-
-    private static func isLow(_ member: MemberIndex) -> Bool {
-        precondition((0..<2 * UInt128.bitWidth).contains(member.rawValue), "a member has no bit in the mask")
-        return member.rawValue < UInt128.bitWidth
-    }
-
-    private static func bit(of member: MemberIndex) -> UInt128 { 1 &<< UInt128(truncatingIfNeeded: member.rawValue) }
+    private static func bit(of member: MemberIndex) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: member.rawValue) }
 }
