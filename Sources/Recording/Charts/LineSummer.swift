@@ -55,7 +55,7 @@ struct LineSummer {
         }
         guard routedSeries < block.series.count else { return }
         for source in sources {
-            for index in block.seriesByName[source.family.name] ?? [] where index >= routedSeries {
+            for index in block.seriesIndices(named: source.family.name) where index >= routedSeries {
                 let series = block.series[index]
                 guard let name = source.line(of: series, at: node) else { continue }
                 let line = position(of: MemberCharts.Line(source: source.key, name: name, width: source.width))

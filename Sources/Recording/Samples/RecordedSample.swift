@@ -42,7 +42,7 @@ package struct RecordedSample {
     package func forEachSeries(
         named name: String? = nil, _ body: (RecordedSeries, _ totals: [UInt64], _ growth: [UInt64]) -> Void
     ) {
-        let indices: [Int] = if let name { block.seriesByName[name] ?? [] } else { Array(block.series.indices) }
+        let indices: [Int] = if let name { block.seriesIndices(named: name) } else { Array(block.series.indices) }
         var totals: [UInt64] = []
         var growth: [UInt64] = []
         for index in indices where !block.series[index].hasEnded {

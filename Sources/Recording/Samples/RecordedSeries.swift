@@ -2,11 +2,12 @@
 package struct RecordedSeries: Sendable {
     package let family: RecordedFamily
     package let labelValues: [String]
-    /// The label values joined by commas, as in `MetricReadings`.
-    let key: String
     /// The place of its numbers among those of the block.
     let columns: Range<Int>
     var hasEnded: Bool = false
+
+    /// The label values joined by commas, as in `MetricReadings`. It is not stored, because charts never need it.
+    var key: String { labelValues.count == 1 ? labelValues[0] : labelValues.joined(separator: ",") }
 
     /// The labels as on the metrics page: `a="1",b="2"`.
     package var labels: [UInt8] {

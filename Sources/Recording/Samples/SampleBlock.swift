@@ -11,16 +11,21 @@ internal import Observability
 struct SampleBlock {
     private(set) var families: [RecordedFamily] = []
     private(set) var series: [RecordedSeries] = []
-    private(set) var seriesByName: [String: [Int]] = [:]
     private(set) var totals: [UInt64] = []
     /// The change of each column in the latest sample.
     private(set) var steps: [UInt64] = []
     private(set) var traffic: TrafficTally = TrafficTally()
     private(set) var condition: NodeCondition = NodeCondition()
     private(set) var contentBytes: Int = 0
+    /// For each of `families`, the indices of its series.
+    private var seriesOfFamily: [[Int]] = []
+    private var familiesByName: [String: [Int]] = [:]
+    private var columnCount: Int = 0
     private var gaugeColumns: [Int] = []
     /// It keeps the texts of the earlier samples.
     private var input: ChunkInput = ChunkInput([])
+
+    func seriesIndices(named name: String) -> [Int] { familiesByName[name]?.flatMap { seriesOfFamily[$0] } ?? [] }
 
     /// After an error, the block must not be used any more.
     mutating func apply(_ content: ArraySlice<UInt8>) throws(MalformedChunk) {
@@ -34,6 +39,8 @@ struct SampleBlock {
         }
         let firstNewColumn = totals.count
         for _ in try input.list(atMost: RecordingLimits.seriesPerBlock - series.count) { try readSeries() }
+        totals += repeatElement(0, count: columnCount - firstNewColumn)
+        steps += repeatElement(0, count: columnCount - firstNewColumn)
         try input.addDifferences(to: &totals, from: firstNewColumn)
         for column in gaugeColumns { steps[column] = 0 }
         try input.addDifferences(to: &steps)
@@ -47,19 +54,27 @@ struct SampleBlock {
 
     private mutating func readSeries() throws(MalformedChunk) {
         let index = try input.count(atMost: families.count)
-        if index == families.count { families.append(try RecordedFamily.read(from: &input)) }
+        if index == families.count { try readFamily() }
         let family = families[index]
         var values: [String] = []
-        for _ in family.labels { values.append(try input.text()) }
-        let columns = totals.count..<(totals.count + family.width)
-        guard columns.upperBound <= RecordingLimits.columnsPerBlock,
-            values.allSatisfy({ $0.utf8.count <= RecordingLimits.labelValueBytes })
-        else { throw MalformedChunk() }
-        seriesByName[family.name, default: []].append(series.count)
-        series.append(
-            RecordedSeries(family: family, labelValues: values, key: values.joined(separator: ","), columns: columns))
+        values.reserveCapacity(family.labels.count)
+        for _ in family.labels.indices {
+            let value: String = try input.text()
+            guard value.utf8.count <= RecordingLimits.labelValueBytes else { throw MalformedChunk() }
+            values.append(value)
+        }
+        let columns = columnCount..<(columnCount + family.width)
+        guard columns.upperBound <= RecordingLimits.columnsPerBlock else { throw MalformedChunk() }
+        columnCount = columns.upperBound
+        seriesOfFamily[index].append(series.count)
+        series.append(RecordedSeries(family: family, labelValues: values, columns: columns))
         if family.isGauge { gaugeColumns.append(columns.lowerBound) }
-        totals += repeatElement(0, count: family.width)
-        steps += repeatElement(0, count: family.width)
+    }
+
+    private mutating func readFamily() throws(MalformedChunk) {
+        let family: RecordedFamily = try .read(from: &input)
+        familiesByName[family.name, default: []].append(families.count)
+        families.append(family)
+        seriesOfFamily.append([])
     }
 }
