@@ -23,11 +23,13 @@ package struct EventFilter: Sendable {
         "userIdentity/principalId", "dynamodb/ApproximateCreationDateTime", "dynamodb/SequenceNumber",
         "dynamodb/SizeBytes", "dynamodb/StreamViewType",
     ]
+    private static let numbers: [String] = ["ApproximateCreationDateTime", "SizeBytes"]
     private static let images: [String] = ["Keys", "NewImage", "OldImage"]
     private static let leafTypes: [String] = ["S", "N", "B", "BOOL", "NULL", "SS", "NS", "BS"]
     private static let possibleValues: [String: [String]] = [
         "eventName": [#""INSERT""#, #""MODIFY""#, #""REMOVE""#], "eventSource": [#""aws:dynamodb""#],
         "BOOL": ["true", "false"], "NULL": ["true"],
+        "type": [#""Service""#], "principalId": [#""dynamodb.amazonaws.com""#],
     ]
 
     private var fields: [Field] = []
@@ -70,8 +72,8 @@ package struct EventFilter: Sendable {
         try checkIsLeaf(path)
         guard !elements.isEmpty else { throw Problem("the list of \(name) is empty") }
         let tests: [ValueTest] = try elements.map(ValueTest.init)
-        if leafTypes.contains(name), tests.contains(where: \.needsNumber) {
-            throw Problem(#"a record has an item's numbers as strings, so test them as in {"N":["5"]}"#)
+        if !numbers.contains(name), tests.contains(where: \.needsNumber) {
+            throw Problem(#"\#(name) is never a number; a record has an item's numbers as strings, as in {"N":["5"]}"#)
         }
         if let texts = possibleValues[name] {
             let values: [JSONScalar] = texts.compactMap { JSONScalar(ArraySlice($0.utf8)) }

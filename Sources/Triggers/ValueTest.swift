@@ -70,6 +70,7 @@ indirect enum ValueTest: Sendable {
     var needsNumber: Bool {
         switch self {
         case .numeric, .equal(.number): true
+        case .anythingBut(let tests): tests.contains(where: \.needsNumber)
         default: false
         }
     }

@@ -39,6 +39,8 @@ private let refused: [String] = [
     #"{"eventName":["INSERT","DELETE"]}"#, #"{"eventSource":["aws.dynamodb"]}"#, image(#""ok":{"BOOL":["true"]}"#),
     image(#""name":["a"]"#), image(#""n":{"N":[5]}"#), image(#""n":{"N":[{"numeric":[">",1]}]}"#),
     image(#""box":{"M":[{"exists":true}]}"#), image(#""box":{"inner":{"S":["a"]}}"#),
+    #"{"dynamodb":{"SequenceNumber":[{"numeric":[">",100]}]}}"#, #"{"userIdentity":{"type":["service"]}}"#,
+    image(#""n":{"N":[{"anything-but":0}]}"#),
 ]
 
 struct EventFilterTests {
