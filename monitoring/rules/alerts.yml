@@ -769,7 +769,10 @@ groups:
           findings: trigger_stopped, trigger_failing, trigger_behind
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogtriggerblocked"
       - alert: HedgehogTriggerGaveUp
-        expr: max by (job, trigger) (hedgehog_trigger_saved_batches) > 0
+        # Only a runner keeps the count up to date. Without one, HedgehogTriggerBlocked fires.
+        expr: >-
+          max by (job, trigger) (hedgehog_trigger_saved_batches) > 0
+          unless max by (job, trigger) (hedgehog_trigger_stopped) == 1
         labels: {severity: info}
         annotations:
           summary: "The trigger {{ $labels.trigger }} has given up {{ $value }} batches"

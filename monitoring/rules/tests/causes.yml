@@ -376,6 +376,17 @@ tests:
       - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerGaveUp",alertstate="firing"})
         eval_time: 250s
         exp_samples: []
+  # The count of a stopped trigger may be out of date.
+  - interval: 10s
+    input_series:
+      - series: 'hedgehog_trigger_saved_batches{job="hedgehogdb",node_id="node-1",trigger="orders/mailer"}'
+        values: '1x18'
+      - series: 'hedgehog_trigger_stopped{job="hedgehogdb",node_id="node-1",trigger="orders/mailer"}'
+        values: '1x18'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{trigger="orders/mailer",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="HedgehogTriggerBlocked"}', value: 1}]
   # HedgehogStreamRecordsAtRisk ends when the consumer is less than 12 hours behind.
   - interval: 10s
     input_series:
