@@ -8,7 +8,7 @@ import Testing
 @testable import Settings
 
 @Suite struct AccessTests {
-    /// The credentials that a request can show, in the order of the columns of the table in docs/operations/access.md.
+    /// The credentials that a request can show, in the order in which docs/operations/access.md names them.
     private enum Credential: String, CaseIterable {
         case none = "no token"
         case metrics, backup, read, write, admin
@@ -48,19 +48,28 @@ import Testing
     private static let clients = Role.allCases.map { line($0.rawValue, $0) }.joined()
         + line("shop", .write, prefix: "shop-")
 
+    /// Requests that admit the same credentials share a row.
+    private static var table: String {
+        var order: [String] = []
+        var requests: [String: [String]] = [:]
+        for row in rows {
+            let admitted = Credential.allCases.filter(row.admits).map(\.rawValue).joined(separator: ", ")
+            let credentials = row.admits(.none) ? "none" : admitted
+            if requests[credentials] == nil { order.append(credentials) }
+            requests[credentials, default: []].append("`\(row.name)`")
+        }
+        let lines = order.map { "| \($0) | \(requests[$0, default: []].joined(separator: "<br> ")) |\n" }
+        return "| credentials | requests |\n|---|---|\n" + lines.joined()
+    }
+
     @Test("docs/operations/access.md has the table of all routes; WRITE_ACCESS_DOCUMENT=1 writes it")
     func document() throws {
         let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
             .appendingPathComponent("../../docs/operations/access.md").standardized
-        let title = "| request | " + Credential.allCases.map(\.rawValue).joined(separator: " | ") + " |\n"
-        let rule = "|---|" + Credential.allCases.map { _ in "---|" }.joined() + "\n"
-        let table = title + rule + Self.rows.map { row in
-            "| `\(row.name)` | "
-                + Credential.allCases.map { row.admits($0) ? "yes" : "-" }.joined(separator: " | ") + " |\n"
-        }.joined()
+        let table = Self.table
         var text = try String(contentsOf: path, encoding: .utf8)
         if ProcessInfo.processInfo.environment["WRITE_ACCESS_DOCUMENT"] == "1",
-            let start = text.range(of: "| request |"),
+            let start = text.range(of: "| credentials |"),
             let end = text.range(of: "\n\n", range: start.lowerBound..<text.endIndex)
         {
             text.replaceSubrange(start.lowerBound...end.lowerBound, with: table)
