@@ -225,7 +225,8 @@ let package = Package(
             swiftSettings: compositionSettings),
         .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
         .testTarget(
-            name: "ClusterTests", dependencies: ["Simulation", "TestRounds"], swiftSettings: compositionSettings),
+            name: "ClusterTests", dependencies: ["Simulation", "TestRounds"], exclude: ["wire-examples.txt"],
+            swiftSettings: compositionSettings),
         .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),
         .testTarget(
             name: "DiagnosisTests", dependencies: ["Diagnosis", "TestRounds"], swiftSettings: compositionSettings),

@@ -7,16 +7,17 @@ import Testing
 @testable import Model
 @testable import Replication
 
-/// Checks the examples in docs/internals/wire-format.md byte for byte. A change of these bytes requires a new format
-/// version.
+/// Checks the examples in docs/internals/wire-format.md and wire-examples.txt byte for byte. A change of these bytes
+/// requires a new format version.
 @Suite struct WireExampleTests {
-    private static let document = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../docs/internals/wire-format.md").standardizedFileURL
+    private static let documents = ["../../docs/internals/wire-format.md", "wire-examples.txt"].map {
+        URL(filePath: #filePath).deletingLastPathComponent().appending(path: $0).standardizedFileURL
+    }
 
-    /// Reads an example message from docs/internals/wire-format.md: the bytes of the hex dump under `heading`. Each
-    /// indented line consists of an offset, two spaces, groups of hexadecimal digits, two spaces, and a comment.
+    /// Reads an example message: the bytes of the hex dump under `heading`. Each indented line consists of an offset,
+    /// two spaces, groups of hexadecimal digits, two spaces, and a comment.
     private static func dump(under heading: String) throws -> [UInt8] {
-        let lines = try String(contentsOf: document, encoding: .utf8).split(
+        let lines = try documents.map { try String(contentsOf: $0, encoding: .utf8) }.joined().split(
             separator: "\n", omittingEmptySubsequences: false)
         var bytes: [UInt8] = []
         for line in lines.drop(while: { $0 != "## \(heading)" }).dropFirst() {
