@@ -1,5 +1,6 @@
 """The items of the benchmarks, and the files of requests that the generators send."""
 
+import contextlib
 import functools
 import json
 import os
@@ -7,7 +8,7 @@ import random
 from collections import namedtuple
 
 from harness.checks import CheckFailed
-from harness.http_client import ask_once, request
+from harness.http_client import request
 
 TABLE = "load"
 ITEMS_PATH = f"/api/v1/tables/{TABLE}/items"
@@ -43,7 +44,8 @@ def import_items(node, numbers, item_bytes):
 
 def import_lines(node, table, lines):
     body = b"\n".join([*lines, b""])
-    response = ask_once(node.address, "POST", f"/api/v1/tables/{table}/import", body, timeout_seconds=300)
+    with contextlib.closing(node.connect(timeout_seconds=300)) as connection:
+        response = connection.ask("POST", f"/api/v1/tables/{table}/import", body)
     last_line = response.body.splitlines()[-1]
     if json.loads(last_line).get("saved") != len(lines):
         raise CheckFailed(f"an import of {len(lines)} items ended with {last_line!r}")
