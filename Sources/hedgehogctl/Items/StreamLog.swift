@@ -39,6 +39,8 @@ final class StreamLog {
                 case .expiredIterator?: continue
                 // The shard has closed just before the position since it was listed.
                 case .validation? where mayLocateAgain: mayLocateAgain = false
+                // The shard was dropped since it was listed. If the stream is gone, the next listing fails.
+                case .resourceNotFound? where mayLocateAgain: mayLocateAgain = false
                 case .trimmedData?: throw StreamPlace.Gone.expired
                 default: throw error
                 }

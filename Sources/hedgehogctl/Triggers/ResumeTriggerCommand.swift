@@ -8,7 +8,7 @@ internal import Triggers
 struct ResumeTriggerCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "resume-trigger", abstract: "Let a trigger go on after expired records, or in the next stream.",
-        discussion: "It skips no record that can still be read. Start the runner again afterwards.")
+        discussion: "It skips no record of the last 24 hours. Start the runner again afterwards.")
 
     @OptionGroup var name: TriggerName
     @OptionGroup var server: ServerOptions
@@ -24,7 +24,9 @@ struct ResumeTriggerCommand: ParsableCommand {
             stored.state.position = place.token
             // A runner that still holds the old position loses its lease.
             (stored.state.runner, stored.state.endedBy) = ("", "")
-            guard try table.write(stored.state, over: stored.version) != nil else {
+            // A write whose answer was lost is repeated at another node, and then finds its own version.
+            let written: TriggerTable.Stored? = try table.write(stored.state, over: stored.version) ?? table.read()
+            guard written?.state.position == place.token else {
                 throw ControlFailure.notCarriedOut("the trigger has changed meanwhile; repeat the command")
             }
             try session.show(JSONWriter.line { $0.member("position", place.token) }) {
