@@ -1,4 +1,4 @@
-"""The fixtures of all rules. docs/internals/testing.md describes them."""
+"""The fixtures of all rules."""
 
 import contextlib
 import itertools
