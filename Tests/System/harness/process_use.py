@@ -1,6 +1,8 @@
 """The resources that a node has used, by the kernel's count."""
 
+import ctypes
 import re
+import time
 from pathlib import Path
 
 
@@ -20,9 +22,11 @@ def loop_read_bytes(node):
 
 
 def all_seconds(node):
-    """The processor time of all threads, more exactly than in ticks."""
-    threads = Path(f"/proc/{node.process.pid}/task").glob("*/schedstat")
-    return sum(int(path.read_text().split()[0]) for path in threads) / 1e9
+    """The processor time of all threads, also of those that have ended, more exactly than in ticks."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(node.process.pid, ctypes.byref(clock)):
+        raise OSError(error, "the node has no processor clock")
+    return time.clock_gettime(clock.value)
 
 
 def descriptors(node):
