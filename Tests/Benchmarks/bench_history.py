@@ -2,7 +2,7 @@
 
 After each sample of node-1, it and node-3, which records nothing, get requests for all tables. The recorder's time is
 the difference of their processor times from then until the next sample. The bytes of a day follow from the sizes of
-these samples. The days are made of copies of them, so their blocks are shorter than real ones and take more space.
+these samples. The days are made of copies of them, so with few SAMPLES, blocks are shorter than real ones.
 The heads of the copies call for a closer look during five minutes of every sixth hour.
 """
 

@@ -103,7 +103,7 @@ BENCHMARKS = [
     Test("bench-history", "bench_history", "the recorder's processor time and bytes a day, and history over 14 days",
          (count("TABLES", 1000, "tables, all of which get requests"),
           count("LABELLED", 100, "tables with metrics of their own"),
-          Parameter("SAMPLES", whole_number(7), 11, "samples to measure, 10 s each"),
+          Parameter("SAMPLES", whole_number(7), 57, "samples to measure, 10 s each"),
           count("DAYS", 14, "days of history to search")), setup=("pictures",),
          full=["TABLES=20 SAMPLES=7 DAYS=1"], is_alone=True),
     Test("bench-points", "bench_points", "the cost of a restore point among few and many earlier ones",
