@@ -129,6 +129,8 @@ BENCHMARKS = [
     Test("bench-large-peer", "bench_large_peer", "the same steps as bench-large, with PostgreSQL in place of the node",
          LARGE_STORE, setup=("postgresql",), needs_node=False,
          full=["GIGABYTES=1 READ_SECONDS=1 OVERWRITE_SECONDS=5"], is_alone=True),
+    Test("bench-size", "bench_size", "disk space and memory of a table, as multiples of its items' JSON",
+         (Parameter("ORDERS", whole_number(5000), 200000, "items in each table"),), full=["ORDERS=5000"]),
     Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
          wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
     Test("bench-metrics", "bench_metrics", "time to count a request, compared with prometheus-cpp and client_golang",
