@@ -40,7 +40,7 @@ def table_of(corner, rows):
 
 
 def slowdown(runs):
-    return Spread.of(run.beside_scans.p50_milliseconds / run.alone.p50_milliseconds for run in runs)
+    return ratio([run.beside_scans for run in runs], [run.alone for run in runs], "p50_milliseconds")
 
 
 class Results:
@@ -67,14 +67,11 @@ class Results:
         has_goals = self.shape_name == "orders" and api == "dynamodb" and operation in GOALS
         return dict(zip(NODE_COUNTS, GOALS[operation], strict=True)) if has_goals else {}
 
-    def _ratio_cells(self, operation, api, runs):
+    def _ratio_cells(self, runs):
         def cell(name, base):
             return ratio(runs[name], runs[base]).text(".2f") if name in runs and base in runs else ""
 
-        row, goals = {}, self._goals(operation, api)
-        for name in NODE_COUNTS:
-            to_postgresql = row[f"{name} / {POSTGRESQL}"] = cell(name, POSTGRESQL)
-            row[f"goal, {name}"] = f"{goals[name]:g}" if goals and to_postgresql else ""
+        row = {f"{name} / {POSTGRESQL}": cell(name, POSTGRESQL) for name in NODE_COUNTS}
         row[f"3 nodes / {MONGODB}"] = cell("3 nodes", MONGODB)
         return row | {f"{name} / baseline": cell(name, baseline_of(name)) for name in NODE_COUNTS}
 
@@ -82,13 +79,12 @@ class Results:
         def median(figures, form=".2f"):
             return format(Spread.of(figures).median, form)
 
-        return table_of("GetItem of one client", {name: {
+        return table_of("GetItem of one client; lower times are better", {name: {
             "alone, p50 ms": median((run.alone.p50_milliseconds for run in runs), ".3f"),
             f"beside {SCANNING_CLIENTS} scans, p50 ms": median((run.beside_scans.p50_milliseconds for run in runs),
                                                                ".3f"),
             "p99 ms": median(run.beside_scans.p99_milliseconds for run in runs),
             "ratio of p50": slowdown(runs).text(".1f"),
-            "goal": str(SLOWDOWN_GOAL),
             "pages a second": median((run.scan_rate for run in runs), ".0f"),
         } for name, runs in self.latencies.items()})
 
@@ -97,9 +93,9 @@ class Results:
         for operation, api, runs in self._rows():
             label = label_of(operation, api)
             rates[label] = {name: "{} ({})".format(*cells(own)) for name, own in runs.items()}
-            ratios[label] = self._ratio_cells(operation, api, runs)
+            ratios[label] = self._ratio_cells(runs)
         if self.runs:
-            blocks += [*table_of("ratios", ratios), *table_of("per second (CPU us)", rates)]
+            blocks += [*table_of("ratio of rates; higher is better", ratios), *table_of("per second (CPU us)", rates)]
         if self.latencies:
             blocks += self._latency_table()
         if self.resident_bytes:

@@ -17,7 +17,7 @@ import targets
 from cases import (ALL_GROUPS, BARE, GET, GROUPS, JUDGED_GROUPS, NODE_GET, NODE_PUT, OPEN_BARE, OPEN_GET, OPEN_PUT,
                    SECTION_GROUPS, on_three_nodes, yardsticks_of)
 from charts import Bar, Panel, chart
-from comparison import Comparison, Spread
+from comparison import Comparison
 from harness.checks import CheckFailed
 from harness.descriptors import raise_descriptor_limit
 from machine import HERE, describe_machine, fdatasync_milliseconds, install
@@ -58,12 +58,11 @@ def size_text(item_bytes):
 def cases_table(comparison):
     rows = []
     for case in comparison.runs:
-        ratios = {name: comparison.ratios(case, other) for name, other in yardsticks_of(case).items()}
+        ratios = {name: comparison.ratio(case, other) for name, other in yardsticks_of(case).items()}
         item = "" if case.server == BARE.server else size_text(case.traffic.item_bytes)
         rows.append((case.server, case.operation, item, "" if case.half_of else str(case.connections),
                      *run_cells(comparison, case),
-                     ", ".join(f"{Spread.of(values).text('.2f')} {name}"
-                               for name, values in ratios.items() if values)))
+                     ", ".join(f"{ratio.text('.2f')} {name}" for name, ratio in ratios.items() if ratio)))
     return table(("server", "requests", "item", "connections", *RUN_HEADINGS, "ratios"), rows)
 
 

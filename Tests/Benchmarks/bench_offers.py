@@ -6,7 +6,7 @@
   slow-disk  the same delays on one of three nodes, which gets all requests
   six        six nodes
 
-The nodes and wrk share two cores. Runs alternate; a cell has the median and the range of the ratios within the rounds.
+The nodes and wrk share two cores. Runs alternate; a cell has the ratio of the medians, and its range over the rounds.
 The benchmark fails if a request fails, never because of a figure.
 """
 

@@ -3,6 +3,7 @@
 import shutil
 import statistics
 from collections import defaultdict, namedtuple
+from collections.abc import Sequence
 
 from machine import ForeignLoad
 from servers import Bare, Etcd, EtcdOverHTTP, Hedgehog, Nginx, Redis
@@ -32,6 +33,13 @@ class Spread(namedtuple("Spread", "median least most")):
         values = list(values)
         return cls(statistics.median(values), min(values), max(values))
 
+    @classmethod
+    def of_ratios(cls, values: Sequence[float], bases: Sequence[float]) -> "Spread":
+        """Divides the medians, so that the ratio agrees with the figures beside it. The range is that of the ratios
+        within each round, and always includes it."""
+        rounds = [value / base for value, base in zip(values, bases, strict=True)]
+        return cls(statistics.median(values) / statistics.median(bases), min(rounds), max(rounds))
+
     def text(self, form):
         median, least, most = (format(value, form) for value in self)
         return median if least == most else f"{median} ({least}-{most})"
@@ -47,7 +55,7 @@ def alternate(variants, rounds, measure):
 
 
 def ratio_cell(values, bases):
-    return Spread.of(value / base for value, base in zip(values, bases, strict=True)).text(".2f")
+    return Spread.of_ratios(values, bases).text(".2f")
 
 
 def busy_warnings(foreign_percent):
@@ -107,6 +115,12 @@ class Comparison:
     def spread(self, case, figure):
         """Returns the spread of an attribute of Run, or None if the case was not measured."""
         return Spread.of(getattr(run, figure) for run in self.runs[case]) if case in self.runs else None
+
+    def ratio(self, case: Case, yardstick: Case) -> Spread | None:
+        """Returns the ratio of the rates, or None if one of the cases was not measured."""
+        if case not in self.runs or yardstick not in self.runs:
+            return None
+        return Spread.of_ratios([run.rate for run in self.runs[case]], [run.rate for run in self.runs[yardstick]])
 
     def ratios(self, case, yardstick):
         """Returns the ratio of the rates in each round; the list is empty if one of the cases was not measured."""

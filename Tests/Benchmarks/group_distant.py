@@ -52,6 +52,7 @@ def measure(test):
     round_trips(("PutItem", 48), "warm-up")
     runs = alternate([(name, count) for name in OPERATIONS for count in CLIENTS], test.values.rounds, round_trips)
     rows = [(name, *(Spread.of(runs[name, count]).text(".1f") for count in CLIENTS)) for name in OPERATIONS]
-    return Section([table((f"round trips of {unit * 1000:.1f} ms", *(f"{count} clients" for count in CLIENTS)), rows)],
+    corner = f"latency in round trips of {unit * 1000:.1f} ms; lower is better"
+    return Section([table((corner, *(f"{count} clients" for count in CLIENTS)), rows)],
                    [Target(f"round trips of {name}, {count} clients", Spread.of(runs[name, count]), goal)
                     for (name, count), goal in GOALS.items()], {"etcd": ("etcd", "--version")})

@@ -52,6 +52,8 @@ def measure(test):
         rows.append((operation, *cells(runs[large]), ""))
         for name, store, limit in yardsticks:
             targets.append(rate_target(f"{operation} in the large table / {name}", runs[large], runs[store], limit))
-            rows.append((f"{operation}, {name}", *cells(runs[store]), targets[-1].spread.text(".2f")))
+            # The group main reports the rate of the small table.
+            figures = ("", "") if store is few else cells(runs[store])
+            rows.append((f"{operation}, {name}", *figures, targets[-1].spread.text(".2f")))
     return Section([table((f"{ITEM_BYTES} B, warm caches", *HEADINGS, "node's ratio"), rows + small_rows)],
                    targets + small_targets, {postgres.name: postgres.version_command})

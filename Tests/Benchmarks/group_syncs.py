@@ -47,7 +47,8 @@ def measure(test):
     syncs(("UpdateItem", 48), "warm-up")
     runs = alternate([(name, count) for name in OPERATIONS for count in CLIENTS], test.values.rounds, syncs)
     rows = [(name, *(Spread.of(runs[name, count]).text(".1f") for count in CLIENTS)) for name in OPERATIONS]
-    headings = (f"syncs of {sync_milliseconds:.1f} ms", *(f"{count} clients" for count in CLIENTS))
+    headings = (f"latency in syncs of {sync_milliseconds:.1f} ms; lower is better",
+                *(f"{count} clients" for count in CLIENTS))
     return Section([table(headings, rows)],
                    [Target(f"syncs of {name}, {count} clients", Spread.of(runs[name, count]), goal)
                     for (name, count), goal in GOALS.items()], {"etcd": ("etcd", "--version")})

@@ -14,7 +14,7 @@ from generators import wrk
 from harness.node_queries import sum_of_samples
 from machine import pinned
 from report import table
-from throughput import HEADINGS, Section, Throughput, cells, rate_target, ratio
+from throughput import Section, Throughput, rate_target, ratio
 from traffic import Traffic, import_items, requests_file
 from workload import CLIENTS
 
@@ -50,9 +50,7 @@ def measure(test):
 
     plain, encrypted = ({method: [runs[method] for runs in rounds] for method in METHODS}
                         for rounds in alternate(["http", "https"], test.values.rounds, on_new_node).values())
-    rows = []
-    for method in METHODS:
-        rows += [(method, *cells(plain[method]), ""),
-                 (f"{method}, TLS", *cells(encrypted[method]), ratio(encrypted[method], plain[method]).text(".2f"))]
-    return Section([table((f"{ITEMS:,} items", *HEADINGS, "ratio"), rows)],
+    rows = [(method, ratio(encrypted[method], plain[method]).text(".2f"),
+             ratio(encrypted[method], plain[method], "cpu_microseconds").text(".2f")) for method in METHODS]
+    return Section([table((f"{ITEMS:,} items", "rate with TLS / without", "CPU time with TLS / without"), rows)],
                    [rate_target("durable PUT with TLS / without", encrypted["PUT"], plain["PUT"], 0.8)], {})

@@ -3,7 +3,7 @@
 This is the quick form of `make bench`, for the time before and after a change. It needs no other yardstick.
 """
 
-from comparison import Case, Comparison, Spread
+from comparison import Case, Comparison
 from machine import describe_machine, fdatasync_milliseconds
 from report import RUN_HEADINGS, run_cells, table
 from traffic import Traffic
@@ -18,6 +18,6 @@ def run(test):
     comparison.run_rounds([(cases, values.seconds_each)])
     test.say(table(("server", "requests", *RUN_HEADINGS, "of the bare server"),
                    [(case.server, case.operation, *run_cells(comparison, case),
-                     Spread.of(comparison.ratios(case, bare)).text(".2f")) for case in cases]))
+                     comparison.ratio(case, bare).text(".2f")) for case in cases]))
     for warning in comparison.warnings(bare):
         test.say(warning)

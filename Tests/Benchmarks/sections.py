@@ -42,7 +42,8 @@ def run_section(test, name):
     versions = "".join(f", {program} {version_of(*command)}" for program, command in section.versions.items())
     origin = (f"`make bench CASES={name}{settings}`; {processor()}, {os.cpu_count()} cores, "
               f"{file_system(test.folder)}{versions}:")
-    text = "\n\n".join([textwrap.fill(origin, 120), *busy_warnings(foreign.percent), *section.blocks])
+    text = "\n\n".join([textwrap.fill(origin, 120, break_on_hyphens=False), *busy_warnings(foreign.percent),
+                        *section.blocks])
     test.say(f"{name} took {time.monotonic() - foreign.started:.0f} s\n\n{text}\n")
     if section.targets:
         test.say(table(targets.HEADINGS, [target.row for target in section.targets]) + "\n")

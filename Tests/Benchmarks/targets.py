@@ -50,7 +50,8 @@ def ratio_targets(comparison):
     def ratios(case, name):
         return comparison.ratios(case, yardsticks_of(case)[name])
 
-    found = [minimum(f"{case.server}: {case.operation} / {name}", ratios(case, name), limit)
+    found = [Target(f"{case.server}: {case.operation} / {name}", comparison.ratio(case, yardsticks_of(case)[name]),
+                    limit, is_minimum=True)
              for case, name, limit in ONE_NODE_RATIOS + THREE_NODE_RATIOS]
     for case, name, _ in ONE_NODE_RATIOS:
         shares = [many / few for many, few in zip(ratios(case._replace(connections=512), name), ratios(case, name))]

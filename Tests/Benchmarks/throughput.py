@@ -32,7 +32,7 @@ def cells(runs):
 
 
 def ratio(runs, bases, figure="rate"):
-    return Spread.of(getattr(run, figure) / getattr(base, figure) for run, base in zip(runs, bases, strict=True))
+    return Spread.of_ratios([getattr(run, figure) for run in runs], [getattr(base, figure) for base in bases])
 
 
 def rate_target(name, runs, bases, limit):
