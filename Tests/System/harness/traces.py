@@ -1,5 +1,7 @@
 """A trace collector in a process of its own, and rules for the spans that it receives."""
 
+import copy
+import itertools
 import json
 import os
 import subprocess
@@ -35,6 +37,14 @@ class Collector:
                 self._spans.append(json.loads(line))
                 self._read = file.tell()
         return self._spans
+
+    def from_now(self):
+        """Returns a view without the earlier spans. A shared cluster can have so many that reading takes minutes."""
+        view = copy.copy(self)
+        view._spans = []
+        with open(self.path, "rb") as file:
+            view._read = sum(len(line) for line in itertools.takewhile(lambda line: line.endswith(b"\n"), file))
+        return view
 
     def other(self, signal):
         """Returns the received metrics or logs as text: a JSON object for each request."""

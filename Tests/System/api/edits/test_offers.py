@@ -23,7 +23,7 @@ class Traces:
     """The traces of a test's own requests."""
 
     def __init__(self, cluster: Any) -> None:
-        self.collector = cluster.collector
+        self.collector = cluster.collector.from_now()
         self.ids: set[str] = set()
 
     def new_parent(self) -> str:
