@@ -1,7 +1,6 @@
 """A trace collector in a process of its own, and rules for the spans that it receives."""
 
 import copy
-import itertools
 import json
 import os
 import subprocess
@@ -43,7 +42,9 @@ class Collector:
         view = copy.copy(self)
         view._spans = []
         with open(self.path, "rb") as file:
-            view._read = sum(len(line) for line in itertools.takewhile(lambda line: line.endswith(b"\n"), file))
+            file.seek(self._read)
+            while file.readline().endswith(b"\n"):
+                view._read = file.tell()
         return view
 
     def other(self, signal):
