@@ -54,7 +54,9 @@ class Cluster:
     def discard_last(self):
         """Kills the last node, which has left the cluster, and deletes its data directory."""
         self.kill(len(self.nodes))
-        self.lose_disk(len(self.nodes))
+        # A node that has just started after the loss of its disk may not have made a directory yet.
+        if os.path.exists(self.nodes[-1].store):
+            self.lose_disk(len(self.nodes))
         self.nodes.pop()
         del self.clocks[len(self.nodes):]
 
