@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from application import BATCH_MARKS, ORDER_MARK, SHAPES, OrderBook
 from application_nodes import LOAD_STEP_ITEMS, ORDERS, OrderNodes, OrderTable, in_utf8
 from harness import dynamo
-from harness.checks import require
+from harness.checks import require, wait_until
 from harness.node import BINARY
 from harness.node_queries import metric
 from harness.streams import stream
@@ -22,6 +22,7 @@ from report import table
 from traffic import import_lines
 
 IDLE_SECONDS: int = 120
+STREAM_SECONDS: int = 600
 # The store refreshes its gauges within this time.
 GAUGE_SECONDS: int = 3
 
@@ -79,6 +80,12 @@ def write_all(orders: OrderTable, **changes: str) -> int:
     return max(peak, allocated_bytes(orders.node.store))
 
 
+def wait_for_stream(orders: OrderTable) -> None:
+    wait_until(lambda: gauge(orders, "hedgehog_stream_records_moved_total") == len(orders.book.numbers),
+               "the stream has each insert", STREAM_SECONDS)
+    orders.server.wait_until_idle(IDLE_SECONDS)
+
+
 def read_all(orders: OrderTable, operation: str) -> None:
     """Each customer has one batch of orders, and each seller one page."""
     caller = dynamo.Caller(orders.node)
@@ -97,6 +104,8 @@ def measure(test: Any, case: Case) -> tuple[str, ...]:
     dynamo.wait_for_api(server.nodes)
     create(orders, case)
     write_all(orders)
+    if case.has_stream:
+        wait_for_stream(orders)
     orders.node.terminate()
     server.start_nodes()
     server.wait_until_idle(IDLE_SECONDS)
