@@ -4,7 +4,7 @@ First a fourth node joins, and the others begin to remove the rows that have mov
 killed with kill -9 and started again when it has copied half of its partitions. The test fails if
   - the fourth node receives more than BYTES_FACTOR times the bytes of the keys and items that move to it;
   - the fifth node receives over 5 % more for each byte that moves than the fourth;
-  - a write is refused or takes longer than the operation timeout;
+  - a write is refused;
   - in the end an item has more or fewer than N copies.
 Its goal as a benchmark is a p99 of the writes during the join of P99_FACTOR times that before (medians of 3 windows).
 A factor of 0 prints the figure without judging it.
