@@ -107,7 +107,7 @@ enum OpenAPISchema: String, CaseIterable {
         case .cluster: #"{"nodes":[{"id":"node-1","addr":"127.0.0.1:8081","state":"alive"}]}"#
         case .settings:
             """
-            {"members":[{"node_id":"node-1","version":"0.5.0","settings":[\
+            {"members":[{"node_id":"node-1","version":"0.6.0","settings":[\
             {"name":"log-level","value":"info","source":"default"}]}],"differences":[],"silent":[]}
             """
         case .replicas: #"{"primary":"node-1","replicas":["node-1"],"versions":{"node-1":null}}"#

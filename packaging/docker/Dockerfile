@@ -1,4 +1,4 @@
-# Build from the top of the repository: docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.5.0 .
+# Build from the top of the repository: docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.6.0 .
 #
 # The image runs as user 65534, with a read-only root file system, and keeps its data in the volume /data.
 FROM swift:6.3-bookworm AS build

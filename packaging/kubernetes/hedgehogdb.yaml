@@ -2,8 +2,8 @@
 #
 # No registry has the image. Build it at the top of the repository, and load it into the cluster, or push it to your
 # registry and change `image` below:
-#   docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.5.0 .
-#   kind load docker-image hedgehogdb:0.5.0
+#   docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.6.0 .
+#   kind load docker-image hedgehogdb:0.6.0
 # `hedgehogctl init-kubernetes` writes the Secret hedgehogdb-credentials, and prints the remaining commands. Its
 # certificates have the names of the two Services and of the pods, so do not rename these.
 # Clients use https://hedgehogdb:8081. A pod that is restarted gets another address, and the others find it by its name.
@@ -72,7 +72,7 @@ spec:
                   matchLabels: { app: hedgehogdb }
       containers:
         - name: hedgehogdb
-          image: hedgehogdb:0.5.0
+          image: hedgehogdb:0.6.0
           imagePullPolicy: IfNotPresent
           # The first pods form the cluster. Those with higher numbers join it.
           command:
