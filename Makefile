@@ -72,6 +72,7 @@ lint: ## check lengths, imports, words, names and documents, and test the rules 
 	@python3 Tests/Lint/test_linting.py
 	@python3 Tests/Lint/test_ci.py
 	@python3 Tests/Lint/test_compile.py
+	@python3 Tests/Lint/test_compilers.py
 	@python3 Tests/Lint/test_diagnosis_coverage.py
 	@python3 Tests/Lint/test_arguments.py
 

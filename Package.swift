@@ -10,6 +10,16 @@ import Glibc
 let isFuzzing = Context.environment["FUZZ"] == "1"
 let instrumentation: [SwiftSetting] = isFuzzing ? [.unsafeFlags(["-sanitize=fuzzer"])] : []
 
+/// Swift 6.4.0 can move a store out of its loop (swiftlang/swift#92486). `scripts/compile` disables that optimization
+/// for all packages. This setting also covers our modules in a plain `swift build -c release`.
+#if compiler(>=6.4) && compiler(<6.4.1)
+let compilerWorkarounds: [SwiftSetting] = [
+    .unsafeFlags(["-Xllvm", "-sil-disable-pass=loop-invariant-code-motion"], .when(configuration: .release))
+]
+#else
+let compilerWorkarounds: [SwiftSetting] = []
+#endif
+
 /// Release builds do not check at run time that nobody changes a value while somebody else uses it. The checks took a
 /// tenth of each request. Debug builds, in which the tests run, have them. Debug information is limited to lines,
 /// which backtraces and profiles need. The linker may move each function, and drop those that a program does not
@@ -20,7 +30,7 @@ let releaseSettings: [SwiftSetting] = [
     .unsafeFlags(
         ["-Xfrontend", "-function-sections", "-Xfrontend", "-internalize-at-link"],
         .when(platforms: [.linux], configuration: .release)),
-]
+] + compilerWorkarounds
 
 /// Debug builds can enable a `PlantedFault`, so that a new one is tried without the long build of `make mutants`.
 let plantedFaults: [SwiftSetting] = [.define("PLANTED_FAULTS", .when(configuration: .debug))]

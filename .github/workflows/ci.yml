@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
-      image: swift:6.3-bookworm
+      image: swift:6.3.1-bookworm
       # The tests make network namespaces, mount small file systems, trace nodes and reap their orphans.
       options: --privileged --init --shm-size=9g
     steps:

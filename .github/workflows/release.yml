@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The package depends on the libraries of the system on which it is built.
-    container: swift:6.3-bookworm
+    container: swift:6.3.1-bookworm
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends make
       - uses: actions/checkout@v6

@@ -1,7 +1,8 @@
 # Build from the top of the repository: docker build -f packaging/docker/Dockerfile -t hedgehogdb:0.6.0 .
 #
 # The image runs as user 65534, with a read-only root file system, and keeps its data in the volume /data.
-FROM swift:6.3-bookworm AS build
+# The compiler is the one that packaging/swift-version names.
+FROM swift:6.3.1-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
     libcurl4-openssl-dev librocksdb-dev libssl-dev libuv1-dev libxxhash-dev pkg-config rapidjson-dev zlib1g-dev
 COPY . /source
