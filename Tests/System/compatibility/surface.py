@@ -18,6 +18,7 @@ from compatibility.surface_cluster import cluster_lines
 from compatibility.surface_commands import make_lines, program_lines
 from compatibility.surface_formats import kernel_metric_lines
 from compatibility.surface_operations import operation_lines
+from compatibility.surface_workload import workload_lines
 
 # The limits of scripts/lint. A longer fact continues on the next line, which may be in the next file.
 LINES_PER_FILE = 600
@@ -56,6 +57,8 @@ def collect(test, binary, tree, name):
     if "command hedgehogctl archive" in lines:
         lines |= operation_lines(binary, folder)
         lines.update(kernel_metric_lines(Path(tree, "docs/reference/metrics.md").read_text(encoding="utf-8")))
+    if "command hedgehogctl trigger" in lines:
+        lines |= workload_lines(binary, folder)
     return lines
 
 

@@ -38,6 +38,8 @@ EVENT_KINDS = ("start", "members", "table_created", "table_changed", "table_dele
 REPORTS = ("debug/evidence", "debug/history", "cluster/history", "debug/series", "cluster/series",
            "debug/history-outline?since=1h", "cluster/health?at=11s", "cluster/top?at=70s", "debug/top?at=70s",
            "cluster/top?by=refused", "cluster/requests?since=1h", "debug/requests?since=1h&id=none")
+# A recorded minute has `most_work` only if it had a request, and the order of events decides which entry is folded.
+OCCASIONAL_MEMBERS = ("most_work", "folded")
 
 
 def top_lines(subject, value):
@@ -195,6 +197,7 @@ def operation_lines(binary, folder):
         cluster.make_table("t")
         put_all(cluster.node(1), "t", {"a": {}, "b": {}})
         operator, caller = Operator(cluster, binary), Caller(cluster.node(1))
-        return {*shard_lines(caller), *archive_lines(operator, caller), *setting_lines(operator),
-                *sample_lines(operator), *bundle_lines(operator), *zone_lines(operator, cluster),
-                *entry_lines(operator)}
+        lines = {*shard_lines(caller), *archive_lines(operator, caller), *setting_lines(operator),
+                 *sample_lines(operator), *bundle_lines(operator), *zone_lines(operator, cluster),
+                 *entry_lines(operator)}
+    return {line for line in lines if not any(f".{name}:" in line for name in OCCASIONAL_MEMBERS)}
