@@ -12,6 +12,7 @@ a transfer that has committed and is not resolved takes the place of the increme
 From a48aceff on, the members have zones, and an archive holds what fixture_shards.py, fixture_history.py and
 fixture_archive.py describe. Records of streams and the logs for restore points last only a day, so such an archive is
 opened twice: with clocks that show the day on which it was written, and with those of today, ten or more years later.
+From b0bf7e45 on, it also holds the trigger of fixture_trigger.py.
 """
 
 import contextlib
@@ -30,6 +31,8 @@ from compatibility import fixture_history
 from compatibility import fixture_options
 from compatibility import fixture_shards
 from compatibility import fixture_streams
+from compatibility import fixture_trigger
+from compatibility.surface_commands import control_of
 from faults.network import Host
 from harness.checks import require, wait_until
 from harness.cluster import Cluster
@@ -179,6 +182,8 @@ def write_archive(test, old, name):
     if has_backups:
         fixture_backups.fill(cluster, old)
     expected = {"schemas": has_schemas, "feed_token": feed_token, "backups": has_backups, "level": level}
+    if level >= 7:
+        expected["trigger"] = fixture_trigger.fill(cluster, control_of(old), ANONYMOUS_HOST)
     if closes_shards:
         expected["zones"] = ZONES
         expected["shards"] = fixture_shards.fill(cluster.node(1))
@@ -240,6 +245,8 @@ def check_same_day(test, path, name):
     fixture_shards.check_same_day(cluster.node(1), expected["shards"])
     fixture_history.check(cluster, expected["history"], expected["written_at"])
     fixture_archive.check_same_day(cluster, expected["points"])
+    if "trigger" in expected:
+        fixture_trigger.check_same_day(cluster, expected["trigger"])
     cluster.end()
 
 
@@ -285,6 +292,8 @@ def check_archive(test, path):
         fixture_shards.check_expired(first, expected["shards"])
         fixture_history.check(cluster, expected["history"], expected["written_at"])
         fixture_archive.check_expired(cluster, expected["points"])
+    if "trigger" in expected:
+        fixture_trigger.check_expired(cluster, expected["trigger"])
     zone = ["--zone", expected["zones"]["node-1"]] if "zones" in expected else []
     new = cluster.start_candidate(Host(4), lambda node: node.flags.extend(zone))
     begin_adding(first, new)

@@ -10,7 +10,8 @@ from harness.dynamo import wait_for_api
 from harness.dynamo_values import ALL_TYPES, item, values
 from harness.node import FIXTURES
 
-ARCHIVES = ["storage-format-4-70028732", "storage-format-5-d8804d19", "storage-format-5-a48aceff"]
+ARCHIVES = ["storage-format-4-70028732", "storage-format-5-d8804d19", "storage-format-5-a48aceff",
+            "storage-format-5-b0bf7e45"]
 # The names have 4 bytes, the binary 2, the string 1, and each of the two numbers 2.
 ITEM_BYTES = 11
 
