@@ -4,7 +4,7 @@ from harness.areas import Area
 from harness.arguments import Parameter, byte_size, flag, list_of, number, one_of, text, whole_number
 from harness.rows import NEVER, Lane, Rules, Run, Test
 
-RELEASES = ("409589e", "b9ab4e13", "70028732", "d8804d19", "a48aceff")
+RELEASES = ("409589e", "b9ab4e13", "70028732", "d8804d19", "a48aceff", "b0bf7e45")
 SEED = Parameter("SEED", whole_number(), None, "seed of the random choices; without it, another one each time")
 PROFILE = Parameter("PROFILE", one_of("usual", "grace"), "usual", "grace: many deletes and a short gc-grace")
 STRICT = Parameter("STRICT", flag, False, "1: findings about the speed of the machine count, too")
