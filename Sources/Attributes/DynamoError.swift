@@ -14,6 +14,7 @@ package struct DynamoError: Error, Equatable, Sendable {
         case transactionConflict = "TransactionConflictException"
         case resourceNotFound = "ResourceNotFoundException"
         case tableNotFound = "TableNotFoundException"
+        case policyNotFound = "PolicyNotFoundException"
         case resourceInUse = "ResourceInUseException"
         case limitExceeded = "LimitExceededException"
         case missingSignature = "MissingAuthenticationTokenException"

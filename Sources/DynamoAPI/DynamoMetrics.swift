@@ -24,6 +24,7 @@ final class DynamoMetrics {
                 _ = counter(operation, error)
             }
         }
+        _ = counter(.getResourcePolicy, .policyNotFound)
         _ = counter(nil, .unknownOperation)
     }
 
@@ -47,6 +48,7 @@ extension DynamoError.Kind {
     fileprivate func canEnd(_ operation: DynamoOperation) -> Bool {
         switch self {
         case .unknownOperation, .tableNotFound, .resourceInUse, .limitExceeded, .transactionConflict: false
+        case .policyNotFound: false
         case .duplicateItem: operation == .executeStatement
         case .expiredIterator, .trimmedData: operation == .getRecords
         default: !isOfTransactions || operation.counterpart == .transaction

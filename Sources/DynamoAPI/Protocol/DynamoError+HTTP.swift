@@ -38,7 +38,8 @@ extension DynamoError {
         case .transactionCanceled: reasons.compactMap { $0?.mistake }.first
         case .conditionFailed, .duplicateItem, .expiredIterator, .trimmedData, .transactionInProgress,
             .transactionConflict, .resourceInUse, .limitExceeded, .missingSignature, .incompleteSignature,
-            .invalidSignature, .unknownClient, .accessDenied, .throttling, .unavailable, .unknownOutcome:
+            .invalidSignature, .unknownClient, .accessDenied, .throttling, .unavailable, .unknownOutcome,
+            .policyNotFound:
             nil
         }
     }

@@ -24,6 +24,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
     case describeEndpoints = "DescribeEndpoints"
     case describeContinuousBackups = "DescribeContinuousBackups"
     case updateContinuousBackups = "UpdateContinuousBackups"
+    case describeContributorInsights = "DescribeContributorInsights"
+    case getResourcePolicy = "GetResourcePolicy"
     case executeStatement = "ExecuteStatement"
     case batchExecuteStatement = "BatchExecuteStatement"
     case executeTransaction = "ExecuteTransaction"
@@ -50,7 +52,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
             .transactGetItems, .transactWriteItems, .createTable, .describeTable, .updateTable, .deleteTable,
             .listTables, .describeTimeToLive, .updateTimeToLive, .listTagsOfResource, .tagResource, .untagResource,
             .describeLimits, .describeEndpoints, .describeContinuousBackups, .updateContinuousBackups,
-            .executeStatement, .batchExecuteStatement, .executeTransaction:
+            .describeContributorInsights, .getResourcePolicy, .executeStatement, .batchExecuteStatement,
+            .executeTransaction:
             false
         }
     }
@@ -74,7 +77,7 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         case .listTables, .listStreams: .listTables
         case .updateTable, .updateTimeToLive, .tagResource, .untagResource, .updateContinuousBackups: .updateTable
         case .describeTable, .describeTimeToLive, .listTagsOfResource, .describeLimits, .describeEndpoints,
-            .describeContinuousBackups, .describeStream:
+            .describeContinuousBackups, .describeContributorInsights, .getResourcePolicy, .describeStream:
             .tableCount
         }
     }
@@ -83,7 +86,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         switch self {
         case .getItem, .query, .scan, .batchGetItem, .transactGetItems, .describeTable, .listTables,
             .describeTimeToLive, .listTagsOfResource, .describeLimits, .describeEndpoints, .describeContinuousBackups,
-            .listStreams, .describeStream, .getShardIterator, .getRecords:
+            .describeContributorInsights, .getResourcePolicy, .listStreams, .describeStream, .getShardIterator,
+            .getRecords:
             .read
         // A statement that writes needs more; see `DynamoRequest.writesByStatement`.
         case .executeStatement, .batchExecuteStatement, .executeTransaction: .read
@@ -123,6 +127,8 @@ package enum DynamoOperation: String, CaseIterable, Sendable {
         case .tagResource, .untagResource: return try ChangeTags(self, given)
         case .describeLimits, .describeEndpoints: return ServiceInquiry(operation: self)
         case .describeContinuousBackups, .updateContinuousBackups: return try ContinuousBackups(self, given)
+        case .describeContributorInsights: return try DescribeContributorInsights(given)
+        case .getResourcePolicy: return try GetResourcePolicy(given)
         case .executeStatement: return try ExecuteStatement(given)
         case .batchExecuteStatement: return try BatchExecuteStatement(given)
         case .executeTransaction: return try ExecuteTransaction(given)

@@ -22,9 +22,9 @@ UNSERVED = {
     "CreateGlobalTable", "DescribeGlobalTable", "DescribeGlobalTableSettings", "DescribeTableReplicaAutoScaling",
     "ListGlobalTables", "UpdateGlobalTable", "UpdateGlobalTableSettings", "UpdateTableReplicaAutoScaling",
     # Other services of AWS
-    "DeleteResourcePolicy", "DescribeContributorInsights", "DescribeKinesisStreamingDestination",
-    "DisableKinesisStreamingDestination", "EnableKinesisStreamingDestination", "GetResourcePolicy",
-    "ListContributorInsights", "PutResourcePolicy", "UpdateContributorInsights", "UpdateKinesisStreamingDestination",
+    "DeleteResourcePolicy", "DescribeKinesisStreamingDestination", "DisableKinesisStreamingDestination",
+    "EnableKinesisStreamingDestination", "ListContributorInsights", "PutResourcePolicy", "UpdateContributorInsights",
+    "UpdateKinesisStreamingDestination",
     # Bulk operations and vectors
     "CancelBulkOperation", "DescribeBulkOperation", "ListBulkOperations", "SearchVectors", "StartBulkPutItems",
 }

@@ -38,7 +38,8 @@ def life_of(table, name):
         ("write", "TagResource", resource | {"Tags": [{"Key": "a", "Value": "b"}]}),
         ("read", "ListTagsOfResource", resource), ("write", "UntagResource", resource | {"TagKeys": ["a"]}),
         ("read", "DescribeTable", named), ("read", "DescribeTimeToLive", named),
-        ("read", "DescribeContinuousBackups", named), ("write", "DeleteTable", named),
+        ("read", "DescribeContinuousBackups", named), ("read", "DescribeContributorInsights", named),
+        ("write", "DeleteTable", named),
         ("read", "ListTables", {}), ("read", "DescribeLimits", {}), ("read", "DescribeEndpoints", {}),
     ]
 
@@ -72,6 +73,17 @@ def test_matrix_gives_each_role_and_prefix_its_rights(guarded, role, prefix):
             if answer.status != 200:
                 guarded.caller().call(operation, **body)
         assert wrong == {}, spell(table)
+
+
+def test_absence_of_a_policy_needs_the_right_to_read_its_table(guarded):
+    reader = new_caller(guarded, "controller", "read", "shop-")
+    scraper = new_caller(guarded, "scraper", "metrics")
+    own, other = ({"ResourceArn": arn(table)} for table in ("shop-a", "other-shop-a"))
+    of_stream = {"ResourceArn": arn("other-shop-a") + "/stream/2026-01-01T00:00:00.000"}
+    assert result_of(reader.attempt("GetResourcePolicy", own)) == "PolicyNotFoundException"
+    assert result_of(reader.attempt("GetResourcePolicy", other)) == DENIED
+    assert result_of(reader.attempt("GetResourcePolicy", of_stream)) == DENIED
+    assert result_of(scraper.attempt("GetResourcePolicy", own)) == DENIED
 
 
 def test_several_tables_in_a_request_all_need_the_prefix(guarded):
