@@ -12,7 +12,13 @@ struct PatternFormTests {
             ("a IN ['x', 'y', 'z']", "a IN (?)"),
             ("((a = 1 OR a = 2) OR a = 3) AND c = 4", "a = ? AND c = ?"),
             ("NOT (m.user17[3] = 1 OR begins_with(s, 'x'))", "NOT (begins_with(s, ?) OR m.* = ?)"),
-            (#"email = "ann@example.com""#, "email = <attribute>"),
+            (#"email = "ann@example.com""#, "<attribute> = <attribute>"),
+            (#""ann@example.com" = email"#, "<attribute> = <attribute>"),
+            (#"'email' = "ann@example.com""#, "? = <attribute>"),
+            (#""ann" IN ['x', owner]"#, "<attribute> IN (?)"),
+            (#""7" BETWEEN low AND 9"#, "<attribute> BETWEEN <attribute> AND ?"),
+            (#"contains("ann", tags)"#, "contains(<attribute>, <attribute>)"),
+            (#"NOT "3" < size(tags)"#, "NOT <attribute> < size(<attribute>)"),
             (#""a b" BETWEEN 1 AND 2"#, #""a b" BETWEEN ? AND ?"#),
         ])
     func conditions(condition: String, form: String) throws {
