@@ -20,6 +20,7 @@ package final class RequestDetails {
     /// The number of operations of a batch; 0 for any other request.
     package var batchOperations: Int = 0
     package var pattern: (any PatternSource)?
+    package var remedies: (any RemedySource)?
     /// These two outcomes of the DynamoDB API have no status of their own.
     package var isItemMissing: Bool = false
     package var hasFalseCondition: Bool = false
@@ -31,6 +32,9 @@ package final class RequestDetails {
     var isThrottled: Bool {
         fault?.code == ErrorCode.overloaded.rawValue || fault?.code == ErrorCode.contended.rawValue
     }
+
+    /// Notes how many tests the filter of a range applies to each item.
+    package func noteFilter(tests: Int) { work.furtherTests = max(tests - 1, 0) }
 
     func noteTombstones(total: Int) {
         work.isOfRange = true

@@ -33,8 +33,8 @@ package struct BulkRoutes {
         let table = try tables.table(table, exchange)
         let query = try ScanQuery(exchange.context.query, of: table)
         let level = try consistency(ofScan: exchange, table)
-        exchange.context.details.pattern = query
-        items.count(query.request(for: table), level, filter: query.filter, admitsKey: query.admitsKey, for: exchange) {
+        let filter = query.announce(in: exchange.context.details)
+        items.count(query.request(for: table), level, filter: filter, admitsKey: query.admitsKey, for: exchange) {
             guard let (count, next, mayMissWrites) = exchange.unwrap($0) else { return }
             exchange.answer {
                 $0.member("count", count)

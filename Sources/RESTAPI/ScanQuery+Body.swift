@@ -33,6 +33,8 @@ extension ScanQuery {
             let operand = try members.value(comparison.rawValue, is: "a string or a number", JSONScalar.init)
             if let operand { bounds.append((comparison, operand)) }
         }
+        equalCount = equals.count
+        comparisons = bounds.map(\.comparison)
         do {
             let range = try IndexRange(of: index, equals: equals, bounds)
             (start, end) = (range.start, range.end)

@@ -10,6 +10,9 @@ struct ScanQuery {
     var consistency: Consistency = .eventual
     /// The index that is read instead of the table. The bounds are then positions.
     var index: IndexID?
+    /// The number of values in a query's `equals`, and the comparisons for the field after these.
+    var equalCount: Int = 0
+    var comparisons: [ItemFilter.Comparison] = []
     var prefix: [UInt8] = []
     /// The test for a prefix that is no range of stored keys; nil if there is none.
     var admitsKey: (@Sendable (ItemKey) -> Bool)?

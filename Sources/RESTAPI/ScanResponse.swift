@@ -42,9 +42,9 @@ final class ScanResponse {
     ) throws(Failure) {
         (self.exchange, self.form, self.workers) = (exchange, form, workers)
         (self.query, request) = (query, query.request(for: table))
-        exchange.context.details.pattern = query
+        let filter = query.announce(in: exchange.context.details)
         let admitsKey = query.admitsKey
-        let transform: Pager.Transform = { [filter = query.filter, projection = query.projection] entry in
+        let transform: Pager.Transform = { [projection = query.projection] entry in
             guard admitsKey?(entry.key) ?? true, filter?.admits(entry.item.value) ?? true else { return nil }
             var listed = entry
             if let value = projection?.applied(to: entry.item.value) {

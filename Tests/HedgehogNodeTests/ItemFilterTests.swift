@@ -26,6 +26,18 @@ import Testing
     ])
     func refused(text: String) throws { #expect(try !admits(text)) }
 
+    @Test("A filter with united sets admits the same items", arguments: [
+        (#"/age eq 1 or /city eq "x" or (/age in [2,18.0] or /age eq 3)"#, 2), ("/age eq 1 or /age in [2,3]", 1),
+        ("not /age eq 1 and not /age in [2,18]", 1), ("not /name eq 1 and not /name eq 2", 1),
+        ("/age in [1,18] and /age in [2,3]", 2), ("not /age eq 18 or not /age eq 1", 2),
+        ("/name ne 1 and /name ne 2", 2), ("not (/list eq 1 or /list eq null)", 1),
+    ])
+    func united(text: String, terms: Int) throws {
+        let filter = try ItemFilter(parsing: Array(text.utf8))
+        #expect(filter.withUnitedSets.admits(Self.item) == filter.admits(Self.item))
+        #expect(filter.withUnitedSets.termCount == terms)
+    }
+
     @Test("An invalid filter is refused", arguments: [
         "", "age eq 1", "/age", "/age is 1", "/age eq", "/age eq rome", #"/age eq "rome"#, "/age eq 1 xor /age eq 2",
         "/age eq 1 and", "/age eq {}", "/age exists 1", "/age prefix 1", "/age lt true", "/age eq 0x10",

@@ -76,6 +76,32 @@ struct PatternReportTests {
         #expect(String(decoding: report.json(.conclusions), as: UTF8.self).contains("advice") == isAdvised)
     }
 
+    @Test("Of two members' remedies, the more cautious one stays, and then that for later indexes")
+    func rivalRemedies() {
+        func report(_ steps: String, _ caution: PatternRemedy.Caution, _ milliseconds: UInt64) -> [UInt8] {
+            var report = PatternReport()
+            let remedy = PatternRemedy("", isExact: true, steps: steps, caution: caution)
+            report.add(
+                PatternLoad(), to: Self.scan(1), client: "shop", nanoseconds: nil,
+                remedy: remedy.dated(byOptionsOf: milliseconds))
+            return report.json()
+        }
+        var sum = PatternReport()
+        sum.add(report: report("query", .needless, 2))
+        sum.add(report: report("create", .needless, 1))
+        #expect(sum[Self.scan(1)]?.remedy?.steps == "query")
+        sum.add(report: report("refrain", .avoidsNewIndex, 1))
+        sum.add(report: report("create", .needless, 3))
+        #expect(sum[Self.scan(1)]?.remedy?.steps == "refrain")
+    }
+
+    @Test("The advised indexes on different attributes have different names")
+    func indexNames() {
+        let keys = [["a b"], ["ab"], ["a-b"], ["a", "b"], ["größe"], ["grüße"]]
+        let names = keys.map { PatternRemedy.indexName(on: $0.map { ArraySlice($0.utf8) }, taken: []) }
+        #expect(Set(names).count == keys.count)
+    }
+
     @Test("A report that is cut or changed at any byte is read without a trap")
     func damagedReports() {
         var report = PatternReport()

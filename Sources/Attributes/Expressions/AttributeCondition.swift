@@ -81,7 +81,7 @@ package indirect enum AttributeCondition: Sendable {
 
 extension AttributeCondition.Test {
     /// A missing value is unequal to everything, and values of different types have no order.
-    fileprivate func holds(_ values: [AttributeValue?]) -> Bool {
+    func holds(_ values: [AttributeValue?]) -> Bool {
         guard let left = values[0] else { return self == .isMissing || self == .unequal }
         if self == .among { return values.dropFirst().contains(left) }
         guard values.count > 1, let right = values[1] else { return self == .exists || self == .unequal }

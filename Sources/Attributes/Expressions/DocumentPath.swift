@@ -1,5 +1,5 @@
 /// The place of a value in an item, such as `orders[2].total`.
-package struct DocumentPath: Equatable, Sendable, CustomStringConvertible {
+package struct DocumentPath: Hashable, Sendable, CustomStringConvertible {
     enum Step: Hashable {
         case name(ArraySlice<UInt8>)
         case index(Int)

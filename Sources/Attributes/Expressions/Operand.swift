@@ -1,5 +1,5 @@
 /// A part of an expression that has a value.
-package indirect enum Operand: Equatable, Sendable {
+package indirect enum Operand: Hashable, Sendable {
     case path(DocumentPath)
     case value(AttributeValue)
     /// Only conditions have this.

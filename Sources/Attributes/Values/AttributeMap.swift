@@ -1,6 +1,6 @@
 /// An item, a key, or a value of the type M.
-package struct AttributeMap: Equatable, Sendable {
-    package struct Entry: Equatable, Sendable {
+package struct AttributeMap: Hashable, Sendable {
+    package struct Entry: Hashable, Sendable {
         package let name: ArraySlice<UInt8>
         package var value: AttributeValue
 

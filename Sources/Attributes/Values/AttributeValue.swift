@@ -1,5 +1,5 @@
 /// A value of one of DynamoDB's ten types. Texts are bytes, because `String` takes two spellings of é as equal.
-package enum AttributeValue: Equatable, Sendable {
+package enum AttributeValue: Hashable, Sendable {
     case null
     case flag(Bool)
     /// A string, number or binary. The scalar of a binary is a string of any bytes.
@@ -46,15 +46,30 @@ package enum AttributeValue: Equatable, Sendable {
         guard case .scalar(let kind, let own) = self, case .scalar(kind, let theirs) = other else { return nil }
         return own.isLess(than: theirs)
     }
+
+    /// `Hasher` would take a long string byte by byte.
+    package func hash(into hasher: inout Hasher) {
+        switch self {
+        case .null: hasher.combine(0)
+        case .flag(let flag): hasher.combine(flag)
+        case .scalar(_, .string(let bytes)): hasher.combine(xxh3(bytes.span))
+        case .scalar(_, let scalar): hasher.combine(scalar)
+        case .set(_, let set): hasher.combine(set)
+        case .list(let values): hasher.combine(values)
+        case .map(let map): hasher.combine(map)
+        }
+    }
 }
 
 /// The distinct elements of a set, in the order in which they were added.
-package struct AttributeSet: Equatable, Sendable {
+package struct AttributeSet: Hashable, Sendable {
     var elements: [JSONScalar]
 
     package static func == (left: AttributeSet, right: AttributeSet) -> Bool {
         left.elements.count == right.elements.count && Set(left.elements).isSuperset(of: right.elements)
     }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(Set(elements)) }
 
     func subtracting(_ other: AttributeSet) -> [JSONScalar] {
         let removed = Set(other.elements)

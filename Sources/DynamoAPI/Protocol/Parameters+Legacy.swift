@@ -11,7 +11,7 @@ extension Parameters {
         case delete = "DELETE"
     }
 
-    /// Unlike an expression, the legacy `IN` is not limited to 100 values. Each item is compared with all of them.
+    /// Unlike an expression, the legacy `IN` is not limited to 100 values.
     private static let maximumValues: Int = 16_384
     private static let tests: [String: AttributeCondition.Test] = [
         "EQ": .equal, "NE": .unequal, "LT": .less, "LE": .lessOrEqual, "GT": .greater, "GE": .greaterOrEqual,

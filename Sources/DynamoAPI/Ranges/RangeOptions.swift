@@ -2,7 +2,7 @@
 struct RangeOptions: Sendable {
     /// The most items that are examined, whatever the filter says of them.
     let limit: Int
-    let filter: AttributeCondition?
+    let filter: RangeFilter?
     let selection: Selection
     let isConsistent: Bool
     let detail: ConsumedCapacity.Detail
@@ -22,7 +22,7 @@ struct RangeOptions: Sendable {
     /// As in DynamoDB, a Scan may name one, and finds it absent.
     func checkFilter(ofQuery index: AttributeIndex?, of table: DynamoTable) throws(DynamoError) {
         guard let index, index.kind == .global, let projected = table.projectedNames(of: index) else { return }
-        let missing = filter?.attributes.filter { !projected.contains($0) } ?? []
+        let missing = filter?.condition.attributes.filter { !projected.contains($0) } ?? []
         guard !missing.isEmpty else { return }
         throw .invalidValue(
             "Secondary index \(index.name) does not project one or more filter attributes: "

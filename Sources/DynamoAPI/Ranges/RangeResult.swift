@@ -4,7 +4,6 @@ struct RangeResult: Sendable {
     private let table: DynamoTable
     private let index: AttributeIndex?
     private let projectedNames: AttributeNames?
-    private let filter: ItemTest?
     private let projector: ItemProjector?
     /// The text of the returned items, with the commas between them. Each page adds a piece, and copies no earlier one.
     private var pieces: [[UInt8]] = []
@@ -13,16 +12,17 @@ struct RangeResult: Sendable {
     private var examined: (count: Int, bytes: Int) = (0, 0)
     /// The position of the last item, once the answer is full.
     private(set) var end: [UInt8]?
+    /// Only a request with a filter has one.
+    var survey: ItemSurvey?
 
     init(_ request: RangeOptions, _ table: DynamoTable, _ index: AttributeIndex?) {
         (self.request, self.table, self.index) = (request, table, index)
         projectedNames = index.flatMap(table.projectedNames).map { AttributeNames($0) }
-        filter = request.filter.map(ItemTest.init)
         projector = request.selection.paths.map(ItemProjector.init)
     }
 
     /// Whether each item is sent as it is stored, or only counted.
-    private var needsOnlySizes: Bool { filter == nil && projector == nil && projectedNames == nil }
+    private var needsOnlySizes: Bool { request.filter == nil && projector == nil && projectedNames == nil }
 
     /// May run on any thread.
     func adding(_ entries: ArraySlice<Page.Entry>) throws(DynamoError) -> RangeResult {
@@ -49,7 +49,13 @@ struct RangeResult: Sendable {
         examine(entry, sizeBytes: (projected ?? whole).sizeBytes)
         // A local index fetches the attributes that it lacks; a global one does not.
         let visible = index?.kind == .global ? projected ?? whole : whole
-        guard filter?.holds(for: visible) ?? true, beginItem(in: &text) else { return }
+        if let filter = request.filter {
+            let attributes = visible.attributes(filter.names)
+            let matches = filter.holds(for: attributes)
+            survey?.add(whole, attributes: attributes, positionBytes: entry.key.bytes.count, matches: matches)
+            guard matches else { return }
+        }
+        guard beginItem(in: &text) else { return }
         if let projector {
             projector.append(partOf: visible, to: &text)
         } else {

@@ -23,14 +23,19 @@ final class RangeRun {
     private let completion: (RangeResult, Stop?) -> Void
 
     init(
-        _ ranges: ArraySlice<PageRequest>, _ options: RangeOptions, _ table: DynamoTable, _ index: IndexDefinition?,
-        _ call: DynamoCall, completion: @escaping (RangeResult, Stop?) -> Void
+        _ ranges: ArraySlice<PageRequest>, _ kind: FilteredRead.Kind, _ options: RangeOptions, _ table: DynamoTable,
+        _ index: IndexDefinition?, _ call: DynamoCall, completion: @escaping (RangeResult, Stop?) -> Void
     ) {
         self.ranges = ranges
         self.call = call
         self.completion = completion
         result = RangeResult(options, table, index?.attributes)
         sorted = options.isConsistent ? index : nil
+        guard let filter = options.filter else { return }
+        let isReverse = ranges.first?.reverse ?? false
+        let read = FilteredRead(kind, filter, options, table, index?.attributes, isReverse: isReverse)
+        result.survey = ItemSurvey(read, in: table)
+        call.details.noteFilter(tests: filter.testCount)
     }
 
     func start() {
@@ -80,6 +85,7 @@ final class RangeRun {
             let countBefore = result.count
             do throws(DynamoError) { result = try $0.get() } catch { return call.fail(error) }
             pager?.countReturned(result.count - countBefore)
+            if let survey = result.survey { call.details.remedies = survey }
             if isLast || result.end != nil {
                 // The text outlives its page while the answer waits for a worker.
                 call.exchange.account(result.textBytes - before)

@@ -26,7 +26,8 @@ final class ReadRange: DynamoRequest {
         let selection = try Selection(given, try expressions.projection())
         let filter = try expressions.condition("FilterExpression", or: isQuery ? "QueryFilter" : "ScanFilter")
         options = RangeOptions(
-            limit: limit, filter: filter, selection: selection, isConsistent: isConsistent, detail: detail)
+            limit: limit, filter: filter.map(RangeFilter.init), selection: selection, isConsistent: isConsistent,
+            detail: detail)
         let condition = isQuery ? try expressions.keyCondition() : nil
         try expressions.finish()
         isReverse = isQuery ? try given.flag("ScanIndexForward") == false : false
@@ -50,13 +51,7 @@ final class ReadRange: DynamoRequest {
     private var keyCondition: AttributeCondition? { if case .query(let key) = extent { key.condition } else { nil } }
 
     func form(in table: TableState) -> String {
-        PatternText.clauses(keyCondition.map { "key " + $0.form }, options.filter.map { "filter " + $0.form })
-    }
-
-    func remedy(in table: TableState) -> PatternRemedy? {
-        guard let filter = options.filter else { return nil }
-        let choice = IndexChoice(for: keyCondition.map { .all([$0, filter]) } ?? filter, in: table)
-        return choice?.remedy(reading: indexName, usesKey: keyCondition != nil)
+        PatternText.clauses(keyCondition.map { "key " + $0.form }, options.filter.map { "filter " + $0.condition.form })
     }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
@@ -66,10 +61,12 @@ final class ReadRange: DynamoRequest {
 
     private func read(_ table: DynamoTable, _ definition: IndexDefinition?, _ call: DynamoCall) throws(DynamoError) {
         try options.check(definition?.attributes, of: table)
+        var kind = FilteredRead.Kind.scan
         if case .query(let condition) = extent {
+            kind = .query(condition)
             call.details.key = condition.partitionText(in: definition?.attributes?.key ?? table.schema)
         }
-        RangeRun([try range(of: table, definition)], options, table, definition, call) { result, stop in
+        RangeRun([try range(of: table, definition)], kind, options, table, definition, call) { result, stop in
             call.answer(copying: result.textBytes, isBulk: true) { [cursor = stop?.cursor] json in
                 result.write(to: &json, cursor: cursor)
                 result.writeCounts(to: &json)
@@ -84,7 +81,8 @@ final class ReadRange: DynamoRequest {
         switch extent {
         case .query(let condition):
             try condition.narrow(&range, table: table.schema, index: index)
-            if let key = options.filter?.attributes.first(where: (index?.key ?? table.schema).names.contains) {
+            let tested = options.filter?.condition.attributes
+            if let key = tested?.first(where: (index?.key ?? table.schema).names.contains) {
                 throw .invalid(
                     "Filter Expression can only contain non-primary key attributes: Primary key attribute: \(key.shown)"
                 )

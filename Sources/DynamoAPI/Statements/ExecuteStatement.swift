@@ -1,5 +1,3 @@
-internal import Workload
-
 /// Runs one statement as the GetItem, Query, Scan or write that it stands for.
 struct ExecuteStatement: DynamoRequest {
     private enum Plan {
@@ -23,11 +21,6 @@ struct ExecuteStatement: DynamoRequest {
 
     func form(in table: TableState) -> String { given.statement.form }
 
-    func remedy(in table: TableState) -> PatternRemedy? {
-        guard let condition = given.statement.condition else { return nil }
-        return IndexChoice(for: condition, in: table)?.remedy(reading: given.index, usesKey: true)
-    }
-
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(given.table, index: given.index) { table, index in
             call.compute(bytes: call.exchange.body.count) {
@@ -47,8 +40,9 @@ struct ExecuteStatement: DynamoRequest {
         }
         if case .get(let get)? = given.action(in: table) { return .get(get) }
         let options = RangeOptions(
-            limit: limit, filter: given.statement.condition, selection: Selection(columns, isOfIndex: index != nil),
-            isConsistent: given.isConsistent, detail: given.detail)
+            limit: limit, filter: given.statement.condition.map(RangeFilter.init),
+            selection: Selection(columns, isOfIndex: index != nil), isConsistent: given.isConsistent,
+            detail: given.detail)
         try options.check(index?.attributes, of: table)
         let whole = options.whole(table, index)
         let ranges = try given.statement.ranges(of: whole, table: table.schema, index: index?.attributes)
@@ -67,7 +61,8 @@ struct ExecuteStatement: DynamoRequest {
         case .read(let ranges, let options, let isScan):
             call.exchange.context.operation = isScan ? .scanItems : .queryIndex
             call.details.key = isScan ? nil : given.statement.partitionText(in: index?.attributes?.key ?? table.schema)
-            RangeRun(try paging.rest(of: ranges), options, table, index, call) { result, stop in
+            let kind: FilteredRead.Kind = isScan ? .scan : .select
+            RangeRun(try paging.rest(of: ranges), kind, options, table, index, call) { result, stop in
                 let token = stop.map { paging.token(at: $0, call.items.featureLevel) }
                 call.answer(copying: result.textBytes, isBulk: true) { [cursor = stop?.cursor] json in
                     result.write(to: &json, cursor: cursor)

@@ -14,16 +14,20 @@ struct RequestWork {
 
     var items: ItemWork = ItemWork()
     var tombstones: Int = 0
+    /// The tests of a filter after its first. Each takes about a fourth of the time that an examined item does.
+    var furtherTests: Int = 0
     var isOfRange: Bool = false
     /// Whether earlier parts were taken.
     var isRest: Bool = false
 
     /// Returns the work so far, and begins the next part.
-    mutating func take() -> RequestWork { exchange(&self, with: RequestWork(isOfRange: isOfRange, isRest: true)) }
+    mutating func take() -> RequestWork {
+        exchange(&self, with: RequestWork(furtherTests: furtherTests, isOfRange: isOfRange, isRest: true))
+    }
 
     /// The work of the rows alone.
     var units: Int {
-        let ofRanges = 150 * items.pages + 10 * items.listed + 5 * tombstones
+        let ofRanges = 150 * items.pages + (10 + 2 * furtherTests) * items.listed + 5 * tombstones
         return ofRanges + 40 * items.reads + 300 * items.writes + 800 * items.transactionItems + items.bytes / 64
     }
 

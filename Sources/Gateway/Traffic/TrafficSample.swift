@@ -60,7 +60,14 @@ package final class TrafficSample: Sendable {
             operation: Self.operation(of: context),
             table: table?.name.description ?? missingTable ?? context.tableName, index: details?.index ?? "",
             form: table.flatMap { details?.pattern?.form(in: $0) } ?? Self.form(ofHead: exchange.head))
-        remedy = load.examinesInVain ? table.flatMap { details?.pattern?.remedy(in: $0) } : nil
+        remedy = table.flatMap { Self.remedy(from: details?.remedies, for: load, in: $0) }
+    }
+
+    private static func remedy(from source: (any RemedySource)?, for load: PatternLoad, in table: TableState)
+        -> PatternRemedy?
+    {
+        guard let source, load.examinesInVain || source.hasContradiction else { return nil }
+        return source.remedy(in: table)?.dated(byOptionsOf: table.options.highestClock?.milliseconds ?? 0)
     }
 
     var keyHash: UInt64? {

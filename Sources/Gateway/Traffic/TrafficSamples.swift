@@ -46,6 +46,8 @@ package final class TrafficSamples {
     private var throttled: Sampler = Sampler()
     private var refused: Sampler = Sampler()
     private var costly: Sampler = Sampler(samplesPerSlice: 128)
+    /// The reads whose items speak against an index. [Otherwise: one page of a scan has them, and is not chosen.]
+    private var contradicting: Sampler = Sampler(samplesPerSlice: 128)
     /// The failed, invalid and abandoned requests.
     private var troubled: Sampler = Sampler(samplesPerSlice: 64)
     private var samples: [TrafficSample] = []
@@ -94,6 +96,9 @@ package final class TrafficSamples {
         if details.refusal != nil { return refused.weight(units: units, chance: chance, at: now) }
         if details.isThrottled { return throttled.weight(units: units, chance: chance, at: now) }
         let cost = UInt64(details.work.units / RequestWork.costlyUnits)
+        if details.remedies?.hasContradiction == true {
+            return contradicting.weight(units: max(cost, 1), chance: chance, at: now)
+        }
         // The end of a long request may have little work left, and must still count as a request.
         if cost > 0 || details.work.isRest { return costly.weight(units: max(cost, 1), chance: chance, at: now) }
         if details.fault != nil || details.mistake != nil || hasClientLeft {

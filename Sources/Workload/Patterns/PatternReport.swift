@@ -39,7 +39,7 @@ package struct PatternReport: Sendable {
         rows[position].load.add(load)
         rows[position].add(work: load.work, of: client)
         if let nanoseconds { rows[position].durations.add(nanoseconds: nanoseconds, weight: load.requests) }
-        if let remedy, rows[position].pattern == pattern { rows[position].remedy = remedy }
+        if let remedy, rows[position].pattern == pattern { rows[position].offer(remedy) }
     }
 
     /// Adds a report in the form `parts`, as far as `includes` admits its tables. Its rest has no table.

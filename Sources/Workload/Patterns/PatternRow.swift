@@ -10,7 +10,7 @@ struct PatternRow: Sendable {
     let pattern: RequestPattern
     var load: PatternLoad = PatternLoad()
     var durations: Durations = Durations()
-    var remedy: PatternRemedy?
+    private(set) var remedy: PatternRemedy?
     /// When the pattern or its busiest client first appeared, in cluster time; nil unless that was lately.
     var newSinceMilliseconds: UInt64?
     private(set) var clients: [Client] = []
@@ -34,13 +34,17 @@ struct PatternRow: Sendable {
         }
     }
 
+    mutating func offer(_ other: PatternRemedy) {
+        if remedy?.outranks(other) != true { remedy = other }
+    }
+
     /// A pattern is new only if it is so at all members that serve it.
     mutating func add(_ other: PatternRow) {
         let own = clients.isEmpty ? other.newSinceMilliseconds : newSinceMilliseconds
         newSinceMilliseconds = own.flatMap { own in other.newSinceMilliseconds.map { min(own, $0) } }
         load.add(other.load)
         durations.add(other.durations)
-        if other.pattern == pattern { remedy = other.remedy ?? remedy }
+        if other.pattern == pattern, let offered = other.remedy { offer(offered) }
         for client in other.clients { add(work: client.work, of: client.name) }
     }
 

@@ -2,11 +2,13 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 from harness.dynamo import environment
+from harness.dynamo_values import item
 from harness.findings import poll_until
 from harness.node import CONTROL
 
@@ -33,6 +35,31 @@ def patterns(cluster, *options):
     done = cluster.command("patterns", "--json", "--limit", 100, *options)
     assert done.code == 0, done
     return {row["pattern"]: row for row in json.loads(done.out)["patterns"]}
+
+
+def advice_after(cluster, table, request, text=""):
+    """Repeats a request until its work matters beside that of filling the table, and returns the printed advice."""
+    def advice():
+        for _ in range(15):
+            request()
+        paragraphs = cluster.command("patterns", "--table", table).out.split("\n\n")[1:]
+        return next((each for each in paragraphs if text in each), None)
+
+    return poll_until(advice, "patterns gives advice")
+
+
+def query_as_advised(cluster, table, advice, *given, **more):
+    """Sends the printed parameters as they are, with these values for the placeholders that the advice lists."""
+    def is_active(node):
+        shown = cluster.caller(node).call("DescribeTable", TableName=table)["Table"]
+        return all(each["IndexStatus"] == "ACTIVE" for each in shown.get("GlobalSecondaryIndexes", []))
+
+    start = advice.index("{", advice.index("send a Query"))
+    body, end = json.JSONDecoder().raw_decode(advice, start)
+    places = re.findall(r":(?:key\d+|from|to)\b", advice[end:])
+    poll_until(lambda: all(map(is_active, cluster.nodes)), f"the indexes of {table} are active")
+    bound = item(**dict(zip(places, given, strict=True))) | more.pop("ExpressionAttributeValues", {})
+    return cluster.call("Query", table, **body, **more, ExpressionAttributeValues=bound)
 
 
 def paste(cluster, command):

@@ -13,7 +13,7 @@ from harness.dynamo_values import deletes, index, item, puts, values, where
 from harness.findings import poll_until
 from harness.local_database import SHOP_TOKEN, USED
 from harness.tables import attempt, build_index, call
-from operations.telemetry.advice import paste, patterns, restart
+from operations.telemetry.advice import advice_after, paste, patterns, query_as_advised, restart
 
 pytestmark = pytest.mark.xdist_group("patterns")
 
@@ -54,33 +54,8 @@ def scan(cluster, table, condition):
     return call(cluster.next_node, "GET", f"{table}/items?consistency=strong&filter={quote(condition)}").json()
 
 
-def advice_after(cluster, table, request, text=""):
-    """Repeats a request until its work matters beside that of filling the table, and returns the printed advice."""
-    def advice():
-        for _ in range(15):
-            request()
-        paragraphs = cluster.command("patterns", "--table", table).out.split("\n\n")[1:]
-        return next((each for each in paragraphs if text in each), None)
-
-    return poll_until(advice, "patterns gives advice")
-
-
-def query_as_advised(cluster, table, advice, *given):
-    """Sends the Query that the advice describes, with these values in the places of its question marks."""
-    name, condition = re.search(r"with (?:IndexName (\S+) and )?the key condition (.*\?)", advice).groups()
-    body = {"ExpressionAttributeNames": {}, "ExpressionAttributeValues": {}, **({"IndexName": name} if name else {})}
-    terms = []
-    rest = iter(given)
-    for number, term in enumerate(re.split(r" AND (?!\?)", condition)):
-        attribute, test = re.fullmatch(r'(".*"|\S+) (.*)', term).groups()
-        body["ExpressionAttributeNames"][f"#n{number}"] = json.loads(attribute) if '"' in attribute else attribute
-        for place in range(test.count("?")):
-            body["ExpressionAttributeValues"] |= item(**{f":v{number}_{place}": next(rest)})
-            test = test.replace("?", f":v{number}_{place}", 1)
-        terms.append(f"#n{number} {test}")
-    if name:
-        cluster.wait_for_indexes(table, name)
-    answer = cluster.call("Query", table, KeyConditionExpression=" AND ".join(terms), **body)
+def counts_as_advised(cluster, table, advice, *given):
+    answer = query_as_advised(cluster, table, advice, *given)
     return answer["ScannedCount"], answer["Count"]
 
 
@@ -96,9 +71,9 @@ def test_scan_is_counted_at_all_members_and_its_index_helps(used, orders):
     assert advice.startswith(f"An index of {orders} on status would read 3 items in place of 300: ")
     assert "--endpoint-url https://127.0.0.1:" in advice
     paste(used, advice.split("`")[1])
-    assert query_as_advised(used, orders, advice, SECRET) == (3, 3)
+    assert counts_as_advised(used, orders, advice, SECRET) == (3, 3)
     advice = advice_after(used, orders, lambda: used.call("Scan", orders, **FILTER), "A Query of the index by-status")
-    assert query_as_advised(used, orders, advice, SECRET) == (3, 3)
+    assert counts_as_advised(used, orders, advice, SECRET) == (3, 3)
 
 
 @pytest.mark.parametrize(("condition", "given"), [
@@ -113,7 +88,7 @@ def test_scan_for_partition_keys_becomes_a_query(used, orders, condition, given)
     advice = advice_after(used, orders, lambda: used.call("Scan", orders, **body))
     assert advice.startswith(f"A Query of {orders} would read 2 items in place of 300")
     assert ("for each value" in advice) == (" OR " in condition)
-    assert query_as_advised(used, orders, advice, *given) == (2, 2)
+    assert counts_as_advised(used, orders, advice, *given) == (2, 2)
 
 
 def test_index_for_a_filtered_query_keeps_its_key_condition(used, orders):
@@ -121,7 +96,7 @@ def test_index_for_a_filtered_query_keeps_its_key_condition(used, orders):
     body = FILTER | where("customer = :c AND n >= :n", c="big", n=10, s=SECRET)
     advice = advice_after(used, orders, lambda: used.call("Query", orders, **body))
     paste(used, advice.split("`")[1])
-    assert query_as_advised(used, orders, advice, "big", SECRET, 10) == (2, 2)
+    assert counts_as_advised(used, orders, advice, "big", SECRET, 10) == (2, 2)
 
 
 def test_statement_loses_its_literals_and_gets_an_index(used, orders):
@@ -130,7 +105,7 @@ def test_statement_loses_its_literals_and_gets_an_index(used, orders):
     advice = advice_after(used, orders, lambda: used.caller().call("ExecuteStatement", Statement=statement))
     assert f"ExecuteStatement {orders}, SELECT WHERE status = ?" in patterns(used, "--table", orders)
     paste(used, advice.split("`")[1])
-    assert query_as_advised(used, orders, advice, SECRET) == (3, 3)
+    assert counts_as_advised(used, orders, advice, SECRET) == (3, 3)
 
 
 def test_filter_that_no_key_serves_gets_a_sparse_index(used, orders):
@@ -154,7 +129,7 @@ def test_hostile_name_stays_text_and_its_advice_works(used, orders):
     assert advice.count("`") == 2
     paste(used, advice.split("`")[1])
     assert not (used.folder / "owned").exists()
-    assert query_as_advised(used, orders, advice, SECRET) == (3, 3)
+    assert counts_as_advised(used, orders, advice, SECRET) == (3, 3)
 
 
 def test_native_scan_gets_an_index_that_replaces_no_other(used, orders):
@@ -175,7 +150,7 @@ def test_native_scan_of_a_range_is_sent_to_the_index_that_exists(used, orders):
     build_index(used.nodes, orders, "numbers", ["/n"])
     advice = advice_after(used, orders, lambda: scan(used, orders, "/n ge 3 and /n lt 5"))
     assert advice == (f"A query of the index numbers of {orders} would read 2 items in place of 300: give the values "
-                      "of /n in ge and lt.\n")
+                      "of /n in ge and lt. The items come in another order.\n")
     before = used.total("hedgehog_range_items_total", kind="examined")
     assert call(used.first, "POST", f"{orders}/indexes/numbers/query", {"ge": 3, "lt": 5}).json()["count"] == 2
     assert used.total("hedgehog_range_items_total", kind="examined") == before + 2
@@ -244,6 +219,54 @@ def test_outcomes_and_forms_outlast_a_restart_and_no_value_is_recorded(fresh_clu
     content = unpacked((tmp_path / "bundle.tar").read_bytes())
     assert reveals(content, "SET parts.* = ?")
     assert not reveals(content, SECRET)
+
+
+def test_value_in_double_quotes_is_in_no_pattern_and_no_bundle(fresh_cluster, tmp_path):
+    def execute(text):
+        statement = {"Statement": text.replace("VALUE_", f'"{SECRET}"')}
+        cluster.result("ExecuteStatement", statement)
+        cluster.result("BatchExecuteStatement", {"Statements": [statement]})
+        cluster.result("ExecuteTransaction", {"TransactStatements": [statement]})
+
+    cluster = fresh_cluster(count=1, flags=["--slow-ms", "1"])
+    fill(cluster, "orders")
+    for condition in ("VALUE_ = status", "status = VALUE_", 'VALUE_ <> "status"', "'status' = VALUE_",
+                      "VALUE_ IN [status, 'x']", "status IN [VALUE_]", "'status' IN [VALUE_]",
+                      "VALUE_ BETWEEN status AND 'z'", "contains(VALUE_, status)", "begins_with('status', VALUE_)",
+                      "VALUE_ < size(status)", "status = [VALUE_]", "attribute_type(status, VALUE_)"):
+        execute(f"SELECT * FROM orders WHERE {condition}")
+        execute(f"DELETE FROM orders WHERE customer = 'c0' AND n = 0 AND {condition}")
+    for change in ("status = VALUE_", "VALUE_ = status", "tags = list_append(VALUE_, tags)", "tags = <<VALUE_>>"):
+        execute(f"UPDATE orders SET {change} WHERE customer = 'c0' AND n = 1")
+    execute("INSERT INTO orders VALUE {'customer': VALUE_, 'n': 1}")
+    assert SECRET not in cluster.first.ask("GET", "/api/v1/debug/patterns?limit=100").body.decode()
+    assert "ExecuteStatement orders, SELECT WHERE <attribute> = <attribute>" in patterns(cluster)
+
+    restart(cluster)
+    assert cluster.command("bundle", tmp_path / "bundle.tar").code == 0
+    content = unpacked((tmp_path / "bundle.tar").read_bytes())
+    assert reveals(content, "SELECT WHERE <attribute> = <attribute>")
+    assert not reveals(content, SECRET)
+
+
+def test_work_counts_a_set_of_values_once_and_other_tests_each(fresh_cluster):
+    def work(pattern):
+        """Leaves out the work for the bytes of the request and of its answer."""
+        [row] = [row for text, row in patterns(cluster).items() if text.endswith(pattern)]
+        return row["work"] - row["bytes"] // 64
+
+    cluster = fresh_cluster(count=1)
+    fill(cluster, "orders")
+    fill_native(cluster, "notes")
+    listed = [{"S": str(number)} for number in range(1000)]
+    cluster.call("Scan", "orders", FilterExpression="note = :a", **values(a="a"))
+    cluster.call("Scan", "orders", ScanFilter={"note": {"ComparisonOperator": "IN", "AttributeValueList": listed}})
+    cluster.call("Scan", "orders", FilterExpression=" OR ".join(["contains(note, :a)"] * 21), **values(a="a"))
+    assert work("filter note IN (?)") == work("filter note = ?")
+    assert work("filter contains(note, ?)") == work("filter note = ?") + 20 * 2 * ITEMS
+    for test in ("eq", "contains"):
+        scan(cluster, "notes", " or ".join(f'/note {test} "{number}"' for number in range(21)))
+    assert work("filter /note contains ?") == work("filter /note eq ?") + 20 * 2 * ITEMS
 
 
 def test_running_import_counts_once(fresh_cluster):
