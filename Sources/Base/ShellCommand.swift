@@ -81,6 +81,8 @@ extension ShellCommand {
             switch scalar {
             case "'": self = .quote
             case "\n": self = .lineFeed
+            // Messages put a command between backquotes, so one in a value would end the command.
+            case "`": self = .octal
             case " "..."~": self = .quoted
             default: self = scalar.isASCII || !scalar.isVisible ? .octal : .quoted
             }

@@ -67,4 +67,18 @@ struct ControlCommand: ParsableCommand {
         // Only --help is registered, because the argument parser would mistake an item key such as -handle for -h.
         // `CommandNames` rewrites -h to --help where -h cannot be a key.
         helpNames: .long)
+
+    /// Like `main`, but errors pass the filter for terminals, because they quote the arguments.
+    static func carryOut(_ arguments: [String]) {
+        do {
+            var command = try parseAsRoot(arguments)
+            try command.run()
+        } catch {
+            let code = exitCode(for: error)
+            if code.isSuccess { exit(withError: error) }
+            let message = fullMessage(for: error)
+            if !message.isEmpty { Output.inform(message + "\n") }
+            exit(withError: code)
+        }
+    }
 }

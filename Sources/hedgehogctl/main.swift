@@ -9,7 +9,7 @@ do {
         Output.complain(problem)
         ControlCommand.exit(withError: ExitCode.validationFailure)
     }
-    ControlCommand.main(CommandNames.protectingComment(arguments))
+    ControlCommand.carryOut(CommandNames.protectingComment(arguments))
 } catch {
     Output.complain("\(error)")
     ControlCommand.exit(withError: ExitCode.validationFailure)

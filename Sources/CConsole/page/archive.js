@@ -2,12 +2,17 @@
 
 import {choice, element, field, show, withCommands} from "./element.js";
 import {duration, moment} from "./format.js";
+import {DIRECTIONS} from "./json.js";
 import {placed, timeAxis} from "./scale.js";
 import {hasToken, read} from "./server.js";
 
 const MINUTE = 60_000;
 
-const quoted = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+const octal = (character) => [...new TextEncoder().encode(character)].map((byte) => `\\${byte.toString(8)}`).join("");
+
+/** The page shows some characters as escapes, so the shell has to make these. */
+const quoted = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word
+  : `'${word.replaceAll("'", "'\\''").replace(DIRECTIONS, (character) => `'"$(printf '${octal(character)}')"'`)}'`);
 
 const fact = (title, value, remark) => element("div", {class: "card"}, element("small", {}, title),
   element("b", {}, value), element("small", {}, remark));

@@ -1,6 +1,7 @@
 // Calls of the DynamoDB API, and the editor for its items.
 
 import {element, problem, show} from "./element.js";
+import {withoutDirections} from "./json.js";
 import {path, send} from "./server.js";
 
 export const keysOf = (entry) => entry.key_schema.map(({name}) => name);
@@ -52,7 +53,7 @@ export async function update(entry, seen, item) {
 export function typedEditor(item, action, save, cancel) {
   const field = element("textarea", {spellcheck: "false", "aria-label": "Item as DynamoDB JSON", rows: 16});
   const lines = Object.entries(item).map(([name, value]) => `  ${JSON.stringify(name)}: ${JSON.stringify(value)}`);
-  field.value = `{\n${lines.join(",\n")}\n}`;
+  field.value = withoutDirections(`{\n${lines.join(",\n")}\n}`);
   const notice = element("div", {});
   const submit = async (event) => {
     event.preventDefault();

@@ -1,4 +1,7 @@
 // Builds elements of the page. Text always becomes a text node, so nothing that a client has stored can become markup.
+// Characters that change the direction of text are escaped here, also in tooltips, so that no view can forget it.
+
+import {withoutDirections} from "./json.js";
 
 const SVG = "http://www.w3.org/2000/svg";
 
@@ -19,6 +22,7 @@ function furnish(made, properties, children) {
   for (const [name, value] of Object.entries(properties)) {
     if (name.startsWith("on")) made.addEventListener(name.slice(2), value);
     else if (value === true) made.setAttribute(name, "");
+    else if (name === "title" && typeof value === "string") made.setAttribute(name, withoutDirections(value));
     else if (value !== false && value !== undefined) made.setAttribute(name, value);
   }
   made.append(...present(children));
@@ -26,7 +30,8 @@ function furnish(made, properties, children) {
 }
 
 function present(children) {
-  return children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false);
+  return children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false)
+    .map((child) => typeof child === "string" ? withoutDirections(child) : child);
 }
 
 /** Replaces the content of an element that is shown again and again, and leaves the keyboard where it is. */
@@ -57,9 +62,12 @@ export const choice = (label, name, options) => element("label", {class: "field"
 
 export const problem = (error) => element("p", {class: "notice bad", role: "alert"}, error.message);
 
-/** Findings put commands between backticks. */
+/**
+ * Findings put commands between backticks, after a blank. Earlier releases have recorded the backticks of a User-Agent,
+ * which stands in parentheses and has no blank.
+ */
 export const withCommands = (text) =>
-  text.split("`").map((part, place) => place % 2 ? element("code", {}, part) : part);
+  text.split(/(?<!\S)`([^`]+)`/).map((part, place) => place % 2 ? element("code", {}, part) : part);
 
 /** Names the members that are missing from one or more answers, each once. */
 export function silentNotice(silent, kind = "notice") {

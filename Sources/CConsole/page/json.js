@@ -8,8 +8,9 @@ export function itemText(answer) {
   return answer.slice(start, answer.lastIndexOf("}"));
 }
 
-// Characters that change the direction of the text behind them, and so would make an item look like another one.
-const DIRECTIONS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+// Characters that change the direction of the text behind them, and so would make an item look like another one. DEL
+// and the C1 controls are invisible, and a terminal obeys them when they are pasted.
+export const DIRECTIONS = /[\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 export const withoutDirections = (text) => text.replace(DIRECTIONS, escaped);
 

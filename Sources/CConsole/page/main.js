@@ -2,6 +2,7 @@
 // notice that the node does not answer.
 
 import {element, show} from "./element.js";
+import {withoutDirections} from "./json.js";
 import {allowChanges, hasToken, isLimited, path, read, removeToken, setToken} from "./server.js";
 import {showCluster} from "./cluster.js";
 import {showTables} from "./tables.js";
@@ -78,7 +79,7 @@ async function open() {
   }
   const place = element("div", {class: "view"});
   content.replaceChildren(place);
-  document.title = names.filter(Boolean).reverse().join(" · ") || "HedgehogDB";
+  document.title = withoutDirections(names.filter(Boolean).reverse().join(" · ")) || "HedgehogDB";
   let isShown = true;
   const ends = [];
   stop = () => { isShown = false; for (const end of ends) end(); };

@@ -2,7 +2,6 @@
 
 import {element, problem, show, silentNotice, table, withCommands} from "./element.js";
 import {clock, count, duration, percent} from "./format.js";
-import {withoutDirections} from "./json.js";
 import {read, repeat} from "./server.js";
 import {DYNAMO_TABS, tableHeading} from "./trail.js";
 
@@ -45,5 +44,5 @@ function subject(row) {
     .map(([name, words]) => `${percent(row[name] / row.requests)} ${words}`);
   const facts = [row.client && `most by ${row.client}`, row.new_since && `new since ${clock(row.new_since)}`];
   return [element("bdi", {class: "text"}, row.pattern),
-    element("small", {}, withoutDirections([...facts, ...outcomes].filter(Boolean).join(" · ")))];
+    element("small", {}, [...facts, ...outcomes].filter(Boolean).join(" · "))];
 }

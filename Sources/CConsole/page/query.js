@@ -30,7 +30,7 @@ function queryForm(fields, query) {
   const nameRange = () => {
     const next = fields.find((_, place) => form.elements[`equals${place}`].value === "");
     range.hidden = range.disabled = next === undefined;
-    legend.textContent = `Range of ${next}`;
+    show(legend, `Range of ${next}`);
   };
   form.addEventListener("input", nameRange);
   nameRange();

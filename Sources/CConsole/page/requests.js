@@ -4,7 +4,6 @@ import {byCause, causeOf} from "./causes.js";
 import {element, problem, show, silentNotice, table} from "./element.js";
 import {count, duration, moment, percent, plural} from "./format.js";
 import {PERIODS} from "./history.js";
-import {withoutDirections} from "./json.js";
 import {isLimited, read, repeat} from "./server.js";
 
 const SECONDS = 2;
@@ -125,7 +124,7 @@ function row(request) {
   return [
     hasTrace ? element("a", {href: `#/traces/${request.trace_id}?at=${request.started_at}`}, time) : time,
     request.node_id,
-    [element("bdi", {class: "text"}, withoutDirections(target(request))), element("small", {}, facts.join(" "))],
+    [element("bdi", {class: "text"}, target(request)), element("small", {}, facts.join(" "))],
     request.cause,
   ];
 }

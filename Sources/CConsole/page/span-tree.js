@@ -3,7 +3,6 @@
 import {phaseName} from "./causes.js";
 import {element, show, table} from "./element.js";
 import {attribute, duration, moment, plural, requestOf} from "./format.js";
-import {withoutDirections} from "./json.js";
 import {colourAt, coloured, inOrder, placed, valueTicks} from "./scale.js";
 
 const DEEPEST = 64;
@@ -120,7 +119,7 @@ function row(span, range, nodes, subject) {
   const bar = element("span", {class: span.failed ? "span failed" : target ? "span call" : "span"});
   const facts = span.attributes.map(({key, value}) => `${key}: ${value}`).join("\n");
   const name = element("span", {class: "step", title: facts}, span.name, target && ` → ${target}`,
-    subject && element("small", {}, element("bdi", {class: "text"}, withoutDirections(subject))),
+    subject && element("small", {}, element("bdi", {class: "text"}, subject)),
     phasesOf(span) && element("small", {}, phasesOf(span)),
     span.failed && element("small", {class: "bad"}, span.failure || "failed"));
   name.style.paddingLeft = `${Math.min(span.depth, 12) * 1.1}em`;

@@ -64,7 +64,7 @@ function creation() {
       location.hash = `#/tables/${path(name.value)}`;
     } catch (error) {
       problem.hidden = false;
-      problem.textContent = error.message;
+      show(problem, error.message);
     }
   }}, name, element("button", {type: "submit"}, "Create"), problem);
 }

@@ -2,7 +2,6 @@
 
 import {element} from "./element.js";
 import {day, duration, timeOfDay} from "./format.js";
-import {withoutDirections} from "./json.js";
 import {placed, timeAxis} from "./scale.js";
 
 const SEVERITIES = {warning: "Degraded", critical: "Critical"};
@@ -31,10 +30,10 @@ export function factsOf(entry) {
 }
 
 function row(entry) {
-  const summary = withoutDirections(entry.summary);
+  const {summary} = entry;
   return element("li", {class: kindOf(entry)}, element("time", {datetime: entry.at}, timeOfDay(entry.at)),
     element("div", {}, entry.type === "incident" ? element("a", {href: addressOf(entry)}, summary) : summary,
-      element("small", {}, withoutDirections(factsOf(entry)))));
+      element("small", {}, factsOf(entry))));
 }
 
 /** Lists entries by day, the newest first. */

@@ -2,7 +2,7 @@
 
 import {element, problem, show, silentNotice, table} from "./element.js";
 import {bytes, count, plural} from "./format.js";
-import {shortened, withoutDirections} from "./json.js";
+import {shortened} from "./json.js";
 import {PREVIEW_CHARACTERS} from "./listing.js";
 import {followPatterns} from "./patterns.js";
 import {read, repeat} from "./server.js";
@@ -47,6 +47,6 @@ function list(top, name) {
 
 function subject({table: name, index, key, client}) {
   const facts = [key && `in ${name}`, index && `index ${index}`, name && `most by ${client}`].filter(Boolean);
-  return [element("bdi", {class: "text"}, withoutDirections(shortened(key ?? name ?? client, PREVIEW_CHARACTERS))),
-    element("small", {}, withoutDirections(facts.join(", ")))];
+  return [element("bdi", {class: "text"}, shortened(key ?? name ?? client, PREVIEW_CHARACTERS)),
+    element("small", {}, facts.join(", "))];
 }

@@ -4,7 +4,6 @@ import {phaseName} from "./causes.js";
 import {element, problem, show, table} from "./element.js";
 import {duration, moment} from "./format.js";
 import {clusterTime, widened} from "./history.js";
-import {withoutDirections} from "./json.js";
 import {target as targetOf} from "./requests.js";
 import {ofMember, path, read} from "./server.js";
 import {spanTree} from "./span-tree.js";
@@ -49,7 +48,7 @@ async function recorded(id, time) {
   const columns = [{name: "Phase"}, {name: "Node", kind: "name"}, {name: "Share"}, {name: "Took", kind: "number"}];
   return [
     element("p", {class: "notice"}, request.cause),
-    element("p", {}, element("bdi", {class: "text"}, withoutDirections(targetOf(request))),
+    element("p", {}, element("bdi", {class: "text"}, targetOf(request)),
       ` at ${moment(request.started_at)}, answered by ${request.node_id} with ${request.exception ?? request.status}`),
     element("p", {class: "lead"}, `${absence} The history has its phases.`),
     element("div", {class: "trace"}, table(columns, rows)),

@@ -64,7 +64,7 @@ package final class Session {
             case .json: Array(answer)
             case .jsonl: jsonLines(of: ArraySlice(answer), list: list)
             }
-        try output.write(Terminal.isOutput ? escapingWideControls(bytes) : bytes)
+        try output.write(bytes)
     }
 
     /// Like `show`, for a text that may advise commands. It must hold no item, because those commands are rewritten.

@@ -1,16 +1,25 @@
+internal import Base
+
 #if canImport(Glibc)
 internal import Glibc
 #else
 internal import Darwin
 #endif
 
-/// Buffered standard output. Takes bytes rather than text, so that items are printed exactly as they are stored.
+/// Buffered standard output. Takes bytes rather than text, so that files and pipes get items exactly as they are
+/// stored. All text for a terminal passes a `TerminalFilter`, so no command can forget that.
 package final class Output {
+    /// A command may read an option several times.
+    private static let shownWarnings: Locked<Set<String>> = Locked([])
+
     private let descriptor: Int32
     private var buffer: [UInt8] = []
+    /// Nil unless the descriptor is a terminal.
+    private var filter: TerminalFilter?
 
     package init(descriptor: Int32 = STDOUT_FILENO) {
         self.descriptor = descriptor
+        if isatty(descriptor) == 1 { filter = TerminalFilter() }
     }
 
     /// Whether the reader of a pipe has gone. A command that has nothing to write would not notice otherwise.
@@ -34,18 +43,32 @@ package final class Output {
         try write(text.utf8)
     }
 
+    /// Moves the cursor or erases text by a sequence of our own, which a terminal is to obey.
+    func control(by sequence: StaticString) throws(ControlFailure) {
+        try flush()
+        try send(Array(sequence.description.utf8))
+    }
+
     package func flush() throws(ControlFailure) {
-        var rest = buffer[...]
+        defer { buffer.removeAll(keepingCapacity: true) }
+        try send(filter?.pass(buffer) ?? buffer)
+    }
+
+    private func send(_ bytes: [UInt8]) throws(ControlFailure) {
+        var rest = bytes[...]
         while !rest.isEmpty {
             let count = rest.withUnsafeBytes { systemWrite(descriptor, $0.baseAddress, $0.count) }
             if count >= 0 {
                 rest = rest.dropFirst(count)
             } else if errno != EINTR {
-                buffer = []
                 throw errno == EPIPE ? .outputClosed : .outputFailed(reason: String(cString: strerror(errno)))
             }
         }
-        buffer.removeAll(keepingCapacity: true)
+    }
+
+    /// Writes a warning to standard error, unless this process has written it before.
+    package static func warnOnce(_ text: String) {
+        if shownWarnings.withLock({ $0.insert(text).inserted }) { complain("warning: " + text) }
     }
 
     /// Writes one line with the name of the program to standard error.

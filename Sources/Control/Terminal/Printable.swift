@@ -9,6 +9,11 @@ package func printable(_ text: String) -> String {
     text.unicodeScalars.map { $0.isObeyedByTerminals ? "\\u{\(String($0.value, radix: 16))}" : String($0) }.joined()
 }
 
+/// Like `printable`, for a line that quotes a client. Messages put commands between backquotes, so it escapes those.
+package func printableQuotation(_ text: String) -> String {
+    printable(text).split(atASCII: "`").joined(separator: "\\u{60}")
+}
+
 /// A key as printed in a column or at the start of a line: unchanged, or as a JSON string if it is ambiguous, because
 /// it is empty, begins with a quote, has a blank at an end, or holds control characters.
 package func printableKey(_ key: String) -> String {
@@ -27,7 +32,7 @@ package func printableJSON(_ item: ArraySlice<UInt8>) -> [UInt8] {
 }
 
 /// Escapes the control characters that a JSON string may hold as they are. Lines and tabs stay.
-func escapingWideControls(_ text: [UInt8]) -> [UInt8] {
+private func escapingWideControls(_ text: [UInt8]) -> [UInt8] {
     guard text.contains(where: { $0 >= 0x7F }) else { return text }
     var escaped: [UInt8] = []
     for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
@@ -38,14 +43,14 @@ func escapingWideControls(_ text: [UInt8]) -> [UInt8] {
 }
 
 extension Unicode.Scalar {
-    fileprivate var isObeyedByTerminals: Bool {
+    var isObeyedByTerminals: Bool {
         switch value {
         case 0..<0x20, 0x7F...0x9F, 0x200E...0x200F, 0x2028...0x202E, 0x2066...0x2069: true
         default: false
         }
     }
 
-    fileprivate var escapedForJSON: String {
+    var escapedForJSON: String {
         switch self {
         case "\"": return "\\\""
         case "\\": return "\\\\"

@@ -12,9 +12,7 @@ package enum Terminal {
 
     /// Clears the terminal and moves its cursor to the beginning.
     package static func clear() throws(ControlFailure) {
-        let output = Output()
-        try output.write("\u{1B}[H\u{1B}[2J")
-        try output.flush()
+        try Output().control(by: "\u{1B}[H\u{1B}[2J")
     }
 
     package static func wait(seconds: UInt32) { sleep(seconds) }

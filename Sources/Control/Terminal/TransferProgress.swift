@@ -30,13 +30,16 @@ package final class TransferProgress {
         guard isShown, now != shownAt else { return }
         shownAt = now
         isLineOpen = true
-        // The escape sequence at the end deletes the rest of the previous progress text, if that was longer.
-        write("\r" + text() + "\u{1B}[K")
+        let output = Output(descriptor: STDERR_FILENO)
+        try? output.control(by: "\r")
+        try? output.write(text())
+        // This deletes the rest of the previous progress text, if that was longer.
+        try? output.control(by: "\u{1B}[K")
     }
 
     /// Ends the line that shows the progress, so that other text begins on a line of its own.
     package func end() {
-        if isLineOpen { write("\n") }
+        if isLineOpen { Output.inform("\n") }
         isLineOpen = false
     }
 
@@ -55,10 +58,4 @@ package final class TransferProgress {
     }
 
     package static func timeLeft(seconds: Int) -> String { "\(seconds / 60) min \(seconds % 60) s left" }
-
-    private func write(_ text: String) {
-        let output = Output(descriptor: STDERR_FILENO)
-        try? output.write(text)
-        try? output.flush()
-    }
 }

@@ -38,8 +38,9 @@ struct ClientName: Sendable {
     }
 
     /// Replaces all but the visible characters of ASCII, so that a client's text cannot control a terminal.
+    /// Backquotes are replaced, too, because findings put commands between them.
     static func printable(_ text: String) -> String {
         let visible: ClosedRange<Unicode.Scalar> = "!"..."~"
-        return String(text.unicodeScalars.map { visible.contains($0) ? Character($0) : "?" })
+        return String(text.unicodeScalars.map { visible.contains($0) && $0 != "`" ? Character($0) : "?" })
     }
 }

@@ -15,6 +15,7 @@ struct HistoryAnswer: Decodable {
         let keys: [String: String]?
         let kind: String?
         let table: String?
+        var client: String?
         let fields: [String: String]?
 
         /// The command that brings back what a deletion has removed; nil unless the cluster had an archive.
@@ -72,7 +73,8 @@ struct HistoryAnswer: Decodable {
                 if end.zone != start.zone { times += " \(end.zone)" }
             }
             let padding = String(repeating: " ", count: max(Self.timeColumns - times.count, 0))
-            lines.append("\(times)\(padding)  \(printable(entry.sentence))")
+            let sentence = entry.client == nil ? printable(entry.sentence) : printableQuotation(entry.sentence)
+            lines.append("\(times)\(padding)  \(sentence)")
             guard let command = entry.undoingCommand(connection) else { continue }
             lines.append(String(repeating: " ", count: Self.timeColumns) + "  to undo it: " + printable(command))
         }

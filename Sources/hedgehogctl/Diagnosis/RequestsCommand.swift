@@ -108,7 +108,9 @@ struct RequestList: Decodable {
             let request = target.compactMap(\.self).joined(separator: " ")
             let result = exception ?? status.map(String.init) ?? "running"
             let facts = [time, nodeId, requestId, result, request, client.map { "by " + $0 }]
-            return printable(facts.compactMap(\.self).joined(separator: "  ")) + "\n    " + printable(cause) + "\n"
+            // The error of an invalid request may quote a part of it.
+            let reason = (400..<500).contains(status ?? 0) ? printableQuotation(cause) : printable(cause)
+            return printableQuotation(facts.compactMap(\.self).joined(separator: "  ")) + "\n    " + reason + "\n"
         }
     }
 

@@ -76,6 +76,7 @@ def run(test):
     user = User(test, cluster.node(1), pictures)
     change_items(test, user, cluster)
     show_hostile_contents(test, user, cluster)
+    show_text_of_clients(test, user, cluster)
     browse(test, user, cluster)
     console_tables.use_table(test, user)
     console_dynamodb.use_table(test, user)
@@ -156,6 +157,29 @@ def show_hostile_contents(test, user, cluster):
                        "an item of 1 MiB is shown")
     is_attacked = browser.evaluate("'attacked' in window || document.querySelector('main img, main script') !== null")
     test.checks.expect(not is_attacked, "no stored text became a part of the page")
+
+
+def show_text_of_clients(test, user, cluster):
+    browser, node, agent = user.browser, cluster.node(1), ["User-Agent: `reboot`"]
+    key, items = quote("a\u202egnp\u009b.exe"), "/api/v1/tables/uploads/items"
+    node.ask("POST", "/api/v1/tables", b'{"name": "uploads"}', agent)
+    for name in key, f"old-{key}":
+        node.ask("PUT", f"{items}/{name}?consistency=strong", b"{}", agent)
+    node.ask("DELETE", f"{items}?prefix=old-{key}&consistency=strong", None, agent)
+    node.ask("GET", f"{items}/k?consistency={key}", None, agent)
+    for place in "tables/uploads", f"tables/uploads/items/{key}", "history", "requests/invalid":
+        user.open("settings")
+        user.see("node-id")
+        user.open(place)
+        browser.wait_for("document.body.textContent.includes('gnp')", f"the text of the client in {place}")
+        page = browser.evaluate("document.documentElement.outerHTML")
+        test.checks.expect("\u202e" not in page and "\u009b" not in page and "`reboot`" not in page,
+                           f"{place} has no control character and no backquote of a client")
+    recorded = "from 10.0.0.7 (`reboot`) and 10.0.0.8 (a`b); run `hedgehogctl doctor`"
+    commands = browser.evaluate(f"""import("/console/element.js").then(({{withCommands}}) =>
+        withCommands({json.dumps(recorded)}).filter((part) => part.tagName).map((part) => part.textContent))""")
+    test.checks.expect(commands == ["hedgehogctl doctor"], f"a recorded User-Agent is no command: {commands}")
+    node.ask("DELETE", "/api/v1/tables/uploads?confirm=uploads")
 
 
 def browse(test, user, cluster):
