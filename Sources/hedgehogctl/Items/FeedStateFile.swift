@@ -1,3 +1,4 @@
+internal import Authentication
 internal import Control
 internal import Importing
 
@@ -17,11 +18,12 @@ struct FeedStateFile {
         let file = try InputFile(path: path)
         var token: [UInt8]
         do {
-            token = try file.next()
+            token = CredentialFile.decoded(try file.next())
         } catch {
             throw ControlFailure.unreadableInput(path, reason: "\(error)")
         }
         if token.last == UInt8(ascii: "\n") { token.removeLast() }
+        if token.last == UInt8(ascii: "\r") { token.removeLast() }
         guard token.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
             throw ControlFailure.unreadableInput(path, reason: "it is not a state file of watch; name another one")
         }

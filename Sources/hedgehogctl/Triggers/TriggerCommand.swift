@@ -1,7 +1,14 @@
 internal import ArgumentParser
+internal import Authentication
 internal import Control
 internal import Reactor
 internal import Triggers
+
+#if canImport(Glibc)
+internal import Glibc
+#else
+internal import Darwin
+#endif
 
 struct TriggerCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
@@ -91,7 +98,10 @@ struct TriggerCommand: ParsableCommand {
     }
 
     private static func readToken() throws -> String? {
-        let words: [Substring] = (readLine() ?? "").split(whereSeparator: \.isWhitespace)
+        var line: [UInt8] = []
+        while let byte = UInt8(exactly: getchar()), byte != UInt8(ascii: "\n") { line.append(byte) }
+        let text = String(decoding: CredentialFile.decoded(line), as: UTF8.self)
+        let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
         guard words.count <= 1, words.flatMap(\.utf8).allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
             throw ControlFailure.notCarriedOut("the first line of the input is not a token")
         }
