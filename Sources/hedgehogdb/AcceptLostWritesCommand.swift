@@ -18,7 +18,7 @@ struct AcceptLostWritesCommand: ParsableCommand {
         do {
             report(try AcceptedLoss(directory: dataDir))
         } catch {
-            StandardError.write("hedgehogdb: \(error)")
+            StandardError.write("hedgehogdb: " + failureText(of: error))
             throw ExitCode(1)
         }
     }

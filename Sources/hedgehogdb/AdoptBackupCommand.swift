@@ -18,7 +18,7 @@ struct AdoptBackupCommand: ParsableCommand {
         do {
             report(try AdoptedBackup(directory: dataDir))
         } catch {
-            StandardError.write("hedgehogdb: \(error)")
+            StandardError.write("hedgehogdb: " + failureText(of: error))
             throw ExitCode(1)
         }
     }

@@ -41,7 +41,7 @@ struct RescueCommand: ParsableCommand {
                 report(try Rescue(directory: dataDir, survivors: survivors, lostCluster: acceptDataLoss))
             }
         } catch {
-            StandardError.write("hedgehogdb: \(error)")
+            StandardError.write("hedgehogdb: " + failureText(of: error))
             throw ExitCode(1)
         }
     }

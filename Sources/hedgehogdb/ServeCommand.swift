@@ -53,7 +53,7 @@ struct ServeCommand: ParsableCommand {
                 node = successor
             }
         } catch {
-            StandardError.write("hedgehogdb: \(error)")
+            StandardError.write("hedgehogdb: " + failureText(of: error))
             throw ExitCode(1)
         }
     }

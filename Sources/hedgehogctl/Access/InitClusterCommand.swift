@@ -55,6 +55,7 @@ struct InitClusterCommand: ParsableCommand {
         guard [configDir, dataDir].allSatisfy({ $0?.hasPrefix("/") ?? true }) else {
             throw ValidationError("--config-dir and --data-dir are absolute paths")
         }
+        // Earlier releases accepted other spellings and folders, so `avoidSharedFolders` corrects those.
         let shared: Set<String> = ["", "etc", "home", "mnt", "opt", "srv", "tmp", "usr", "usr/local", "var", "var/lib"]
         for case let path? in [configDir, dataDir]
         where shared.contains(path.split(separator: "/").joined(separator: "/")) {
@@ -63,6 +64,7 @@ struct InitClusterCommand: ParsableCommand {
     }
 
     func run() throws {
+        warnIfRemote(folder, isLocal: "folder")
         do {
             let earlier = try isNew ? nil : ClusterFolder(opening: folder)
             var plan = earlier?.plan ?? ClusterFolder.Plan()
@@ -72,6 +74,7 @@ struct InitClusterCommand: ParsableCommand {
             if let dataDir { plan.data = dataDir }
             if let owner { plan.owner = owner }
             if let balancer { plan.balancer = balancer }
+            let corrections = plan.avoidSharedFolders()
             let joining = try plan.change(adding: sites(replacing: leaving.count), leaving: leaving)
             var cluster = try earlier ?? ClusterFolder(creating: folder)
             cluster.plan = plan
@@ -81,7 +84,7 @@ struct InitClusterCommand: ParsableCommand {
                 InstallationSteps(cluster: cluster, members: members, joining: joining, leaving: leaving).text)
             if isNew { try output.write(cluster.archiveAdvice) }
             try output.flush()
-            for warning in plan.warnings { Output.complain("warning: \(warning)") }
+            for warning in corrections + plan.warnings { Output.complain("warning: \(warning)") }
         } catch {
             Output.complain("\(error)")
             throw error is ValidationError ? ExitCode.validationFailure : ExitCode(1)

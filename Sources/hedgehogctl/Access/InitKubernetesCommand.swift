@@ -44,6 +44,7 @@ struct InitKubernetesCommand: ParsableCommand {
     }
 
     func run() throws {
+        warnIfRemote(folder, isLocal: "folder")
         do {
             let file = "\(folder)/secret.json"
             let exists = FileManager.default.fileExists(atPath: file)

@@ -48,6 +48,7 @@ struct TokenCommand: ParsableCommand {
     }
 
     func run() throws {
+        warnIfRemote(file, isLocal: "file")
         let (client, token) = makeClient()
         do {
             try writePrivateFile(file, token + "\n")

@@ -38,6 +38,8 @@ struct BackupCommand: ParsableCommand {
     }
 
     func run() throws {
+        warnIfRemote(folder, isLocal: "folder")
+        warnIfRemote(since, isLocal: "folder")
         try server.run { session in
             let manifest = try BackupRun(session, folder: folder, since: earlier(), secret: admin.secret())
                 .run(tables: tables, allowsPartial: allowPartial)

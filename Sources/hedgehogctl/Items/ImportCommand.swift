@@ -42,6 +42,7 @@ struct ImportCommand: ParsableCommand {
 
     func run() throws {
         let options = try reading.options()
+        warnIfRemote(file, isLocal: "file")
         try server.run { session in
             // If no node describes the table, the first batch reports the reason.
             let table = (try? session.answer(to: .describe(place.table)).body).flatMap(DynamoDefinition.init)

@@ -100,6 +100,7 @@ struct PutCommand: CallingCommand {
     }
 
     func run() throws {
+        warnIfRemote(file, isLocal: "file")
         try server.run { session in
             let response = try session.answer(to: call())
             let version = response.version.isEmpty ? "" : ", version \(response.version)"

@@ -18,6 +18,7 @@ final class ArchiveReader {
         isRemote = absolutePath(place) == nil && RcloneRemote.isRemote(place)
         index = ArchiveIndex([:])
         if !isRemote {
+            warnIfRemote(place, isLocal: "folder")
             try requireReachable(place)
             let isFolder = (try? DiskFolder(place).size(of: ".")) != nil
             guard isFolder, absolutePath(place + "/" + BackupManifest.fileName) == nil else { return nil }

@@ -31,6 +31,8 @@ struct BundleCommand: CallingCommand {
     func call() -> Call { .clusterNodes }
 
     func run() throws {
+        warnIfRemote(file, isLocal: "file")
+        warnIfRemote(dataDir, isLocal: "folder")
         try server.run { session in
             Interruption.watch()
             try write(with: session)

@@ -9,6 +9,7 @@ struct BundleFile {
     private let index: BundleIndex
 
     init(path: String) throws(ControlFailure) {
+        warnIfRemote(path, isLocal: "file")
         let file = try SeekableFile(path: path)
         let index: BundleIndex
         do {
