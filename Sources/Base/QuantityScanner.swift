@@ -25,6 +25,11 @@ struct QuantityScanner {
         let whole: ArraySlice<UInt8>
         let fraction: ArraySlice<UInt8>
 
+        var text: String {
+            let digits = String(decoding: whole, as: UTF8.self)
+            return fraction.isEmpty ? digits : digits + "." + String(decoding: fraction, as: UTF8.self)
+        }
+
         /// Returns the product, rounded down. It fits an `Int64`. Requires a factor of less than 2^59.
         func times(_ factor: UInt64) throws(QuantityProblem) -> (product: UInt64, isExact: Bool) {
             var carry: UInt64 = 0

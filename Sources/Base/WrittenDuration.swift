@@ -15,49 +15,93 @@ package struct WrittenDuration: Equatable, Sendable {
         case year = 31_622_400_000
     }
 
+    /// One number with its unit, such as the `30m` of `1h30m`.
+    package struct Term: Equatable, Sendable {
+        let number: String
+        /// The unit as it is written.
+        package let name: String
+        package let unit: Unit
+        package let milliseconds: UInt64
+
+        /// Whether the unit is `m` or `M`. That means minutes, but people and restic also use it for months.
+        package var hasAmbiguousUnit: Bool { name == "m" || name == "M" }
+    }
+
+    /// A hundred years of the calendar have at most 36,525 days.
+    private static let centuryMilliseconds: UInt64 = 36_525 * Unit.day.rawValue
+
     /// It can be 0, and it fits an `Int64`.
     package let milliseconds: UInt64
-    /// True if the text is one number with the unit `m` or `M`. That means minutes, but people also use it for months.
-    package let hasAmbiguousUnit: Bool
+    package let terms: [Term]
 
-    /// `bareUnit` applies to a text that is only a number; if it is nil, such a text is refused. `M` is refused.
+    /// True if the text is one number with the unit `m` or `M`.
+    package var hasAmbiguousUnit: Bool { terms.count == 1 && terms[0].hasAmbiguousUnit }
+
+    /// Advises how to write the duration without `m`.
+    package var unitAdvice: String {
+        func text(with name: String) -> String {
+            terms.map { $0.number + ($0.hasAmbiguousUnit ? name : $0.name) }.joined()
+        }
+        return "write \(text(with: "mo")) for months, or \(text(with: "min"))"
+    }
+
+    /// Continues a sentence that begins with the text, if an `m` stands before days or a longer unit, as in `6m15d`.
+    package var monthWarning: String? {
+        let later = terms.drop { !$0.hasAmbiguousUnit || $0.milliseconds == 0 }
+        guard later.contains(where: { $0.unit.rawValue >= Unit.day.rawValue }) else { return nil }
+        return "is read with m as minutes; " + unitAdvice
+    }
+
+    /// `bareUnit` applies to a text that is only a number; if it is nil, such a text is refused. `M` is refused, and so
+    /// is an `m` right after years.
     package init(parsing text: String, bareUnit: Unit? = nil) throws(QuantityProblem) {
+        try self.init(text, bareUnit: bareUnit, acceptsLikelyMonths: false)
+    }
+
+    /// Reads an age. It also accepts `7d ago`, and `12M` as minutes.
+    package init?(_ text: String) {
+        guard let age = Self(ambiguousAge: text) else { return nil }
+        guard age.hasAmbiguousUnit || (try? Self(parsing: Self.withoutAgo(text))) != nil else { return nil }
+        self = age
+    }
+
+    /// Reads an age, for a caller that judges the `terms` itself: each `m` and `M` counts as minutes, also in `1y6m`.
+    package init?(ambiguousAge text: String) {
+        guard let age = try? Self(Self.withoutAgo(text), bareUnit: nil, acceptsLikelyMonths: true) else { return nil }
+        self = age
+    }
+
+    private init(_ text: String, bareUnit: Unit?, acceptsLikelyMonths: Bool) throws(QuantityProblem) {
         var scanner = try QuantityScanner(text)
         var sum: UInt64 = 0
-        var names: [String] = []
+        var terms: [Term] = []
         repeat {
-            if !names.isEmpty {
+            if !terms.isEmpty {
                 scanner.take(",")
                 scanner.take("and")
             }
             guard let number = try scanner.number() else { throw .noDuration }
             let name = scanner.unit()
-            guard name != "M", name != "m" || names.last.flatMap(Unit.init(name:)) != .year else {
-                throw .minutesOrMonths
-            }
+            let isLikelyMonths = name == "M" || (name == "m" && terms.last?.unit == .year)
+            guard acceptsLikelyMonths || !isLikelyMonths else { throw .minutesOrMonths }
             let isBare = name.isEmpty && scanner.isAtEnd
-            guard let unit = isBare && names.isEmpty ? bareUnit : Unit(name: name) else {
+            guard let unit = isBare && terms.isEmpty ? bareUnit : Unit(name: name) else {
                 throw isBare ? QuantityProblem.noUnit : QuantityProblem.noDuration
             }
-            sum += try unit.milliseconds(of: number)
+            let length = try unit.milliseconds(of: number)
+            sum += length
             guard sum <= Int64.max else { throw .tooLarge }
-            names.append(name)
+            terms.append(Term(number: number.text, name: name, unit: unit, milliseconds: length))
         } while !scanner.isAtEnd
         milliseconds = sum
-        hasAmbiguousUnit = names == ["m"]
+        self.terms = terms
     }
 
-    /// Reads an age, for a caller that looks at `hasAmbiguousUnit`: it also accepts `7d ago`, and `12M` as minutes.
-    package init?(_ text: String) {
+    private static func withoutAgo(_ text: String) -> String {
         var age = text[...]
         while age.last == " " { age.removeLast() }
         if age.hasSuffix("ago") { age.removeLast(3) }
-        if age.last == "M", let minutes = try? Self(parsing: age.dropLast() + "m"), minutes.hasAmbiguousUnit {
-            self = minutes
-            return
-        }
-        guard let duration = try? Self(parsing: String(age)) else { return nil }
-        self = duration
+        return String(age)
     }
 
     /// Returns a short text that reads back exactly, such as `35d` or `90m`.
@@ -68,9 +112,14 @@ package struct WrittenDuration: Equatable, Sendable {
         return "\(milliseconds / unit.rawValue)\(name)"
     }
 
+    /// Lifetimes end at a hundred years of the calendar. A duration that exceeds those only because its years and
+    /// months are rounded up, such as `100y` or `1200mo`, counts as exactly that long.
     package func wholeSeconds() throws(QuantityProblem) -> UInt64 {
         guard milliseconds.isMultiple(of: 1_000) else { throw .fraction(of: "seconds") }
-        return milliseconds / 1_000
+        let rounded = terms.filter { $0.unit == .month || $0.unit == .year }.reduce(0) { $0 + $1.milliseconds }
+        // A year of 366 days is three quarters of a day too long, which is one part in 488.
+        let isWithinCentury = milliseconds - rounded / 488 <= Self.centuryMilliseconds
+        return (isWithinCentury ? min(milliseconds, Self.centuryMilliseconds) : milliseconds) / 1_000
     }
 }
 

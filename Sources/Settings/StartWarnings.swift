@@ -1,3 +1,4 @@
+internal import Base
 internal import Gateway
 package import Model
 package import Storage
@@ -8,16 +9,17 @@ extension NodeConfiguration {
     /// Returns warnings about risky or ignored settings, one sentence for each, to be logged when the node starts.
     /// `isBootstrapped` tells whether the node's data directory already belongs to a cluster.
     package func startWarnings(isBootstrapped: Bool) -> [String] {
-        var warnings = variableWarnings + tracingWarnings + credentialWarnings
+        var warnings = variableWarnings + tracingWarnings + credentialWarnings + slipWarnings
         if sync == .interval {
             warnings.append(
                 "--sync interval: a crash of the machine loses the acknowledged writes of up to the last second; "
                     + "a crash of this process loses none")
         }
         if !isBootstrapped, cluster.bootstrapExpect == 1, !cluster.fixedSettingsGiven.contains(.bootstrapExpect) {
+            let reset = isSharedFolder(dataDirectory) ? "choose another --data-dir" : "delete \(dataDirectory)"
             warnings.append(
                 "neither --seed-nodes nor --bootstrap-expect was given: this node now becomes a cluster of one; "
-                    + "if it should join others, stop it, delete \(dataDirectory) and start it with both flags; "
+                    + "if it should join others, stop it, \(reset) and start it with both flags; "
                     + "--bootstrap-expect 1 confirms a single node")
         }
         if quarantine.isOccupied {
@@ -45,9 +47,28 @@ extension NodeConfiguration {
             warnings.append("running as root: create a user for the database, and start it as that user")
         }
         if Store.isOpenToOthers(directory: dataDirectory) {
-            warnings.append("other users of this machine can read \(dataDirectory): run chmod 700 on it")
+            let advice =
+                isSharedFolder(dataDirectory)
+                ? "it is a shared folder, so give the node a folder of its own with --data-dir" : "run chmod 700 on it"
+            warnings.append("other users of this machine can read \(dataDirectory): \(advice)")
         }
         return warnings
+    }
+
+    /// Warnings about values that are valid, but were probably meant otherwise.
+    private var slipWarnings: [String] {
+        Setting.allCases.compactMap { setting -> String? in
+            guard let text = givenTexts[setting] else { return nil }
+            switch shownValue(of: setting) {
+            case .duration, .number:
+                let warning = (try? WrittenDuration(parsing: text))?.monthWarning
+                return warning.map { "--\(setting.rawValue) \(text) \($0)" }
+            case .path where WrittenPath(text).looksRemote:
+                return "--\(setting.rawValue) is taken as a local path, and not as a remote or a URL; write ./ before "
+                    + "it if you mean this machine"
+            default: return nil
+            }
+        }
     }
 
     /// Warns if the node has a zone, but became a member without one. Kubernetes gives pods a zone from 1.35 on.

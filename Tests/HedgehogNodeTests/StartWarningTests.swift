@@ -27,6 +27,22 @@ import Testing
         #expect(try warnings(open.merging([.authTokenFile: tokens.path]) { $1 }, with: text) == 0)
     }
 
+    @Test("A node advises neither to delete a shared folder nor to change its mode", arguments: ["/tmp", "/usr/./bin/"])
+    func sharedFolder(path: String) throws {
+        let warnings = try configuration([.dataDirectory: path]).startWarnings(isBootstrapped: false)
+        #expect(warnings.count { $0.contains("it is a shared folder") } == 1)
+        #expect(warnings.filter { $0.contains("chmod") || $0.contains("delete \(path)") }.isEmpty)
+    }
+
+    @Test("A node warns of a path that looks like a remote, and of an m before days")
+    func slips() throws {
+        #expect(try warnings([.dataDirectory: "s3://bucket/data"], with: "--data-dir is taken as a local path") == 1)
+        #expect(try warnings([.dataDirectory: "./a:b"], with: "local path") == 0)
+        #expect(try warnings([.hintWindow: "1m1d", .gcGrace: "6m15d"], with: "m as minutes") == 2)
+        let longest: [Setting: String] = [.idleTimeout: "1d", .streamShardPeriod: "24h", .operationTimeout: "10m"]
+        #expect(try warnings(longest, with: "m as minutes") == 0)
+    }
+
     @Test("A node warns once if it runs as root, and otherwise not")
     func root() throws {
         #expect(try warnings([:], with: "running as root") == (geteuid() == 0 ? 1 : 0))

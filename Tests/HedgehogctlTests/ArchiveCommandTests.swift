@@ -1,6 +1,7 @@
 import ArgumentParser
 import Backups
 import Base
+import Control
 import Testing
 
 @testable import hedgehogctl
@@ -43,6 +44,45 @@ import Testing
         #expect(plain.ambiguity == nil && plain.spans.options == "--keep-all 10m --keep-hourly 90m --keep-daily 12m")
         let long = standard.changed(by: GivenRetention(all: "90d").resolved(against: standard).spans)
         #expect(GivenRetention(all: "1m").resolved(against: long).spans.allMilliseconds == 90 * day)
+    }
+
+    @Test(
+        "An m among longer units stops thinning for each option, and is stored as months",
+        arguments: [("6m15d", 201), ("1y6m", 552), ("2m1w", 69), ("6M15d", 201), ("2m24h", 63), ("1y2m3d", 431)])
+    func monthsInSums(text: String, days: Int) throws {
+        for option in ["--keep-all", "--keep-hourly", "--keep-daily"] {
+            _ = try ControlCommand.parseAsRoot(["archive", "x", option, text])
+        }
+        for given in [GivenRetention(all: text), GivenRetention(hourly: text), GivenRetention(daily: text)] {
+            let resolution = given.resolved(against: .standard)
+            #expect(resolution.ambiguity?.contains("mo") == true)
+            #expect(resolution.spans.options.hasSuffix(" \(days)d"))
+        }
+    }
+
+    @Test("An m after days is in doubt where minutes make no sense, and one after hours never is")
+    func minutesInSums() {
+        #expect(GivenRetention(daily: "15d6m").resolved(against: .standard).spans.options == "--keep-daily 201d")
+        let plain = GivenRetention(all: "1d30m", hourly: "2d1h30m", daily: "6min15d")
+        let stored = ArchiveRetention.standard.changed(by: plain.resolved(against: .standard).spans)
+        #expect(plain.resolved(against: .standard).ambiguity == nil)
+        #expect(GivenRetention().resolved(against: stored).ambiguity == nil)
+    }
+
+    @Test("The 6m15d that version 0.5.0 has stored stops thinning until the option is given again")
+    func storedMonths() throws {
+        let json = """
+            {"spans":{"allMilliseconds":86400000,"hourlyMilliseconds":5400000,"dailyMilliseconds":1296360000}}
+            """
+        let stored = try ArchiveRetention(decodingJSON: Array(json.utf8))
+        func doubt(after given: GivenRetention) -> String? {
+            GivenRetention().resolved(against: stored.changed(by: given.resolved(against: stored).spans)).ambiguity
+        }
+        #expect(doubt(after: GivenRetention())?.contains("write 6mo15d for months") == true)
+        #expect(doubt(after: GivenRetention(all: "2d")) != nil)
+        #expect(doubt(after: GivenRetention(daily: "6min15d")) == nil)
+        #expect(doubt(after: GivenRetention(daily: "6mo15d")) == nil)
+        #expect(GivenRetention(daily: "1m").resolved(against: stored).spans.options == "--keep-daily 201d")
     }
 
     @Test("Of rclone's errors, the first is shown with its further lines")

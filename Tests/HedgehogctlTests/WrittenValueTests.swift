@@ -40,6 +40,20 @@ import Testing
         #expect(ControlCommand.message(for: error).contains(reason))
     }
 
+    @Test(
+        "Each stated limit of a duration is accepted",
+        arguments: [
+            ["update-table", "t", "--ttl", "100y", "--changes-retention", "100y", "--timeout", "1d"],
+            ["bench", "get", "--seconds", "24h"],
+            [
+                "trigger", "t", "--name", "n", "--batch-window", "5m", "--handler-timeout", "15m", "--max-record-age",
+                "1w", "--takeover", "1h", "--", "true",
+            ],
+        ])
+    func limits(arguments: [String]) {
+        #expect(throws: Never.self) { try ControlCommand.parseAsRoot(arguments) }
+    }
+
     @Test("The variable TZ has a problem only if it names no zone")
     func zoneVariable() {
         for text in ["IST", "CEST", "Europe/Berln", "Europe", "+05:30", ":Mars/Olympus", "/dev/null", "zone.tab"] {

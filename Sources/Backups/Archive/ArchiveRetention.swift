@@ -12,6 +12,8 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
         package init() {}
 
         var isComplete: Bool { allMilliseconds != nil && hourlyMilliseconds != nil && dailyMilliseconds != nil }
+
+        fileprivate var known: [UInt64] { [allMilliseconds, hourlyMilliseconds, dailyMilliseconds].compactMap(\.self) }
     }
 
     /// Version 0.4.0 has not stored its retention, and no point is erased by a guess. Until all spans are known, its
@@ -30,6 +32,8 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
     package private(set) var spans: Spans = Spans()
     /// Nil if all spans are known.
     private var inheritance: Inheritance?
+    /// The spans with odd minutes that were given in a form that leaves no doubt, such as `15d6min`; nil if none was.
+    private var confirmedMilliseconds: [UInt64]?
 
     /// The retention of a new archive.
     package static var standard: ArchiveRetention {
@@ -66,7 +70,21 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
         changed.spans.hourlyMilliseconds = given.hourlyMilliseconds ?? spans.hourlyMilliseconds
         changed.spans.dailyMilliseconds = given.dailyMilliseconds ?? spans.dailyMilliseconds
         if changed.spans.isComplete { changed.inheritance = nil }
+        let confirmed = given.known + (confirmedMilliseconds ?? [])
+        let odd = changed.spans.known.filter { Self.hasOddMinutes($0) && confirmed.contains($0) }
+        changed.confirmedMilliseconds = odd.isEmpty ? nil : odd
         return changed
+    }
+
+    /// Version 0.5.0 has stored restic's half year `6m15d` as 15 days and 6 minutes. Such a span is recognised by its
+    /// minutes, which people rarely add to a long time.
+    package func mayHaveMonthsAsMinutes(_ span: UInt64) -> Bool {
+        let isLong = span > Self.dayMilliseconds || (span == spans.dailyMilliseconds && span > Self.hourMilliseconds)
+        return isLong && Self.hasOddMinutes(span) && confirmedMilliseconds?.contains(span) != true
+    }
+
+    private static func hasOddMinutes(_ span: UInt64) -> Bool {
+        span > hourMilliseconds && span.isMultiple(of: 60_000) && !span.isMultiple(of: hourMilliseconds)
     }
 
     private static func ends(_ period: UInt64, _ link: ArchiveLink, before next: ArchiveLink) -> Bool {

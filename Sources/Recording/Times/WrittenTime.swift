@@ -36,6 +36,8 @@ package struct WrittenTime: Equatable, Sendable {
     package let isRelative: Bool
     /// True for a text such as `03:00-04:00`. It is read as a time with an offset, but may be meant as a range.
     package private(set) var resemblesRange: Bool = false
+    /// The warning of a distance such as `6m15d ago`, whose `m` may be meant as months.
+    package private(set) var monthWarning: String?
 
     /// `zone` applies to a text without one; if it is nil, such a text is refused. A time of day without a date, or a
     /// date without a year, is the latest that has passed. A time from another clock may be ahead of `now` by
@@ -48,7 +50,8 @@ package struct WrittenTime: Equatable, Sendable {
         let distance = try Self.distance(text)
         isRelative = distance != nil
         if let distance {
-            instant = present - distance
+            instant = present - Int(distance.milliseconds)
+            monthWarning = distance.monthWarning
         } else if let unixTime = Self.unixTime(text) {
             instant = unixTime
         } else {
@@ -64,18 +67,18 @@ package struct WrittenTime: Equatable, Sendable {
     /// Returns RFC 3339 in UTC, with milliseconds.
     package static func timestamp(_ milliseconds: UInt64) -> String { milliseconds.timestamp }
 
-    /// Reads `now`, `12h`, `1 hr ago`, `an hour ago` or `now-1h`. Returns milliseconds; nil if the text is no distance.
-    private static func distance(_ text: String) throws(Problem) -> Int? {
+    /// Reads `now`, `12h`, `1 hr ago`, `an hour ago` or `now-1h`. Returns nil if the text is no distance.
+    private static func distance(_ text: String) throws(Problem) -> WrittenDuration? {
         guard !text.utf8.contains(UInt8(ascii: ":")) else { return nil }
         var words = text.split(whereSeparator: \.isWhitespace)
-        if words.map({ $0.lowercased() }) == ["now"] { return 0 }
+        if words.map({ $0.lowercased() }) == ["now"] { return WrittenDuration("0s") }
         if ["a", "an"].contains(words.first?.lowercased()) { words[0] = "1" }
         var duration = words.joined(separator: " ")
         if duration.lowercased().hasSuffix("ago") { duration.removeLast(3) }
         if duration.hasPrefix("now-") { duration.removeFirst(4) }
         guard !duration.hasPrefix("+") else { throw .malformed }
         do throws(QuantityProblem) {
-            return Int(try WrittenDuration(parsing: duration).milliseconds)
+            return try WrittenDuration(parsing: duration)
         } catch {
             // `5.3.2024` has the separators of a date.
             if error == .noDuration || !duration.contains(where: \.isLetter) { return nil }

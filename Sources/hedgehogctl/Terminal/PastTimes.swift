@@ -55,6 +55,7 @@ private func writtenTime(_ text: String, option: String, now: UInt64) throws -> 
     } catch {
         throw ValidationError("\(option): \"\(printable(text))\" \(error)")
     }
+    warnOfMonths(time.monthWarning, in: text)
     if time.resemblesRange, warnedOptions.withLock({ $0.insert(option).inserted }) {
         Output.complain(
             "\(option): \"\(printable(text))\" is read as one time with an offset from UTC, which is "

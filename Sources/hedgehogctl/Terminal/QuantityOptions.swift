@@ -7,11 +7,18 @@ internal import Model
 
 /// A number without a unit means seconds.
 func wholeSeconds(_ text: String, in range: ClosedRange<Int>) throws -> Int {
-    let seconds = try explained { Int(try WrittenDuration(parsing: text, bareUnit: .second).wholeSeconds()) }
+    let duration = try explained { try WrittenDuration(parsing: text, bareUnit: .second) }
+    let seconds = try explained { Int(try duration.wholeSeconds()) }
     guard range.contains(seconds) else {
         throw ValidationError("give a duration from \(range.lowerBound) to \(range.upperBound) seconds")
     }
+    warnOfMonths(duration.monthWarning, in: text)
     return seconds
+}
+
+/// Prints the `monthWarning` of a duration or a time, if it has one.
+func warnOfMonths(_ warning: String?, in text: String) {
+    if let warning { Output.warnOnce("\"\(printable(text))\" \(warning)") }
 }
 
 func byteCount(_ text: String, isRate: Bool = false) throws -> Int {
@@ -26,7 +33,7 @@ extension TTLOption {
     }
 }
 
-private func explained(_ read: () throws -> Int) throws -> Int {
+private func explained<Value>(_ read: () throws -> Value) throws -> Value {
     do {
         return try read()
     } catch {

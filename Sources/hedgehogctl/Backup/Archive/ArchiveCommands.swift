@@ -85,16 +85,29 @@ struct RunArchiveCommand: ParsableCommand {
         if let remote, remote == folder || absolutePath(remote).map({ $0 == absolutePath(folder) }) == true {
             throw ValidationError("--remote is the folder itself; name another place")
         }
-        if let text = keepAll.given { _ = try Self.duration(text, of: "--keep-all") }
-        if let text = keepHourly.given { _ = try Self.duration(text, of: "--keep-hourly") }
-        if let text = keepDaily.given { _ = try Self.duration(text, of: "--keep-daily") }
+        try Self.checkRetention(keepAll.given, of: "--keep-all")
+        try Self.checkRetention(keepHourly.given, of: "--keep-hourly")
+        try Self.checkRetention(keepDaily.given, of: "--keep-daily")
         _ = try Self.duration(every, of: "--every")
         _ = try Self.duration(checkEvery, of: "--check-every")
         _ = try Self.duration(compareEvery, of: "--compare-every")
     }
 
+    /// `GivenRetention` judges the unit `m`.
+    private static func checkRetention(_ text: String?, of option: String) throws {
+        if let text { _ = try checked(WrittenDuration(ambiguousAge: text), text, of: option) }
+    }
+
     private static func duration(_ text: String, of option: String) throws -> WrittenDuration {
-        guard let duration = WrittenDuration(text), (1..<1 << 47).contains(duration.milliseconds) else {
+        let duration = try checked(WrittenDuration(text), text, of: option)
+        warnOfMonths(duration.monthWarning, in: text)
+        return duration
+    }
+
+    private static func checked(_ duration: WrittenDuration?, _ text: String, of option: String) throws
+        -> WrittenDuration
+    {
+        guard let duration, (1..<1 << 47).contains(duration.milliseconds) else {
             throw ValidationError("\(option): \"\(printable(text))\" is no duration; write one such as 30s, 12h or 7d")
         }
         return duration
@@ -103,6 +116,7 @@ struct RunArchiveCommand: ParsableCommand {
     func run() throws {
         try server.run { session in
             let secret = try admin.secret()
+            warnIfRemote(folder, isLocal: "folder")
             let lock = try ArchiveLock(folder: folder)
             var settings = ArchiveSettings(folder: lock.folder, remote: remote)
             settings.intervalMilliseconds = try Self.duration(every, of: "--every").milliseconds

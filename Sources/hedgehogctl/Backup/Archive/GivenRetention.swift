@@ -2,6 +2,9 @@ internal import Backups
 internal import Base
 
 /// The options `--keep-all`, `--keep-hourly` and `--keep-daily`, as far as they are given.
+///
+/// The unit `m` means minutes, but people and restic also write it for months. A value in which it is in doubt stops
+/// thinning, and is stored with months, so that a later run without it erases nothing.
 struct GivenRetention: Sendable {
     struct Resolution {
         var spans: ArchiveRetention.Spans = ArchiveRetention.Spans()
@@ -17,20 +20,25 @@ struct GivenRetention: Sendable {
     var hourly: String?
     var daily: String?
 
-    /// The unit `m` means minutes, but people also write it for months. It is in doubt as a capital, and where minutes
-    /// make no sense: below one period of the hourly or daily points, or where all points have been kept for two days
-    /// or more. Such a value stops thinning, and is stored as months, so that a later run without it erases nothing.
+    /// Minutes make no sense below one period of the hourly or daily points, or below an hour where all points have
+    /// been kept for two days or more.
     func resolved(against retention: ArchiveRetention) -> Resolution {
         let stored = retention.spans
         var resolution = Resolution()
         func span(_ text: String?, _ stored: UInt64?, _ option: String, plausibleFrom least: UInt64) -> UInt64? {
-            guard let text, let given = WrittenDuration(text) else { return nil }
-            let isImplausible = given.milliseconds < least || text.contains("M")
-            guard given.hasAmbiguousUnit, isImplausible else { return given.milliseconds }
-            let number = max(given.milliseconds / Self.minuteMilliseconds, 1)
-            resolution.ambiguity =
-                "\(option) \(text) may mean minutes or months; write \(number)mo for months, or \(number)min"
-            return max(number * Self.monthMilliseconds, stored ?? 0)
+            guard let text, let given = WrittenDuration(ambiguousAge: text) else {
+                if let stored, retention.mayHaveMonthsAsMinutes(stored) {
+                    resolution.ambiguity = Self.doubt(ofStored: stored, option)
+                }
+                return nil
+            }
+            guard let months = Self.millisecondsWithMonths(given, plausibleFrom: least) else {
+                return given.milliseconds
+            }
+            resolution.ambiguity = "\(option) \(text) may mean minutes or months; \(given.unitAdvice)"
+            // A stored value that is in doubt itself counts with its months, too.
+            let doubtful = stored.flatMap { retention.mayHaveMonthsAsMinutes($0) ? Self.written(stored: $0) : nil }
+            return max(months, doubtful.flatMap { Self.millisecondsWithMonths($0, plausibleFrom: 0) } ?? stored ?? 0)
         }
         let hour = ArchiveRetention.hourMilliseconds
         let day = ArchiveRetention.dayMilliseconds
@@ -42,6 +50,51 @@ struct GivenRetention: Sendable {
         resolution.spans.hourlyMilliseconds = hourlySpan
         resolution.spans.dailyMilliseconds = dailySpan
         return resolution
+    }
+
+    /// Returns the duration with months for each `m` that is in doubt; nil if none is.
+    private static func millisecondsWithMonths(_ given: WrittenDuration, plausibleFrom least: UInt64) -> UInt64? {
+        var sum: UInt64 = 0
+        var hasDoubt: Bool = false
+        for (index, term) in given.terms.enumerated() {
+            guard isInDoubt(termAt: index, of: given.terms, plausibleFrom: least) else {
+                sum += term.milliseconds
+                continue
+            }
+            hasDoubt = true
+            sum += max(term.milliseconds, minuteMilliseconds) * (monthMilliseconds / minuteMilliseconds)
+        }
+        return hasDoubt ? sum : nil
+    }
+
+    /// An `m` is in doubt as a capital, before a longer unit (`6m15d`), and right after years (`1y6m`). After hours
+    /// or before seconds it is not. Anywhere else (`12m`, `15d6m`), it is in doubt if so few minutes make no sense.
+    private static func isInDoubt(
+        termAt index: Int, of terms: [WrittenDuration.Term], plausibleFrom least: UInt64
+    ) -> Bool {
+        let term: WrittenDuration.Term = terms[index]
+        guard term.hasAmbiguousUnit, term.milliseconds > 0 else { return false }
+        let previous: WrittenDuration.Unit? = terms[..<index].last?.unit
+        let later: [WrittenDuration.Unit] = terms[(index + 1)...].map(\.unit)
+        if term.name == "M" || previous == .year { return true }
+        if later.contains(where: { $0.rawValue > minuteMilliseconds }) { return true }
+        return previous != .hour && !later.contains(.second) && term.milliseconds < least
+    }
+
+    /// Writes a stored span with its odd minutes first, as in `6m15d`.
+    private static func written(stored span: UInt64) -> WrittenDuration? {
+        WrittenDuration(ambiguousAge: text(ofStored: span))
+    }
+
+    private static func text(ofStored span: UInt64) -> String {
+        let odd: UInt64 = span % ArchiveRetention.hourMilliseconds
+        return WrittenDuration.text(milliseconds: odd) + WrittenDuration.text(milliseconds: span - odd)
+    }
+
+    private static func doubt(ofStored span: UInt64, _ option: String) -> String {
+        let advice: String = written(stored: span).map { ", and " + $0.unitAdvice } ?? ""
+        return "the stored \(option) \(text(ofStored: span)) may mean minutes or months; give that option again"
+            + advice
     }
 }
 

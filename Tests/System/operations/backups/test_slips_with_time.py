@@ -3,6 +3,8 @@
 import json
 import time
 
+import pytest
+
 from harness.control import exported
 from operations.backups.site import DAY, HOUR
 
@@ -23,6 +25,17 @@ def test_a_forgotten_retention_erases_nothing(site):
     assert len(site.numbers(site.remote)) == 9
     assert "removed 2 points, from 1 of" in site.once(*common, "--keep-daily", "30d").err
     assert site.numbers(site.remote)[0] == 3
+
+
+@pytest.mark.parametrize(("text", "advice"), [("6m15d", "6mo15d"), ("2m1w", "2mo1w"), ("1y6m", "1y6mo")])
+def test_the_months_of_restic_erase_nothing(site, text, advice):
+    for _ in range(3):
+        site.once("--every", "20d", "--keep-daily", "1y", after=20 * DAY)
+    assert f"write {advice} for months" in site.once("--every", "20d", "--keep-daily", text, after=DAY).err
+    assert site.numbers() == [1, 2, 3, 4]
+    site.wait_for_finding("archive_not_thinned", "minutes or months")
+    site.once("--every", "20d")
+    assert site.numbers() == [1, 2, 3, 4, 5], "the longer reading is stored"
 
 
 def test_gaps_erase_old_points_only_when_the_new_time_has_lasted(site):

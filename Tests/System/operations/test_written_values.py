@@ -1,0 +1,150 @@
+"""Paths, durations and secrets as people write them. No printed command is ever run."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+import time
+
+import pytest
+
+from api.triggers.steps import put, trigger_on
+from harness.control import control
+from harness.local_database import BEARER
+from harness.node import BINARY
+from harness.tables import attempt, call, expiry_of
+
+CENTURY_SECONDS = 36_525 * 86_400
+NOBODY = 65_534
+ENCODINGS = ["utf-8", "utf-16-le", "utf-16-be"]
+
+
+@pytest.fixture(autouse=True)
+def in_own_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def private_folders(*options):
+    """Returns the folders that the commands of init-cluster would give to the nodes' user, and its warnings."""
+    done = control(None, "init-cluster", *options)
+    assert done.code == 0, done
+    lines = re.findall(r"install -d -m 700 -o \S+ (.*)", done.out)
+    return [folder for line in lines for folder in shlex.split(line)], done.err
+
+
+@pytest.mark.parametrize(("given", "taken"), [
+    ("/var/lib/.", "/var/lib"), ("/var/./lib//", "/var/lib"), ("/var/lib/hedgehogdb/..", "/var/lib"),
+    ("/../var/lib/a/b/../../", "/var/lib"), ("/.", ""), ("/var/log", "/var/log"), ("/usr/bin/", "/usr/bin"),
+    ("/root", "/root"), ("/home/ann", "/home/ann"), ("/dev/shm", "/dev/shm"), ("/etc/ssh", "/etc/ssh"),
+])
+@pytest.mark.parametrize("option", ["--config-dir", "--data-dir"])
+def test_init_cluster_gives_no_shared_folder_away(option, given, taken):
+    folders, warnings = private_folders("db-1", option, given)
+    assert folders[option == "--data-dir"] == f"{taken}/hedgehogdb"
+    assert f"{option} {given} is a shared folder" in warnings
+
+
+def test_init_cluster_corrects_links_parents_and_stored_plans(tmp_path):
+    (tmp_path / "link").symlink_to("/var/lib")
+    assert private_folders("db-1", "--folder", "a", "--data-dir", tmp_path / "link")[0][1].endswith("link/hedgehogdb")
+    assert private_folders("db-1", "--folder", "b", "--data-dir", "/var/run/../etc")[0][1] == "/var/etc"
+    folders, _ = private_folders("db-1", "--folder", "c", "--data-dir", "/var/lib/.", "--nodes-per-machine", 2)
+    assert folders[1::2] == ["/var/lib/hedgehogdb/node-1", "/var/lib/hedgehogdb/node-2"]
+    own = ["/home/hedgehogdb", "/mnt/data/"]
+    assert private_folders("db-1", "--folder", "d", "--config-dir", own[0], "--data-dir", own[1]) == (own, "")
+    plan = tmp_path / "d/cluster.json"
+    plan.write_text(plan.read_text().replace("mnt", "var").replace("data\\/", "lib\\/.").replace("data/", "lib/."))
+    assert private_folders("db-2", "--folder", "d", "--add")[0][1] == "/var/lib/hedgehogdb"
+
+
+@pytest.mark.parametrize("path", ["/var/lib", "/var/lib/.", "../" * 20 + "var/lib/"])
+def test_a_node_advises_no_new_owner_for_a_shared_folder(path):
+    user = NOBODY if os.geteuid() == 0 else None
+    if user is None and os.access("/var/lib", os.W_OK):
+        pytest.skip("the node could write to /var/lib")
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o755)
+        done = subprocess.run([shutil.copy(BINARY, folder), "--data-dir", path], user=user, cwd=folder, text=True,
+                              capture_output=True, timeout=120, check=False)
+    assert done.returncode == 1
+    assert "it is a shared folder" in done.stderr
+    assert "chown" not in done.stderr
+
+
+@pytest.mark.parametrize("place", ["far:monday", "ann@db-1:monday", "nas1:2027", "db-1.example.com:"])
+def test_a_backup_says_that_its_folder_is_local(ctl, table, tmp_path, place):
+    done = ctl("backup", place, "--table", table)
+    assert done.code == 0, done
+    assert f"{place} is taken as a local folder in {tmp_path}" in done.err
+    assert (tmp_path / place).is_dir()
+    assert "local folder" in ctl("verify", place).err
+    assert ctl("verify", f"./{place}").err == ""
+
+
+def test_a_time_in_a_name_is_no_remote(ctl, table):
+    done = ctl("backup", "2027-01-03T03:15:00", "--table", table)
+    assert done.code == 0, done
+    assert "local" not in done.err
+
+
+def test_other_commands_say_that_a_path_is_local(ctl, table):
+    for words in (["bundle", "far:night", "--since", "1m"],
+                  ["backup", "s3://bucket/monday"], ["backup", "next", "--since", "far:monday"],
+                  ["import", table, "s3://bucket/items.json"], ["put", table, "k", "--file", "https://example.com/k"],
+                  ["watch", table, "--no-follow", "--state-file", "far:position"]):
+        assert ctl(*words).err.count("is taken as a local") == 1, words
+    for words in (["token", "ann", "read", "db-1:ann.token"], ["init-cluster", "db-1", "--folder", "db-1:cluster"],
+                  ["init-kubernetes", "--pods", 1, "--folder", "db-1:pods"]):
+        done = control(None, *words)
+        assert done.code == 0, done
+        assert "is taken as a local" in done.err
+    assert "is taken as a local" in control(None, "history", "--bundle", "far:night").err
+    assert "abc" not in ctl("backup", ":s3,secret_access_key=abc:bucket", "--table", table).err
+
+
+def test_commands_warn_of_minutes_before_days(ctl, table):
+    for words in (["put", table, "k", "{}", "--ttl", "6m15d"], ["update-table", table, "--changes-retention", "6m15d"],
+                  ["history", "--since", "6m15d ago"]):
+        done = ctl(*words)
+        assert done.code == 0, done
+        assert done.err.count("is read with m as minutes; write 6mo15d for months, or 6min15d") == 1, words
+    for text in "6min15d", "6mo15d", "1d30m", "1h30m":
+        assert ctl("put", table, "k", "{}", "--ttl", text).err == ""
+
+
+def test_a_node_warns_of_minutes_before_days(fresh_cluster):
+    node = fresh_cluster(count=1, sampler=None, flags=["--gc-grace", "2m1w"]).first
+    assert node.has_logged("--gc-grace 2m1w is read with m as minutes; write 2mo1w for months")
+
+
+@pytest.mark.parametrize("text", ["100y", "100 years", "1200mo", "99y12mo", "36525d"])
+def test_the_longest_lifetime_is_accepted(cluster, ctl, table, text):
+    done = ctl("update-table", table, "--ttl", text, "--changes-retention", text)
+    assert done.code == 0, done
+    assert ctl("put", table, "a", "{}", "--ttl", text).code == 0
+    call(cluster.first, "PUT", f"{table}/items/b?consistency=strong&ttl={text.replace(' ', '%20')}", {})
+    assert expiry_of(cluster.first, table, "b") - time.time() == pytest.approx(CENTURY_SECONDS, abs=3_600)
+    for longer in "100y1s", "36526d", "1201mo":
+        assert attempt(cluster.first, "PUT", f"{table}/items/b?ttl={longer}", {}).status == 400
+
+
+@pytest.mark.parametrize("encoding", ENCODINGS)
+def test_tokens_may_have_a_byte_order_mark(fresh_cluster, tmp_path, encoding):
+    cluster = fresh_cluster(count=1, has_tokens=True, sampler=None, start=False)
+    cluster.tokens.write_bytes(f"\ufeff# first file\r\n\ufeff{cluster.tokens.read_text()}".encode(encoding))
+    cluster.start()
+    token = f"\ufeff{BEARER}\r\n".encode(encoding)
+    path = tmp_path / "token"
+    path.touch(0o600)
+    path.write_bytes(token)
+    done = control(cluster.first, "list-tables", "--token-file", path)
+    assert done.code == 0, done
+    with trigger_on(cluster, tmp_path) as trigger:
+        put(trigger, 1)
+        runner = trigger.launch("--since", 0, "--token-stdin", HEDGEHOG_TOKEN_FILE="")
+        runner.process.stdin.buffer.write(token)
+        runner.process.stdin.flush()
+        runner.says(": running")
+        trigger.wait_for(1)
