@@ -17,11 +17,11 @@ void hedgehog_fail_stalled_writes([[maybe_unused]] rocksdb_options_t *options) {
 #endif
 }
 
-bool hedgehog_limit_log(rocksdb_t *database, uint64_t bytes) {
-    // The C interface cannot change this option. Its database is a struct whose only member points to the C++ one.
+bool hedgehog_set_database_option(rocksdb_t *database, const char *name, uint64_t value) {
+    // The C interface cannot change these options. Its database is a struct whose only member points to the C++ one.
     rocksdb::DB *open = *reinterpret_cast<rocksdb::DB **>(database);
     // RocksDB would log the new options at the highest level. A build with assertions aborts if it logs again after a
     // line did not fit on a full disk.
     if (auto log = open->GetDBOptions().info_log) log->SetInfoLogLevel(rocksdb::NUM_INFO_LOG_LEVELS);
-    return open->SetDBOptions({{"max_total_wal_size", std::to_string(bytes)}}).ok();
+    return open->SetDBOptions({{name, std::to_string(value)}}).ok();
 }

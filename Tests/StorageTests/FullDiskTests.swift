@@ -81,7 +81,8 @@ struct FullDiskTests {
         let start = ContinuousClock.now
         while fixture.submit(write) != .committed {
             guard start.duration(to: .now) < .seconds(60) else {
-                Issue.record("the store is \(fixture.store.state), with \(fixture.store.gauges)")
+                let files = DiskListing(of: URL(fileURLWithPath: fixture.directory).deletingLastPathComponent().path)
+                Issue.record("the store is \(fixture.store.state); \(files)\n\(fixture.store.gauges)")
                 return false
             }
         }
@@ -167,6 +168,47 @@ struct FullDiskTests {
         while fixture.submit(randomWrite(stored)) == .committed { stored += 1 }
         #expect(fixture.submit(try table("users", isDeleted: true)) == .committed)
         #expect(isCommittedAtLast(put(other.id, "newer", 1), fixture))
+    }
+
+    /// Returns a store on a disk of 24 MiB, with the default reserve of 6 MiB.
+    private func fixture(on disk: SmallDisk) throws -> StoreFixture {
+        var options = StoreFixture.smallOptions
+        options.diskReserveBytes = nil
+        let fixture = try StoreFixture(in: disk.path + "/node", options: options)
+        fixture.submit(users)
+        return fixture
+    }
+
+    @Test("Items fill more than half of the disk although RocksDB has stopped limiting its log")
+    func unlimitedLog() throws {
+        let disk = try SmallDisk(mebibytes: 24)
+        let fixture = try fixture(on: disk)
+        try fixture.breakLogLimit()
+        for number in 0..<200 { try #require(isCommittedAtLast(randomWrite(number), fixture)) }
+    }
+
+    @Test(
+        "A disk does not stay full of values that were deleted or replaced while it had room",
+        arguments: [false, true], [false, true])
+    func staleValues(deletes: Bool, restarts: Bool) throws {
+        let disk = try SmallDisk(mebibytes: 24)
+        let fixture = try fixture(on: disk)
+        for number in 0..<128 { try #require(isCommittedAtLast(randomWrite(number), fixture)) }
+        // The old values lie in the last level, which RocksDB's own compactions rarely reach.
+        try fixture.withOpenDatabase { database in
+            while try database.beginCompaction() { try waitUntil { !database.isCompacting } }
+        }
+        let changes = (0..<128).map { deletes ? delete(users.id, "k\($0)", 999) : put(users.id, "k\($0)", 999) }
+        #expect(fixture.submit(changes).allSatisfy { $0 == .committed })
+        if restarts { try fixture.reopen() }
+        // Each tick restores the placeholders, so this one shows that a tick has run while the disk had room.
+        let placeholder = "\(fixture.directory)/\(DiskReserve.folder)/\(StorageLimits.filesToReopen - 1)"
+        unlink(placeholder)
+        try waitUntil { FileManager.default.fileExists(atPath: placeholder) }
+        // With the 3 MiB of the placeholders, a little less than the reserve is left.
+        try disk.fill(leaving: 2560 << 10)
+        try waitUntil { fixture.store.gauges.tableFileBytes < 4 << 20 }
+        #expect(isCommittedAtLast(randomWrite(1_000), fixture))
     }
 
     /// Writes a table file into level 0 of the items, with a row of 64 KiB for each of `keys`.

@@ -320,4 +320,21 @@ import Testing
         schedule.countUnknown()
         #expect(schedule.isDue(nowNanoseconds: 20, usefulBytes: 100))
     }
+
+    @Test("On a full disk, enough stale bytes from times with room cause one complete compaction")
+    func staleBytes() {
+        var schedule = CompactionSchedule()
+        schedule.countDeleted(bytes: 60)
+        schedule.reset()
+        schedule.includeStaleBytes(ifAtLeast: 100)
+        #expect(!schedule.isDue(nowNanoseconds: 0, usefulBytes: 100))
+        schedule.countStale(bytes: 60)
+        #expect(!schedule.isDue(nowNanoseconds: 0, usefulBytes: 100))
+        schedule.includeStaleBytes(ifAtLeast: 100)
+        #expect(schedule.isDue(nowNanoseconds: 0, usefulBytes: 100))
+        schedule.begin(nowNanoseconds: 0)
+        schedule.end(nowNanoseconds: 10, isComplete: true)
+        schedule.includeStaleBytes(ifAtLeast: 100)
+        #expect(!schedule.isDue(nowNanoseconds: 1_000, usefulBytes: 100))
+    }
 }

@@ -15,9 +15,9 @@ struct rocksdb_t;
 /// and opens the database again.
 void hedgehog_fail_stalled_writes(struct rocksdb_options_t *options);
 
-/// Changes the size of the log at which an open database flushes, and so bounds what a start must replay. Returns false
-/// if that has failed.
-bool hedgehog_limit_log(struct rocksdb_t *database, uint64_t bytes);
+/// Changes an option of an open database that holds for all its column families, such as `max_total_wal_size`. Returns
+/// false if that has failed.
+bool hedgehog_set_database_option(struct rocksdb_t *database, const char *name, uint64_t value);
 
 #ifdef __cplusplus
 }

@@ -54,6 +54,7 @@ extension CommitBatch {
         to row: (item: StoredItem, header: EntryHeader)?, at address: ItemAddress, _ leaf: LeafAddress, hash: UInt64,
         replacing held: EntryHeader?, _ state: CommitState, in database: Database
     ) {
+        if let held, row?.item.isTombstone != true { replacedBytes += address.key.bytes.count + held.valueBytes }
         if database.hasSecondary {
             if hasIntentFormat || !state.intents.isEmpty {
                 listIntent(of: row?.item, at: RowPlace(table: address.table, key: address.key), state, in: database)

@@ -18,6 +18,8 @@ struct CommitBatch {
     /// The bytes of the item values and hints that this batch of writes deletes. The store uses the number to estimate
     /// how much disk space a compaction would free.
     var deletedBytes = 0
+    /// The bytes of the items that this batch overwrites, or removes without a tombstone.
+    var replacedBytes: Int = 0
 
     /// A cache of the versions of recently written items and tombstones, including those in the current RocksDB write
     /// batch. The cache is emptied when a batch fails, because it then holds versions that never reached the disk.
@@ -159,6 +161,7 @@ struct CommitBatch {
         if !headersReadAhead.isEmpty { headersReadAhead = [:] }
         report = CommitReport()
         (judged, weightBytes, deletedBytes) = (0, 0, 0)
+        replacedBytes = 0
         return outcome
     }
 }

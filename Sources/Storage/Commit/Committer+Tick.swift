@@ -22,6 +22,7 @@ extension Committer {
             checkBackgroundErrors(of: database)
             batch.indexSizes.refresh(state, in: database)
             outcome.restoredLogs = restoreLogs(of: database)
+            limitLog(of: database)
         }
         // Deleted bytes are counted to trigger a compaction on a full disk. The count is reset only when the disk has
         // plenty of room. [Otherwise: the count is reset when the disk barely has room. The disk fills up again, and
@@ -33,6 +34,7 @@ extension Committer {
         }
         // After a compaction has found no space, RocksDB compacts nothing more until the database is reopened.
         if harmlessErrors > 0 { compactions.countUnknown() }
+        scheduleCompactionOfStaleValues()
         verifyDamage(nowNanoseconds: now)
         if health.fault != nil || harmlessErrors > 0 || !uncompactedFamilies.allSatisfy(damagedFamilies.all.contains) {
             outcome.reopened = reopenIfPossible(nowNanoseconds: now)
@@ -85,10 +87,7 @@ extension Committer {
         }
         guard !database.isCompacting, !holdsCompactions else { return }
         compactions.end(nowNanoseconds: nowNanoseconds, isComplete: false)
-        // The bytes that a compaction must free so that a full disk takes writes again: a quarter of the space that is
-        // reserved for deletes and compactions.
-        let usefulBytes = health.disk.reserveBytes / CommitCommand.allQuarters
-        guard compactions.isDue(nowNanoseconds: nowNanoseconds, usefulBytes: usefulBytes) else { return }
+        guard compactions.isDue(nowNanoseconds: nowNanoseconds, usefulBytes: usefulCompactionBytes) else { return }
         health.releaseReserve()
         compactions.begin(nowNanoseconds: nowNanoseconds)
         do throws(RocksFailure) {

@@ -85,7 +85,10 @@ final class Committer {
     /// accepts writes, or why it refuses them.
     func checkDisk() -> StoreState {
         health.checkDisk(nowNanoseconds: monotonicNanoseconds()) { true }
-        health.resumeCompactions(of: Self.require(engine.commitThreadDatabase))
+        let database = Self.require(engine.commitThreadDatabase)
+        // Any row of an earlier run may have been replaced.
+        compactions.countStale(bytes: Int(database.sum("rocksdb.total-sst-files-size")))
+        health.resumeCompactions(of: database)
         publishGauges()
         return health.takeStateChange() ?? .writable
     }
@@ -361,6 +364,7 @@ extension Committer {
         quietSinceNanoseconds = batch.report.syncStartNanoseconds + batch.report.syncNanoseconds
         state.apply(batch.staged)
         compactions.countDeleted(bytes: batch.deletedBytes)
+        compactions.countStale(bytes: batch.replacedBytes)
         if let record = batch.staged.meta.cluster[.record] {
             engine.durability.set(hasReplicas: ClusterRecord.hasReplicas(stored: record))
         }

@@ -4,14 +4,31 @@ struct CompactionSchedule {
     /// An estimate of the disk space that a compaction would free: the bytes of the rows deleted since the last one.
     /// Nil if the amount is unknown, as it is after the store is opened, a table is dropped, or a compaction fails.
     private var deletedBytes: Int?
+    /// An upper bound of the bytes that were deleted or replaced since the last complete compaction, also while the
+    /// disk had room. RocksDB's own compactions may have freed them since. Nil if the amount is unknown.
+    private var staleBytes: Int? = 0
     /// When the compaction that is running now began; nil while none is running.
     private var beganNanoseconds: UInt64?
     private var endedNanoseconds: UInt64 = 0
     private var durationNanoseconds: UInt64 = 0
 
-    mutating func countDeleted(bytes: Int) { deletedBytes = deletedBytes.map { $0 + bytes } }
+    mutating func countDeleted(bytes: Int) {
+        deletedBytes = deletedBytes.map { $0 + bytes }
+        countStale(bytes: bytes)
+    }
 
-    mutating func countUnknown() { deletedBytes = nil }
+    /// Counts bytes that are worth a compaction only when the disk is full, such as those of replaced values.
+    mutating func countStale(bytes: Int) { staleBytes = staleBytes.map { $0 + bytes } }
+
+    mutating func countUnknown() {
+        deletedBytes = nil
+        staleBytes = nil
+    }
+
+    /// Makes a compaction due if the stale bytes may amount to `usefulBytes`. Called while the disk is full.
+    mutating func includeStaleBytes(ifAtLeast usefulBytes: UInt64) {
+        if staleBytes.map({ UInt64($0) >= usefulBytes }) ?? true { deletedBytes = nil }
+    }
 
     /// Clears the count of deleted bytes that would trigger a compaction to free disk space. Called when the disk has
     /// plenty of room.
@@ -44,6 +61,7 @@ struct CompactionSchedule {
     mutating func end(nowNanoseconds: UInt64, isComplete: Bool) {
         guard let began = beganNanoseconds.take() else { return }
         deletedBytes = isComplete ? 0 : nil
+        if isComplete { staleBytes = 0 }
         endedNanoseconds = nowNanoseconds
         durationNanoseconds = nowNanoseconds - began
     }

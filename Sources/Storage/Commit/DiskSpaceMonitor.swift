@@ -79,6 +79,12 @@ struct DiskSpaceMonitor {
             || availableBytes >= Self.flushBytes(unflushedBytes) && availableFiles >= StorageLimits.filesToReopen / 2
     }
 
+    /// Whether RocksDB can write `unflushedBytes` of rows to table files without the space of the placeholder files.
+    func hasRoomToFlush(unflushedBytes: UInt64) -> Bool {
+        guard let space else { return true }
+        return space.freeBytes >= Self.flushBytes(unflushedBytes) && space.freeFiles >= StorageLimits.filesToReopen / 2
+    }
+
     /// The disk space that RocksDB needs to write `unflushedBytes` of rows from its memory to table files, with a new
     /// log and a new manifest.
     private static func flushBytes(_ unflushedBytes: UInt64) -> UInt64 { unflushedBytes / 4 * 5 + 256 << 10 }

@@ -2,6 +2,8 @@
 /// would acknowledge writes that the next opening does not find.
 struct LogWatch {
     private var files: LogFiles?
+    /// The total size of the log files that RocksDB needed at the last check.
+    private(set) var neededBytes: UInt64 = 0
 
     /// Lists RocksDB's write-ahead log files and records which of them are needed for crash recovery. Returns the names
     /// of the needed files that were deleted or truncated since the previous check. Their rows are still in the
@@ -14,10 +16,11 @@ struct LogWatch {
         let isFlushing = database.property("rocksdb.num-running-flushes") > 0
         let oldestNeeded = database.property("rocksdb.min-log-number-to-keep")
         durability.recordLogs(now, oldestNeeded: oldestNeeded, isSettled: oldestNeeded > 0 && !isFlushing)
+        neededBytes = now.logs.filter { $0.number >= oldestNeeded }.reduce(0) { $0 + $1.bytes }
         defer { files = now }
         return files.map { now.damaged(since: $0, oldestNeeded: oldestNeeded) } ?? []
     }
 
     /// Forgets the list of RocksDB's log files, because the database was reopened and has new ones.
-    mutating func reset() { files = nil }
+    mutating func reset() { self = LogWatch() }
 }

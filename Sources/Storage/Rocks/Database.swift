@@ -57,6 +57,8 @@ final class Database {
     private var pacedSequence: UInt64?
     /// The size of the items' write buffers. It is unknown after a change has failed, which may have taken effect.
     private var itemBufferBytes: Int?
+    /// The size of the log at which RocksDB flushes the column families that have rows in its oldest file.
+    private(set) var logLimitBytes: UInt64
 
     /// Opens the database in `directory`. Replays its log, which takes about a second for every 64 MiB. If `log` is
     /// `.untilDamage`, the rows after a damaged place of the log are dropped; otherwise a damaged log fails the
@@ -73,6 +75,7 @@ final class Database {
         self.damagedFamilies = damagedFamilies
         sizes = DatabaseSizes(directory: directory, share: share)
         itemBufferBytes = sizes.writeBufferBytes(.items)
+        logLimitBytes = sizes.totalLogBytes
         let options = DatabaseOptions(openFiles: openFiles, createsDatabase: mode == .create, log: log, sizes: sizes)
         names = try FamilyNames(in: directory, options)
         areCompactionsPaused = DataDirectory.space(directory)?.freeBytes ?? .max < StorageLimits.diskReserveBytes
@@ -255,6 +258,23 @@ final class Database {
         try rocks { rocksdb_flush_cf(pointer, options, family, $0) }
     }
 
+    /// Begins to flush the column families in the background. It leaves out those for which the call would have to
+    /// wait, because they are being flushed or their level 0 is nearly full. Only the thread that writes to the
+    /// database may call this method.
+    func beginFlush() {
+        for family in families where property("rocksdb.num-immutable-mem-table", of: family) == 0 {
+            if countFiles(of: family, atLevel: 0) + 1 < sizes.levelZeroFiles.slowdown { beginFlush(of: family) }
+        }
+    }
+
+    /// RocksDB declines while it has stopped writes. Any other failure shows as a background error or a failed write.
+    private func beginFlush(of family: Family) {
+        let options = rocksdb_flushoptions_create()
+        defer { rocksdb_flushoptions_destroy(options) }
+        rocksdb_flushoptions_set_wait(options, 0)
+        _ = try? rocks { rocksdb_flush_cf(pointer, options, handle(family), $0) }
+    }
+
     /// Lets RocksDB compact by itself, if the database was opened on a nearly full disk. Column families with a damaged
     /// file are left out. Only the thread that writes to the database may call this method.
     func resumeCompactions() throws(RocksFailure) {
@@ -273,13 +293,17 @@ final class Database {
         }
     }
 
+    /// Changes an option of the whole database. Returns false if that has failed.
+    func setOption(_ name: String, to value: UInt64) -> Bool { hedgehog_set_database_option(pointer, name, value) }
+
     /// Gives the items write buffers of this size, and the log room for one more; nil restores the usual sizes.
     /// Only the thread that writes to the database may call this method.
     func resizeItemBuffers(to bytes: Int?) throws(RocksFailure) {
         let bufferBytes = bytes ?? sizes.writeBufferBytes(.items)
         guard bufferBytes != itemBufferBytes else { return }
         itemBufferBytes = nil
-        let isLimited = hedgehog_limit_log(pointer, sizes.totalLogBytes + UInt64(bytes ?? 0))
+        logLimitBytes = sizes.totalLogBytes + UInt64(bytes ?? 0)
+        let isLimited = setOption("max_total_wal_size", to: logLimitBytes)
         try setOption("write_buffer_size", to: String(bufferBytes), of: .items)
         guard isLimited else { throw RocksFailure(message: "the size limit of the log could not be changed") }
         itemBufferBytes = bufferBytes
@@ -347,10 +371,7 @@ final class Database {
             }
         }
         guard property("rocksdb.num-deletes-active-mem-table", of: family) > 0 else { return }
-        let options = rocksdb_flushoptions_create()
-        defer { rocksdb_flushoptions_destroy(options) }
-        rocksdb_flushoptions_set_wait(options, 0)
-        _ = try? rocks { rocksdb_flush_cf(pointer, options, handle(family), $0) }
+        beginFlush(of: family)
     }
 
     /// The number of table files that a column family has in one level of RocksDB's tree, which shows whether there is
