@@ -19,6 +19,7 @@ package final class DynamoCall {
     let exchange: Exchange
     let head: DynamoHead
     let routes: DynamoRoutes
+    var schemas = UsedSchemas()
 
     init(_ exchange: Exchange, _ head: DynamoHead, _ routes: DynamoRoutes) {
         (self.exchange, self.head, self.routes) = (exchange, head, routes)
@@ -102,6 +103,10 @@ package final class DynamoCall {
     }
 
     func fail(_ error: DynamoError) {
+        if error.mayFollowFromSchema { confirmSchemas { self.answer(with: error) } } else { answer(with: error) }
+    }
+
+    private func answer(with error: DynamoError) {
         // Messages about requests may quote their values, which do not belong in logs.
         if exchange.context.failure == nil { exchange.context.failure = error.kind.rawValue }
         details.exception = error.kind.rawValue

@@ -153,6 +153,7 @@ package final class DynamoRoutes {
             return call.fail(error)
         }
         if case .failure = request { call.details.table = table(ofUnparsed: call) }
+        call.schemas.request = try? request.get()
         do { try request.get().run(call) } catch { call.fail(error) }
     }
 

@@ -14,6 +14,25 @@ extension ItemService {
         }
     }
 
+    /// Tells whether a majority of the members know these tables with the same keys and indexes. This node then has
+    /// their latest states. [Otherwise: a node misses that a table was created again with another key, and rejects
+    /// valid requests with an error that no client repeats.]
+    package func confirmSchemas(of tables: [TableState], trace: RequestTrace, completion: @escaping Completion<Bool>) {
+        precondition(!tables.isEmpty, "no schema is to be confirmed")
+        if PlantedFault.schemaNotConfirmed.isPlanted { return host.enqueue { completion(.success(true)) } }
+        let gathering = Gathering<Result<Bool, ItemError>>(count: tables.count) { results in
+            completion(results.first { (try? $0.get()) != true } ?? .success(true))
+        }
+        for (place, known) in tables.enumerated() {
+            readTable(known.name, trace: trace) { latest in
+                let isSame: Result<Bool, ItemError> = latest.map {
+                    $0?.id == known.id && $0?.options.indexes == known.options.indexes
+                }
+                gathering.set(isSame, at: place)
+            }
+        }
+    }
+
     /// Passes the result of a strong operation on. If that says that the table is deleted, a majority must confirm that
     /// the name has no later table. [Otherwise: a node that has missed its new creation denies an acknowledged item.]
     func confirmAbsence<Value>(

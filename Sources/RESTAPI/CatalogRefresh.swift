@@ -7,11 +7,16 @@ package struct CatalogRefresh {
 
     /// Returns nil if `failure` is final.
     package init?(after failure: Failure, _ exchange: Exchange, _ route: RouteMatch) {
-        guard failure.code == .tableNotFound || failure.code == .changesGone, Self.isStrong(exchange, route),
-            route.namesTable,
+        guard Self.followsFromCatalog(failure, exchange), Self.isStrong(exchange, route), route.namesTable,
             let name = try? TableName(ofRequest: exchange.decode(route.first, "table name", .invalidTableName))
         else { return nil }
         names = failure.code == .changesGone ? [name, Catalog.lossMarkName] : [name]
+    }
+
+    private static func followsFromCatalog(_ failure: Failure, _ exchange: Exchange) -> Bool {
+        if failure.code == .tableNotFound || failure.code == .changesGone { return true }
+        // The table may have been created anew with another key, or for this API.
+        return exchange.context.table?.hasKeySchema == true && [.wrongState, .invalidKey].contains(failure.code)
     }
 
     private static func isStrong(_ exchange: Exchange, _ route: RouteMatch) -> Bool {

@@ -89,21 +89,17 @@ struct Transact: DynamoRequest {
     }
 
     func run(_ call: DynamoCall) throws(DynamoError) {
-        try call.tables(tables) { run(in: $0, call, for: self) }
+        try call.tables(tables) { run(in: $0, call) }
     }
 
-    /// `tables` has the table of each action. `request` is this transaction, or the request that it translates.
-    func run(in tables: [DynamoTable], _ call: DynamoCall, for request: any DynamoRequest) {
+    /// `tables` has the table of each action.
+    func run(in tables: [DynamoTable], _ call: DynamoCall) {
         call.compute(bytes: call.exchange.body.count) {
             zip(actions, tables).map { action, table in
                 Result { () throws(DynamoError) in try action.key(in: table) }
             }
         } then: { keys in
-            do throws(DynamoError) {
-                try start(keys, in: tables, call)
-            } catch {
-                call.refuse(request, with: error, byKeysOf: tables)
-            }
+            do throws(DynamoError) { try start(keys, in: tables, call) } catch { call.fail(error) }
         }
     }
 

@@ -40,8 +40,12 @@ struct BatchExecuteStatement: DynamoRequest {
             call.compute(bytes: call.exchange.body.count) {
                 statements.indices.map { position in Result { () throws(DynamoError) in try step(position, in: found) }
                 }
-            } then: {
-                do throws(DynamoError) { try start($0, call) } catch { call.fail(error) }
+            } then: { plan in
+                let proceed: () -> Void = {
+                    do throws(DynamoError) { try start(plan, call) } catch { call.fail(error) }
+                }
+                let isRejected: Bool = plan.contains { $0.error?.mayFollowFromSchema == true }
+                if isRejected { call.confirmSchemas(then: proceed) } else { proceed() }
             }
         }
     }

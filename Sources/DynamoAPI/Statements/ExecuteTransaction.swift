@@ -31,8 +31,8 @@ struct ExecuteTransaction: DynamoRequest {
                 Result { () throws(DynamoError) in try translation(in: found) }
             } then: {
                 switch $0 {
-                case .success(let transaction): transaction.run(in: found, call, for: self)
-                case .failure(let error): call.refuse(self, with: error, byKeysOf: found)
+                case .success(let transaction): transaction.run(in: found, call)
+                case .failure(let error): call.fail(error)
                 }
             }
         }

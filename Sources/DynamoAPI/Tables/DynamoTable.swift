@@ -43,6 +43,7 @@ extension DynamoCall {
     /// do not repeat a request after that error.
     func table(_ name: TableName, _ use: @escaping TableUse) throws(DynamoError) {
         guard let table = DynamoTable(noteTable(name)) else { return latestTable(name, orElse: .notFound, use) }
+        schemas.note(table.state)
         try use(table)
     }
 
@@ -85,7 +86,10 @@ extension DynamoCall {
             found[name] = DynamoTable(state)
             try existingTables(names.filter { $0 != name }[...], after: found, use)
         }
-        if let known = DynamoTable(noteTable(name)) { return try proceed(known.state) }
+        if let known = DynamoTable(noteTable(name)) {
+            schemas.note(known.state)
+            return try proceed(known.state)
+        }
         items.readTable(name, trace: exchange.trace, completion: then(proceed))
     }
 
@@ -97,17 +101,6 @@ extension DynamoCall {
         guard found.count < names.count else { return try use(found) }
         try table(names[found.count]) { [self] table throws(DynamoError) in
             try tables(names, after: found + [table], use)
-        }
-    }
-
-    /// Answers an error that follows from the key schemas of `tables`. For a request with a token, a majority must
-    /// confirm each schema; if one has changed, the request runs again. [Otherwise: a node misses that a table was
-    /// created again with other keys, and cancels a token that has committed in the new table.]
-    func refuse(_ request: any DynamoRequest, with error: DynamoError, byKeysOf tables: [DynamoTable]) {
-        guard request.hasToken, let known = tables.first else { return fail(error) }
-        latestTable(known.state.name, orElse: .notFound) { [self] latest throws(DynamoError) in
-            guard latest.schema == known.schema else { return try request.run(self) }
-            refuse(request, with: error, byKeysOf: tables.filter { $0.state.id != known.state.id })
         }
     }
 
