@@ -64,6 +64,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
 
     // Mostly notices
     case itemsLost = "items_lost"
+    case expiryHeld = "expiry_held"
     case workloadChanged = "workload_changed"
     case triggerGaveUp = "trigger_gave_up"
     case membersChanging = "members_changing"
@@ -161,6 +162,7 @@ extension Finding {
         case .archiveNotThinned: ("the archive was not thinned", [])
         case .archiveLocal: ("the archive's --remote was a local folder", [])
         case .itemsLost: ("a table had lost most of its items", [])
+        case .expiryHeld: ("expiry was held\(place), because the time had leapt ahead", [])
         case .workloadChanged: ("the workload had changed\(place)", [])
         case .triggerGaveUp: ("a trigger had given up batches", [])
         case .membersChanging: ("a change of the members was paused or took long", [])

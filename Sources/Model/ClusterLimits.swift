@@ -187,6 +187,8 @@ package enum TimeLimits {
     package static let gapMilliseconds: UInt64 = 1_000
     /// How long after a gap of the clock the reads of due items wait for a majority to confirm the time.
     package static let confirmationMilliseconds: UInt64 = 250
+    /// How long a skip of cluster time must last until a node believes it, unless the operator sets another time.
+    package static let leapHoldMilliseconds: UInt64 = 600_000
     /// The interval at which a node saves cluster time, the median of the members' wall clocks, to its disk.
     static let saveIntervalMilliseconds: UInt64 = 60_000
     /// A node saves the offset between its wall clock and cluster time at once when the offset has changed by more than

@@ -23,6 +23,7 @@ package struct ClusterConfiguration: Sendable {
     /// dead.
     package let failureTimeoutMilliseconds: UInt64
     package let maximumClockSkewMilliseconds: UInt64
+    package let leapHoldMilliseconds: UInt64
     package let antiEntropyIntervalMilliseconds: UInt64
     package let secret: ClusterSecret?
     /// The cluster-wide settings, such as N, R and W, that the operator has given explicitly. When the node starts
@@ -56,6 +57,8 @@ package struct ClusterConfiguration: Sendable {
             .heartbeatInterval, default: 1_000, in: 10...600_000)
         failureTimeoutMilliseconds = try sources.milliseconds(.failureTimeout, default: 5_000, in: 20...3_600_000)
         maximumClockSkewMilliseconds = try sources.milliseconds(.maximumClockSkew, default: 500, in: 1...3_600_000)
+        leapHoldMilliseconds = try sources.duration(
+            .leapHold, default: TimeLimits.leapHoldMilliseconds, in: 1_000...86_400_000)
         antiEntropyIntervalMilliseconds = try sources.milliseconds(
             .antiEntropyInterval, default: 10_000, in: 100...3_600_000)
         secret = try sources.text(.clusterSecretFile).map { given throws(ConfigurationError) -> ClusterSecret in

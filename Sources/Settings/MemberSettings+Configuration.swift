@@ -14,6 +14,7 @@ extension MemberSettings {
         heartbeatIntervalMilliseconds = cluster.heartbeatIntervalMilliseconds
         failureTimeoutMilliseconds = cluster.failureTimeoutMilliseconds
         maximumClockSkewMilliseconds = cluster.maximumClockSkewMilliseconds
+        leapHoldMilliseconds = cluster.leapHoldMilliseconds
         antiEntropyIntervalMilliseconds = cluster.antiEntropyIntervalMilliseconds
         allowedLevel = configuration.compatibility.allowedLevel
         segmentPeriod = configuration.compatibility.segmentPeriod

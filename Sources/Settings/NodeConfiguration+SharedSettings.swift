@@ -13,6 +13,7 @@ extension NodeConfiguration {
             (.failureTimeout, "\(cluster.failureTimeoutMilliseconds)"),
             (.antiEntropyInterval, "\(cluster.antiEntropyIntervalMilliseconds)"),
             (.maximumClockSkew, "\(cluster.maximumClockSkewMilliseconds)"),
+            (.leapHold, "\(cluster.leapHoldMilliseconds)ms"),
             (.idleTimeout, "\(idleTimeoutMilliseconds)ms"),
             (.sync, sync == .always ? "always" : "interval"),
             (.authTokenFile, word(access.tokens != nil)),

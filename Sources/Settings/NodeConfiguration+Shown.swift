@@ -26,6 +26,7 @@ extension NodeConfiguration {
         case .hintWindow: .duration(milliseconds: cluster.hintWindowMilliseconds)
         case .gcGrace: .duration(milliseconds: cluster.gcGraceMilliseconds)
         case .maximumClockSkew: .number(Int(cluster.maximumClockSkewMilliseconds))
+        case .leapHold: .duration(milliseconds: cluster.leapHoldMilliseconds)
         case .clusterSecretFile, .tlsCertificateFile, .tlsKeyFile, .tlsPeerCAFile, .authTokenFile, .logFile:
             .path(givenTexts[setting])
         case .tlsMode: tls?.mode.shown ?? .unset

@@ -23,6 +23,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case hintWindow = "hint-window"
     case gcGrace = "gc-grace"
     case maximumClockSkew = "max-clock-skew-ms"
+    case leapHold = "leap-hold"
     case clusterSecretFile = "cluster-secret-file"
     case tlsCertificateFile = "tls-certificate-file"
     case tlsKeyFile = "tls-key-file"

@@ -192,6 +192,7 @@ package final class ClusterEventRecorder: ClusterObserver {
         case .decided(let outcome): records.countDecision(outcome)
         case .refusedOtherRecord: records.countRefusal()
         case .clockSkewed(let member, let ahead): clockSkewed(member, aheadMilliseconds: ahead)
+        case .clocksLeapt(let hold): clocksLeapt(holdMilliseconds: hold)
         case .clocksDisagree(let agreeing, let members):
             writeLimited("clocks disagree", "cluster time is uncertain: too few members have a clock that agrees", [
                 LogField("agreeing", .integer(agreeing)), LogField("members", .integer(members)),
@@ -226,6 +227,11 @@ extension ClusterEventRecorder {
         writeLimited("clock of \(member)", "a wall clock is wrong: versions use cluster time; check NTP", [
             LogField("target_node", .text(member.description)), LogField("ahead_ms", .integer(Int(aheadMilliseconds))),
         ])
+    }
+
+    private func clocksLeapt(holdMilliseconds: UInt64) {
+        let line = "expiry is held: the time lies far beyond the last one of this node; check the clocks"
+        writeLimited("clocks leapt", line, [LogField("hold_ms", .integer(Int(holdMilliseconds)))])
     }
 
     /// Writes a log line, at most one per minute with the same `name`, and adds to it the number of lines suppressed

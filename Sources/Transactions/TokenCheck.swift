@@ -11,14 +11,14 @@ struct TokenCheck {
     private let item: CommitRecord.Item
     private let age: Version
     private let context: OperationContext
-    private let arrivedAtMilliseconds: UInt64
+    private let arrival: ClusterTime.Moment
 
     /// Must be created when the transaction begins. `age` marks the intents of its attempts.
     init(_ token: TransactionToken, age: Version, _ context: OperationContext) {
         item = token.item
         self.age = age
         self.context = context
-        arrivedAtMilliseconds = context.services.time.earliestArrivalMilliseconds
+        arrival = context.services.time.earliestArrival
     }
 
     /// Whether the token's row, which holds no receipt now, may have held one when the request arrived. [Otherwise: a
@@ -27,6 +27,7 @@ struct TokenCheck {
     func mayHaveLostReceipt(_ row: StoredItem?) -> Bool {
         guard let row else { return false }
         let limits = context.services.settings.tokenLimits
+        let arrivedAtMilliseconds: UInt64 = context.services.time.milliseconds(of: arrival)
         func outlastsArrival(_ written: HybridTimestamp) -> Bool {
             written.milliseconds + limits.lifetimeMilliseconds > arrivedAtMilliseconds
         }

@@ -55,6 +55,8 @@ struct ClusterOptions: ParsableArguments {
     var gcGrace: String?
     @Option(help: "How far a clock may be from cluster time; one that is further off is reported, not followed (500).")
     var maxClockSkewMs: String?
+    @Option(help: "How long nothing is erased by its age after the clocks have leapt over 30 minutes ahead (10m).")
+    var leapHold: String?
     @Option(help: "Timeout of one request to a replica (2000).") var replicaTimeoutMs: String?
     @Option(help: "Interval between heartbeats to the other members (1000).") var heartbeatIntervalMs: String?
     @Option(help: "Time without a heartbeat until a member is suspect; it is dead after twice as long (5000).")
@@ -71,7 +73,7 @@ struct ClusterOptions: ParsableArguments {
             .seedNodes: seedNodes, .bootstrapExpect: bootstrapExpect, .zone: zone, .replicas: replicas,
             .readQuorum: readQuorum, .writeQuorum: writeQuorum, .partitions: partitions, .hintWindow: hintWindow,
             .hintBudget: hintBudget, .antiEntropyInterval: antiEntropyIntervalMs, .gcGrace: gcGrace,
-            .maximumClockSkew: maxClockSkewMs, .replicaTimeout: replicaTimeoutMs,
+            .maximumClockSkew: maxClockSkewMs, .leapHold: leapHold, .replicaTimeout: replicaTimeoutMs,
             .heartbeatInterval: heartbeatIntervalMs, .failureTimeout: failureTimeoutMs,
             .clusterSecretFile: clusterSecretFile,
         ])

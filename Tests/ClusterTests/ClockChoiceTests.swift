@@ -86,7 +86,7 @@ import Testing
     ] as [(before: Int64, after: Int64, error: Int64)])
     func restart(before: Int64, after: Int64, error: Int64) throws {
         let now: Int64 = 1_800_000_000_000
-        let stored = StoredTime(wallMilliseconds: UInt64(now + before), clusterMilliseconds: UInt64(now))
+        let stored = StoredTime(correctionMilliseconds: -before, clusterMilliseconds: UInt64(now))
         let read = try #require(StoredTime(decoding: stored.encoded))
         #expect(read == stored)
         let later = now + 60_000
@@ -95,7 +95,7 @@ import Testing
 
     @Test("A stored time that cannot be read is ignored")
     func damagedRow() {
-        let bytes = StoredTime(wallMilliseconds: 5, clusterMilliseconds: 7).encoded
+        let bytes = StoredTime(correctionMilliseconds: 2, clusterMilliseconds: 7).encoded
         #expect(StoredTime(decoding: []) == nil)
         #expect(StoredTime(decoding: Array(bytes.dropLast())) == nil)
         #expect(StoredTime(decoding: [2] + bytes.dropFirst()) == nil)

@@ -1,17 +1,21 @@
 import Testing
 
-@testable import Maintenance
+@testable import Replication
 
 struct LeapWatchTests {
     private static let day: Int = 1_440
+    private static let firstMinute: Int = 30_000_000
 
-    /// Each reading has the minute of the monotonic clock, and the minutes by which cluster time is wrong.
-    private func beliefs(_ readings: [(minute: Int, error: Int)]) -> [Bool] {
-        var watch = LeapWatch()
+    /// Each reading has the minute of the steady clock, and the minutes by which cluster time is wrong. `stoppedFor` is
+    /// the number of minutes since the time that an earlier process has stored.
+    private func beliefs(_ readings: [(minute: Int, error: Int)], stoppedFor: Int? = nil) -> [Bool] {
+        var watch = LeapWatch(holdMilliseconds: 600_000, marginMilliseconds: 30_000)
+        if let stoppedFor { watch.resume(from: UInt64(Self.firstMinute - stoppedFor) * 60_000, steady: 0) }
         return readings.map { minute, error in
-            watch.believes(
-                clusterMilliseconds: UInt64(30_000_000 + minute + error) * 60_000,
-                monotonicMilliseconds: UInt64(minute) * 60_000)
+            let time = UInt64(Self.firstMinute + minute + error) * 60_000
+            let steady = UInt64(minute) * 60_000
+            watch.observe(time, steady: steady)
+            return !watch.hasLeapt(to: time, steady: steady)
         }
     }
 
@@ -23,7 +27,26 @@ struct LeapWatchTests {
         #expect(beliefs([(0, 0), (1, Self.day), (2, 0), (20, Self.day)]) == [true, false, true, false])
     }
 
-    @Test("A long stall, a small step and a leap back hold nothing") func harmless() {
-        #expect(beliefs([(0, 0), (60_000, 0), (60_001, 30), (60_002, -Self.day)]) == [true, true, true, true])
+    @Test("A further leap begins the hold anew") func further() {
+        #expect(
+            beliefs([(0, 0), (1, Self.day), (10, 2 * Self.day), (19, 2 * Self.day)]) == [true, false, false, false])
+    }
+
+    @Test("A small step, a leap back and its correction hold nothing") func harmless() {
+        #expect(beliefs([(0, 0), (1, 30), (2, -Self.day), (3, 0)]) == [true, true, true, true])
+    }
+
+    @Test("Small steps in quick succession add up to a leap") func steps() {
+        #expect(beliefs([(0, 0), (1, 20), (2, 40)]) == [true, true, false])
+        #expect(beliefs([(0, 0), (1, 20), (11, 20), (12, 40)]) == [true, true, true, true])
+    }
+
+    @Test("A start after a long stop is a leap, and one after a short stop is believed at once") func start() {
+        #expect(beliefs([(0, 0), (9, 0), (10, 0)], stoppedFor: 31) == [false, false, true])
+        #expect(beliefs([(0, 0), (1, 20)], stoppedFor: 29) == [true, true])
+    }
+
+    @Test("The hold after a start begins with the first confirmed time") func lateConfirmation() {
+        #expect(beliefs([(60, 0), (69, 0), (70, 0)], stoppedFor: Self.day) == [false, false, true])
     }
 }

@@ -77,6 +77,7 @@ struct ClusterRulesTests {
         expect("critical certificate_expires node-1", .tlsCertificateExpiry, at: Scene.now - 1)
         expect("critical versions_conflict node-1", .versionConflicts, at: 1)
         expect("warning expiry_behind node-1", .expiryLag, at: 30)
+        expect("notice expiry_held node-1", .expiryHold, at: 1)
         expect("warning hints_dropped node-2", .hintsDropped, "node-2,limit", at: 1)
         expect("warning peer_messages_refused node-1", .peerMessagesRefused, "secret", at: 5)
         expect("warning connections_refused node-1", .httpRejections, "malformed", at: 99)

@@ -85,7 +85,7 @@ import Testing
             {"node_id":"node-1","bind_addr":"ADDRESS","formed":true,"cluster_id":"HEX","replication_n":1,\#
             "read_quorum":1,"write_quorum":1,"gc_grace_ms":86400000,\#
             "expected_nodes":1,"total_nodes":1,"ring_size":256,\#
-            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":7,\#
+            "recovery":null,"damage":[],"purge_blocked":{"count":0},"epoch":1,"feature_level":8,\#
             "feature_level_waits_for":[],"change":null,\#
             "nodes":[{"id":"node-1","addr":"ADDRESS","status":0,"state":"alive","last_seen":"TIME",\#
             "clock_offset_ms":0,"version":"\#(Release.version)"}]}

@@ -246,6 +246,7 @@ final class Gossip {
         {
             message.repair = arrears.report
             message.repair.queuedRequests = UInt16(clamping: pacer.queuedRequests)
+            message.repair.holdsExpiry = properties[target]?.knownLevel ?? .first >= .holdReports && time.reportsHold
         }
         return message
     }
@@ -304,6 +305,7 @@ extension Gossip {
             message.sender.nodeID, by: message.sender.bootNonce, nowMilliseconds: clock.monotonicMilliseconds)
         time.measured(message.sender.nodeID, wallMilliseconds: message.wallMilliseconds, sentAtNanoseconds: sentAt)
         time.refresh(isDead: membership.isDead)
+        if message.repair.holdsExpiry { time.notePeerHolds() }
         bootstrap.learn(message)
     }
 }

@@ -47,7 +47,7 @@ package final class ClusterNode {
             founding: Founding(row: rows[.founding], dependencies), closedSegments: rows[.closedSegments] == [1],
             contradiction: contradiction)
         gossip = Gossip(dependencies, membership: membership, bootstrap: bootstrap)
-        dependencies.time.restore(rows[.time])
+        dependencies.time.restore(rows[.time], isAlone: bootstrap.bootstrapped?.memberIndexes.count == 1)
         dependencies.tables.votes.restore(rows[.creations])
         dependencies.properties.restore(rows[.properties])
         let observer = dependencies.observer
@@ -170,8 +170,7 @@ package final class ClusterNode {
     /// Does the periodic work of the node: sends gossip, hedges and times out operations, and drives repair. Must be
     /// called at least ten times per heartbeat interval, and every few milliseconds while `wantsFastTicks` is true.
     package func tick() {
-        dependencies.time.steadyClock.tick()
-        dependencies.time.lookForWallClockStep()
+        dependencies.time.tick()
         dependencies.pacer.tick()
         dependencies.arrears.tick()
         bootstrap.prepareNextRecord()
@@ -323,6 +322,8 @@ extension ClusterNode {
     package var expiryLagMilliseconds: UInt64 {
         max(active?.sweep.lagMilliseconds ?? 0, active?.attributeExpiry.lagMilliseconds ?? 0)
     }
+
+    package var expiryHoldMilliseconds: UInt64 { dependencies.time.holdMillisecondsLeft }
 
     package var unreadFeedMilliseconds: UInt64 { active?.replica.unreadFeedMilliseconds ?? 0 }
 

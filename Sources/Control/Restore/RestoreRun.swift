@@ -7,8 +7,12 @@ internal import Model
 package final class RestoreRun {
     private struct PageAnswer: Decodable {
         let outcomes: [String]
-        /// So many of the identical rows are items that have expired.
         let expired: Int?
+        let removed: Int?
+        let deferred: Int?
+
+        /// The numbers of the rows that `outcomes` lists under another outcome.
+        var counts: [RestoreOutcome: Int] { [.expired: expired ?? 0, .removed: removed ?? 0, .deferred: deferred ?? 0] }
     }
 
     /// A table of the cluster, and the number of the backup's items that have gone into it.
@@ -131,6 +135,11 @@ package final class RestoreRun {
         }
         try send(&waiting, to: table)
         if isNodeOld { try countAtOldNode() }
+        guard summary[.deferred] > 0 else { return }
+        throw ControlFailure.notCarriedOut(
+            "\(summary[.deferred]) items were not overwritten: their saved items seem expired, but the cluster does "
+                + "not trust its clocks; correct them if they are wrong, and restore again when `hedgehogctl doctor` "
+                + "shows neither expiry_held nor clock_wrong")
     }
 
     /// Sends rows until each has an outcome. Gives up after a minute in which none got one.
@@ -145,8 +154,10 @@ package final class RestoreRun {
             let outcomes = answer.outcomes.compactMap(RestoreOutcome.init)
             guard outcomes.count == rows.count else { throw ControlFailure.invalidAnswer("a row has no outcome") }
             for (row, outcome) in zip(rows, outcomes) where !row.item.isTombstone { summary[outcome] += 1 }
-            summary[.identical] -= answer.expired ?? 0
-            summary[.expired] += answer.expired ?? 0
+            for (outcome, count) in answer.counts {
+                summary[outcome.listed] -= count
+                summary[outcome] += count
+            }
             rows = zip(rows, outcomes).filter { $1 == .failed }.map(\.0)
             progress.show(summary.finished, share: Double(summary.finished) / Double(max(summary.wanted, 1)))
             failures = rows.count < outcomes.count ? 0 : failures + 1

@@ -8,7 +8,7 @@ struct BacklogRules {
         survey.joined.flatMap { member in
             // This work needs quorums, so a fault of any member can hold it up.
             let work = [fences, intents, outboxes, expiry, purges].compactMap { $0(member)?.concerning(nil) }
-            return work + [streamReader, feedReader, feedResets].compactMap { $0(member) }
+            return work + [expiryHold, streamReader, feedReader, feedResets].compactMap { $0(member) }
         }
     }
 
@@ -55,6 +55,16 @@ struct BacklogRules {
             .warning, .expiryBehind, at: member.node, "expiry on \(member.node) is \(lag.whole) s behind",
             impact: "Expired items keep their space, and those of DynamoDB tables are still read.",
             advice: "Expiry needs agreeing clocks, a disk that takes writes, and for DynamoDB tables a quorum.")
+    }
+
+    /// Each start after a long stop begins a hold, so it is only a notice.
+    private func expiryHold(_ member: Evidence) -> Finding? {
+        guard let left = member.metrics.gauge(.expiryHold), left > 0 else { return nil }
+        return Finding(
+            .notice, .expiryHeld, at: member.node,
+            "the time on \(member.node) has leapt ahead, or the node was down for long; expiry waits \(left.whole) s",
+            impact: "Items that seem expired are hidden, and keep their space. After that time they are erased.",
+            advice: "If the clocks are wrong, correct them now, or stop the nodes. The items then return.")
     }
 
     private func purges(_ member: Evidence) -> Finding? {

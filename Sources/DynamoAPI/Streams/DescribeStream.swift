@@ -56,7 +56,7 @@ struct DescribeStream: DynamoRequest {
         call.items.head(of: shard, in: table.state, trace: call.exchange.trace) { result in
             let head: ShardHead
             do throws(ItemError) { head = try result.get() } catch { return completion(.failure(error)) }
-            let segments: [Segment] = head.segments(of: stream.id, passed: call.items.passedExpiry)
+            let segments: [Segment] = head.segments(of: stream.id, passed: call.items.apparentExpiry)
             let log: Log = Log(head: head, segments: segments.filter { !$0.isDropped })
             guard log.segments.contains(where: call.items.mayBeTrimmed) else { return completion(.success(log)) }
             call.items.horizon(of: stream.id, in: shard, of: table.state, trace: call.exchange.trace) { horizon in
@@ -69,9 +69,8 @@ struct DescribeStream: DynamoRequest {
         if stream.endedAtMilliseconds != nil {
             return logs.allSatisfy { stream.id < $0.head.closedBelow } ? "DISABLED" : "DISABLING"
         }
-        let isComplete = table.state.options.recordsAllWrites(
-            atMilliseconds: call.items.clusterMilliseconds,
-            delayMilliseconds: call.routes.host.optionDelayMilliseconds())
+        let isComplete = call.items.recordsAllWrites(
+            in: table.state, delayMilliseconds: call.routes.host.optionDelayMilliseconds())
         return isComplete ? "ENABLED" : "ENABLING"
     }
 

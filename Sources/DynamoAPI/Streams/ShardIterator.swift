@@ -30,7 +30,7 @@ struct ShardIterator: Sendable {
 
     /// Only time that most members have confirmed counts. [Otherwise: a node whose clocks leap refuses all iterators.]
     func hasExpired(for call: DynamoCall) -> Bool {
-        let passed: UInt64 = call.items.passedExpiry?.milliseconds ?? 0
+        let passed: UInt64 = call.items.apparentExpiry?.milliseconds ?? 0
         return passed.subtractingToZero(issuedAtMilliseconds) > DynamoLimits.iteratorMilliseconds
     }
 

@@ -24,9 +24,7 @@ struct StreamSpecification: Sendable {
         case (nil, nil):
             guard standsAlone else { return [] }
             throw .invalid("Table has no stream to disable: TableName: \(table.name)")
-        default:
-            let now = call.items.clusterMilliseconds
-            return [.stream(view, after: earlier, atMilliseconds: now), note]
+        default: return [call.items.streamOption(view, in: table.state), note]
         }
     }
 }

@@ -185,7 +185,7 @@ final class API: RequestHandler {
         refresh.start(node.items, trace: exchange.trace) { [self] exists in
             guard exchange.isOpen else { return }
             do throws(Failure) {
-                guard try exists.mapError(Failure.init).get() || failure.code == .changesGone else { throw failure }
+                guard try exists.mapError(Failure.init).get() || failure.code != .tableNotFound else { throw failure }
                 // The start of such a body is gone.
                 if streamsBody(of: exchange.head) { throw Failure(.notReady, "the table is new here; try again") }
                 try dispatch(exchange, route)

@@ -63,10 +63,13 @@ struct BackupRoutes {
         try restore(body, policy, exchange) { outcomes, failure in
             if let failure { exchange.context.noteInAnswer(failure) }
             exchange.answer {
-                // Earlier releases of hedgehogctl refuse an outcome that they do not know.
-                $0.array("outcomes", outcomes) { $0.text(($1 == .expired ? .identical : $1).rawValue) }
-                let expired = outcomes.count { $0 == .expired }
-                if expired > 0 { $0.member("expired", expired) }
+                $0.array("outcomes", outcomes) { $0.text($1.listed.rawValue) }
+                let counted: [(name: StaticString, outcome: RestoreOutcome)] = [
+                    ("expired", .expired), ("removed", .removed), ("deferred", .deferred),
+                ]
+                for (name, outcome) in counted where outcomes.contains(outcome) {
+                    $0.member(name, outcomes.count { $0 == outcome })
+                }
                 failure?.writeMembers(to: &$0)
             }
         }

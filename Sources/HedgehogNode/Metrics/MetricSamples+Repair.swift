@@ -76,6 +76,7 @@ extension MetricSamples {
         let fences = member.fences
         gauge(.fences, value: Int64(fences.count))
         gauge(.fenceAge, value: Int64(min(fences.oldestMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
+        gauge(.expiryHold, value: Int64(member.expiryHoldMilliseconds) * 1_000_000)
         gauge(.expiryLag, value: Int64(min(member.expiryLagMilliseconds, Self.maximumAgeMilliseconds)) * 1_000_000)
         gauge(.purgeBlockedPartitions, value: Int64(member.blockedPurges.count))
         let recovery = member.recovery

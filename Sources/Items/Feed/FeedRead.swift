@@ -87,8 +87,9 @@ final class FeedRead {
         while reading < window, bytes < Self.pageBytes, obstacle == nil, let index = unread.popFirst() {
             let (key, versions, holder) = wanted[index]
             reading += 1
-            service.host.coordinator.readRow(key, in: query.table, preferring: holder, trace: caller.beginStep()) {
-                [self] in
+            service.host.coordinator.readRow(
+                key, in: query.table, preferring: holder, heldItems: .shown, trace: caller.beginStep()
+            ) { [self] in
                 reading -= 1
                 take($0, of: key)
                 if PlantedFault.entryDeliveredUnread.isPlanted {

@@ -118,6 +118,7 @@ extension ItemService {
     ) {
         var request = PageRequest(table: query.table)
         (request.prefix, request.limit, request.keysOnly) = (query.prefix, query.limit, !query.includesItems)
+        request.showsHeldItems = !PlantedFault.feedHidesHeldItem.isPlanted
         request.after = token.scanned == [] ? nil : token.scanned
         let level: Consistency = PlantedFault.feedScanEventual.isPlanted ? .eventual : .strong
         let take = { [self] (answer: Coordinator.PageAnswer) in

@@ -16,8 +16,20 @@ extension ItemService {
         }
     }
 
-    /// The latest expiry that has passed; nil while cluster time is uncertain.
-    package var passedExpiry: Expiry? { host.coordinator.services.time.passedExpiry }
+    /// The latest expiry that readers take for passed; nil while cluster time is uncertain.
+    package var apparentExpiry: Expiry? { host.coordinator.services.time.apparentExpiry }
+
+    /// Returns the option that ends the enabled stream of a table, and begins one with `view` unless that is nil.
+    package func streamOption(_ view: TableStream.View?, in table: TableState) -> TableOption {
+        let time: ClusterTime = host.coordinator.services.time
+        return .stream(
+            view, after: table.options.streams, atMilliseconds: time.latestMilliseconds, passed: time.passedExpiry)
+    }
+
+    /// Whether each write from now on gets a record. No write runs for longer than `delay`.
+    package func recordsAllWrites(in table: TableState, delayMilliseconds delay: UInt64) -> Bool {
+        host.coordinator.services.enablings.recordsAllWrites(in: table, delayMilliseconds: delay)
+    }
 
     /// Whether a segment has a record that is younger than the retention. Requires: it is the last of its chain.
     package func hasKeptRecords(_ segment: Segment, in head: ShardHead) -> Bool {

@@ -97,7 +97,7 @@ package final class ShardRead {
 
     /// Returns the batches that have not expired, from the one that has the record `number` on.
     private func batches(from number: UInt64, limit: Int, then use: @escaping ([RecordBatch]) -> Void) {
-        let last = coordinator.services.time.hasPassed(head.batch.expiry) ? [] : [head.batch]
+        let last = coordinator.services.time.seemsExpired(head.batch.expiry) ? [] : [head.batch]
         guard number < head.batch.first else { return use(last) }
         var request = PageRequest(table: .streams)
         request.neighbour = position.shard.pageKey(endingWith: number)

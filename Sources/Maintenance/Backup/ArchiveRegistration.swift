@@ -14,7 +14,7 @@ package final class ArchiveLapse: BackgroundTask {
         guard monotonic >= nextCheckMilliseconds else { return }
         nextCheckMilliseconds = monotonic + Self.checkMilliseconds
         let tables = dependencies.tables
-        guard tables.catalog.logsForArchive, let now = dependencies.time.confirmedMilliseconds,
+        guard tables.catalog.logsForArchive, let now = dependencies.time.passedExpiry?.milliseconds,
             let lapsed = tables.catalog.lapsedArchive(nowMilliseconds: now)
         else { return }
         tables.adopt(lapsed) { _ in }

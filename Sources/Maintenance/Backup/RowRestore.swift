@@ -5,6 +5,8 @@
 ///    arrives late, so they refuse it if they have promised a purge or a conditional write since.
 /// 3. Otherwise, or if they refuse, it is written with a new version.
 ///
+/// A row that has expired is not written. If it would have replaced an item, that item is deleted.
+///
 /// [Without step 1: a tombstone supersedes the row, which counts as an acknowledgement, and the item stays deleted.]
 final class RowRestore {
     enum Answer {
@@ -33,7 +35,9 @@ final class RowRestore {
     }
 
     func start() {
-        coordinator.readRow(key, in: table, trace: trace) { [self] in
+        // A hidden item may return, so the row overwrites it like any other.
+        let heldItems: HeldItems = policy == .replace ? .shown : .hidden
+        coordinator.readRow(key, in: table, heldItems: heldItems, trace: trace) { [self] in
             switch $0 {
             case .success(let found): decide(found)
             case .failure(let obstacle): completion(.failed(obstacle))
@@ -43,6 +47,7 @@ final class RowRestore {
 
     private func decide(_ found: StoredItem?) {
         let present = found?.isTombstone == false ? found : nil
+        if let present, isOverruled(present) { return removeIfExpired() }
         guard isWanted(over: present) else { return completion(.done(outcome(leaving: present))) }
         let isNewest = row.version > found?.version ?? .zero || PlantedFault.restoreIgnoresTombstone.isPlanted
         // A version from a clock that was ahead would win over the writes that follow the restore.
@@ -58,16 +63,56 @@ final class RowRestore {
     }
 
     private func isWanted(over present: StoredItem?) -> Bool {
-        if !row.isTombstone, hasExpired { return false }
+        if isExpired(by: time.apparentExpiry) { return false }
         return present.map { policy.replaces($0, with: row) } ?? !row.isTombstone
     }
 
+    private var time: ClusterTime { coordinator.services.time }
+
     /// In a table of the DynamoDB API, the TTL attribute decides. [Otherwise: the item counts as restored, and is
     /// deleted a second later.]
-    private var hasExpired: Bool {
-        let time = coordinator.services.time
-        guard let due = AttributeExpiry.dueRange(of: table, at: time) else { return time.hasPassed(row.expiry) }
+    private func isExpired(by passed: Expiry?) -> Bool {
+        guard let passed, !row.isTombstone else { return false }
+        guard let due = AttributeExpiry.dueRange(of: table, atMilliseconds: passed.milliseconds) else {
+            return row.expiry <= passed
+        }
         return AttributeExpiry.isDue(row.value, key, in: due)
+    }
+
+    /// Whether the row would replace the item, but is due by this node's time.
+    private func isOverruled(_ present: StoredItem) -> Bool {
+        isExpired(by: Expiry(milliseconds: time.milliseconds)) && policy.replaces(present, with: row)
+    }
+
+    /// [Without the guard: the clocks are a day ahead for a minute, and the restore deletes the items that it should
+    /// have brought back.]
+    private func removeIfExpired() {
+        let passed: Expiry? = PlantedFault.heldItemRemovedByRestore.isPlanted ? time.apparentExpiry : time.passedExpiry
+        guard isExpired(by: passed) else { return completion(.done(.deferred)) }
+        guard policy != .replace else { return remove() }
+        let change = ItemChange(identity: coordinator.services.stamper.newIdentity()) { [self] present in
+            present.map(isOverruled) == true ? .delete : .nothing
+        }
+        coordinator.change(key, in: table, change, trace: trace) { [self] answer in
+            switch answer {
+            case .written, .repeated: completion(.done(.removed))
+            case .unchanged(let present, _): completion(.done(outcome(leaving: present)))
+            case .otherRequest: removeIfExpired()
+            case .unsupported: remove()
+            case .noTable: completion(.failed(.noTable))
+            case .unavailable(let unavailable): completion(.failed(.unavailable(unavailable)))
+            }
+        }
+    }
+
+    private func remove() {
+        coordinator.delete(key, in: table, .strong, trace: trace) { [self] answer in
+            switch answer {
+            case .done: completion(.done(.removed))
+            case .noItem: completion(.done(.expired))
+            case .noTable, .unavailable: writeEnded(answer)
+            }
+        }
     }
 
     private func outcome(leaving present: StoredItem?) -> RestoreOutcome {

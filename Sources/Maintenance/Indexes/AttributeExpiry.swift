@@ -21,7 +21,6 @@ package final class AttributeExpiry: BackgroundTask {
     private var turns: [PageRequest] = []
     private var isStepping: Bool = false
     private var resumesAt: UInt64 = 0
-    private var leaps: LeapWatch = LeapWatch()
     /// For each table with due items: since when it has had some, and the expiry of the first, in cluster time.
     private var backlogs: [TableID: (since: UInt64, first: UInt64)] = [:]
 
@@ -35,6 +34,7 @@ package final class AttributeExpiry: BackgroundTask {
 
     /// How long the first due item has waited. One that is written with an expiry long ago has not waited since then.
     package var lagMilliseconds: UInt64 {
+        guard !dependencies.time.isHolding else { return 0 }
         let enabled = backlogs.filter { replica.catalog.catalog.live($0.key)?.options.expiryIndex != nil }
         let waiting: [UInt64] = enabled.values.map { max($0.since, $0.first) }
         return waiting.min().map(dependencies.time.milliseconds.subtractingToZero) ?? 0
@@ -76,7 +76,7 @@ package final class AttributeExpiry: BackgroundTask {
         for table in replica.catalog.takeChangedTTLTables() where !PlantedFault.enabledTTLUnnoticed.isPlanted {
             firsts.note([], in: table)
         }
-        guard let now = leaps.passedExpiry(dependencies)?.milliseconds else { return }
+        guard let now = dependencies.time.passedExpiry?.milliseconds else { return }
         // While the time was years ahead, items may have been passed over as too old.
         if now < exchange(&lastPassMilliseconds, with: now) {
             for table in replica.catalog.catalog.liveIDs { firsts.note([], in: table) }
@@ -106,11 +106,13 @@ package final class AttributeExpiry: BackgroundTask {
         }
     }
 
-    private func dueRange(of table: TableState) -> PageRequest? { Self.dueRange(of: table, at: dependencies.time) }
+    private func dueRange(of table: TableState) -> PageRequest? {
+        dependencies.time.passedExpiry.flatMap { Self.dueRange(of: table, atMilliseconds: $0.milliseconds) }
+    }
 
     /// The positions of the items that are due; nil if the table has no TTL attribute.
-    static func dueRange(of table: TableState, at time: ClusterTime) -> PageRequest? {
-        guard let index = table.options.expiryIndex, let now = time.passedExpiry?.milliseconds else { return nil }
+    static func dueRange(of table: TableState, atMilliseconds now: UInt64) -> PageRequest? {
+        guard let index = table.options.expiryIndex else { return nil }
         var range = PageRequest(table: table)
         (range.index, range.keysOnly, range.limit) = (index.id, true, Self.rowsPerStep)
         range.start = position(atMilliseconds: now.subtractingToZero(Self.oldestMilliseconds))

@@ -11,7 +11,6 @@ package final class ExpirySweep: BackgroundTask {
     /// The first expiry of the table that is being swept; nil between steps.
     private var sweeping: Expiry?
     private var resumesAt: UInt64 = 0
-    private var leaps: LeapWatch = LeapWatch()
 
     package init(replica: Replica, dependencies: MemberDependencies) {
         self.replica = replica
@@ -20,16 +19,18 @@ package final class ExpirySweep: BackgroundTask {
 
     package var isPaused: Bool { sweeping == nil && !turns.isEmpty && replica.policy.votes }
 
-    /// How long the item that has waited longest has been due.
+    /// How long the item that has waited longest has been due. Items that are kept on purpose do not count.
     package var lagMilliseconds: UInt64 {
-        let first = replica.store.expiries.values.reduce(sweeping ?? .never, min)
-        return dependencies.time.milliseconds.subtractingToZero(first.milliseconds)
+        let time: ClusterTime = dependencies.time
+        let waiting: [TableID: Expiry] = replica.store.expiries.filter { !time.suspendsExpiry(in: $0.key) }
+        let first = waiting.values.reduce(sweeping ?? .never, min)
+        return time.milliseconds.subtractingToZero(first.milliseconds)
     }
 
     package func tick() {
         let clock = dependencies.clock
         guard sweeping == nil, clock.monotonicMilliseconds >= resumesAt else { return }
-        guard let now = leaps.passedExpiry(dependencies), replica.policy.votes else {
+        guard let now = dependencies.time.passedExpiry, replica.policy.votes else {
             turns = []
             return
         }
@@ -40,6 +41,7 @@ package final class ExpirySweep: BackgroundTask {
         }
         resumesAt = clock.monotonicMilliseconds + ExpiryLimits.sweepMilliseconds
         if turns.isEmpty { (turns, horizon) = (replica.store.expiries.filter { $0.value <= now }.keys.sorted(), now) }
+        turns.removeAll(where: dependencies.time.suspendsExpiry)
         guard let table = turns.popLast() else { return }
         let start = clock.monotonicNanoseconds
         sweeping = replica.store.expiries[table] ?? now

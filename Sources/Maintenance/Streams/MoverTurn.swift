@@ -115,10 +115,12 @@ package final class MoverTurn {
         }
     }
 
-    /// While clocks disagree, records are rather kept too long than too briefly.
+    /// While clocks disagree, or have just been set back, records are rather kept too long than too briefly.
     private func expiry(of records: [StreamRecord]) -> Expiry {
-        var start = services.time.milliseconds
-        if services.time.passedExpiry == nil { start = max(start, records.last?.entry.version.clock.milliseconds ?? 0) }
+        var start = services.time.latestMilliseconds
+        if services.time.apparentExpiry == nil {
+            start = max(start, records.last?.entry.version.clock.milliseconds ?? 0)
+        }
         let lifetime = services.settings.streamRetentionMilliseconds + services.settings.streamGraceMilliseconds
         return Expiry(milliseconds: min(start + lifetime, WireLimits.wallMilliseconds))
     }

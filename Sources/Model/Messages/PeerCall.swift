@@ -123,6 +123,8 @@ package struct PageRequest: Equatable, Sendable {
     package var neighbour: ItemKey?
     /// Whether a strong read of the page asks all replicas, even if a quorum would do. It is not sent to members.
     package var asksAllReplicas: Bool = false
+    /// Whether a strong page has the items that seem expired while expiry is held. It is not sent to members.
+    package var showsHeldItems: Bool = false
 
     package init(table: TableState) {
         self.table = table

@@ -24,6 +24,22 @@ package enum RestoreOutcome: String, CaseIterable, Sendable {
     case different
     /// The item has expired since the backup.
     case expired
+    /// The item has expired since the backup, and the other item that the table had under its key is deleted.
+    case removed
+    /// The item seems expired, but the time is uncertain or expiry is held. So the table's other item stays.
+    case deferred
     /// It is not known that the row is stored.
     case failed
+}
+
+extension RestoreOutcome {
+    /// The outcome under which an answer lists this one, because earlier releases of hedgehogctl refuse one that they
+    /// do not know. If the two differ, the answer also has the number of such rows under the name of this one.
+    package var listed: RestoreOutcome {
+        switch self {
+        case .expired, .removed: .identical
+        case .deferred: .different
+        case .storedWithVersion, .storedWithNewVersion, .identical, .different, .failed: self
+        }
+    }
 }

@@ -51,8 +51,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let trimmedLineages: FeatureLevel = FeatureLevel(7)
     /// All members answer offers, by which a conditional write takes one round.
     package static let offers: FeatureLevel = FeatureLevel(7)
+    /// All members report in their heartbeats that they hold expiry after a leap of the clocks.
+    package static let holdReports = FeatureLevel(8)
     /// The highest level that this program knows.
-    package static let latest: FeatureLevel = FeatureLevel(7)
+    package static let latest = FeatureLevel(8)
 
     package let number: UInt8
 

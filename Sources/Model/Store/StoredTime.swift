@@ -4,29 +4,35 @@
 package struct StoredTime: Equatable, Sendable {
     /// The milliseconds to add to the node's wall clock after a restart to get cluster time, the median of the members'
     /// wall clocks.
-    let correctionMilliseconds: Int64
+    package let correctionMilliseconds: Int64
     /// The cluster's common time as last saved to disk, in milliseconds since 1970. After a restart, the node resumes
-    /// from at least this time, even if its wall clock was set back.
-    let clusterMilliseconds: UInt64
+    /// from at least this time, even if its wall clock was set back. It omits skips that the node did not believe yet.
+    package let clusterMilliseconds: UInt64
 
-    package init(wallMilliseconds: UInt64, clusterMilliseconds: UInt64) {
-        correctionMilliseconds = Int64(clusterMilliseconds) - Int64(wallMilliseconds)
+    package init(correctionMilliseconds: Int64, clusterMilliseconds: UInt64) {
+        self.correctionMilliseconds = correctionMilliseconds
         self.clusterMilliseconds = clusterMilliseconds
+    }
+
+    package var hasCorrection: Bool { correctionMilliseconds.magnitude > TimeLimits.savedOffsetToleranceMilliseconds }
+
+    package func correcting(wallMilliseconds: UInt64) -> UInt64 {
+        UInt64(max(Int64(wallMilliseconds) + correctionMilliseconds, 0))
     }
 
     /// Estimates the cluster's common time by adding the saved offset to this node's wall clock. The result is never
     /// earlier than the time at which the offset was saved. [Otherwise: a machine without a battery for its clock
     /// starts in 1970.]
     package func milliseconds(wallMilliseconds: UInt64) -> UInt64 {
-        max(UInt64(max(Int64(wallMilliseconds) + correctionMilliseconds, 0)), clusterMilliseconds)
+        max(correcting(wallMilliseconds: wallMilliseconds), clusterMilliseconds)
     }
 
-    /// Whether this saved reading of the cluster's common clock should be replaced on disk by `newer`: a minute has
-    /// passed, or the offset between that clock and this node's wall clock has changed by more than 10 ms.
+    /// Whether this saved reading of the cluster's common clock should be replaced on disk by `newer`: the two differ
+    /// by a minute, or the offset between that clock and this node's wall clock has changed by more than 10 ms.
     package func isOutdated(by newer: StoredTime) -> Bool {
         let change = (newer.correctionMilliseconds - correctionMilliseconds).magnitude
-        return change > TimeLimits.savedOffsetToleranceMilliseconds
-            || newer.clusterMilliseconds > clusterMilliseconds + TimeLimits.saveIntervalMilliseconds
+        let distance: UInt64 = (Int64(newer.clusterMilliseconds) - Int64(clusterMilliseconds)).magnitude
+        return change > TimeLimits.savedOffsetToleranceMilliseconds || distance > TimeLimits.saveIntervalMilliseconds
     }
 }
 

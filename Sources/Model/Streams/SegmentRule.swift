@@ -10,6 +10,8 @@ package struct SegmentRule: Sendable {
     private let periodMilliseconds: UInt64
     /// Confirmed cluster time; nil while it is uncertain.
     private let nowMilliseconds: UInt64?
+    /// Whether the head keeps the cuts of segments that seem expired, because expiry is held.
+    private let keepsCuts: Bool
     private let retentionMilliseconds: UInt64
     private let graceMilliseconds: UInt64
     /// When the cluster may last have lost writes. A segment that was opened earlier must be closed.
@@ -18,12 +20,13 @@ package struct SegmentRule: Sendable {
     private let lowestNumber: UInt64
 
     package init(
-        for stream: Version, periodMilliseconds: UInt64, nowMilliseconds: UInt64?, retentionMilliseconds: UInt64,
-        graceMilliseconds: UInt64, marksIn catalog: Catalog
+        for stream: Version, periodMilliseconds: UInt64, nowMilliseconds: UInt64?, keepsCuts: Bool = false,
+        retentionMilliseconds: UInt64, graceMilliseconds: UInt64, marksIn catalog: Catalog
     ) {
         self.stream = stream
         self.periodMilliseconds = periodMilliseconds
         self.nowMilliseconds = nowMilliseconds
+        self.keepsCuts = keepsCuts
         self.retentionMilliseconds = retentionMilliseconds
         self.graceMilliseconds = graceMilliseconds
         markMilliseconds = catalog.lastStreamMarkMilliseconds
@@ -41,7 +44,7 @@ package struct SegmentRule: Sendable {
         let listed: Int = chain.count { !$0.isDropped }
         guard followsLoss || listed < StreamLimits.segments && isDue(open, among: listed) else { return nil }
         let base: ShardHead = followsLoss ? head.skipping(to: lowestNumber) : head
-        return base.adding(cut(of: open, in: base, followsLoss: followsLoss), passed: passed)
+        return base.adding(cut(of: open, in: base, followsLoss: followsLoss), passed: keepsCuts ? nil : passed)
     }
 
     /// A long chain closes its segments more slowly, which bounds the size of its head.

@@ -58,12 +58,15 @@ package struct TableStreams: Equatable, Sendable {
 extension TableOption {
     static let streamName: String = "stream"
 
-    /// Ends the enabled stream of `earlier`, and begins one with `view` unless that is nil.
+    /// Ends the enabled stream of `earlier` at `now`, and begins one with `view` unless that is nil. It drops the
+    /// streams whose retention has ended by `passed`.
     package static func stream(
-        _ view: TableStream.View?, after earlier: TableStreams? = nil, atMilliseconds now: UInt64 = 0
+        _ view: TableStream.View?, after earlier: TableStreams? = nil, atMilliseconds now: UInt64 = 0,
+        passed: Expiry? = nil
     ) -> TableOption {
         var bytes = [view?.rawValue ?? 0]
-        for stream in earlier?.readable(atMilliseconds: now).suffix(StreamLimits.endedStreams) ?? [] {
+        let kept: [TableStream] = earlier?.readable(atMilliseconds: passed?.milliseconds ?? 0) ?? []
+        for stream in kept.suffix(StreamLimits.endedStreams) {
             stream.id.append(to: &bytes)
             bytes.append(stream.view.rawValue)
             bytes.appendBigEndian(stream.endedAtMilliseconds ?? now)
@@ -96,12 +99,24 @@ extension TableOptions {
         return version(of: stream.confirmation) == nil ? stream : nil
     }
 
-    /// Whether each write from `now` on gets a record. No write runs for longer than `delay`. [By the age of the stream
-    /// alone: its enabling fails, and the members that it has not reached go on writing without records.]
-    package func recordsAllWrites(atMilliseconds now: UInt64, delayMilliseconds delay: UInt64) -> Bool {
-        guard let stream = streams?.enabled else { return false }
-        if stream.id == creationVersion { return true }
-        let confirmed = PlantedFault.streamEnabledByAge.isPlanted ? stream.id : version(of: stream.confirmation)
-        return confirmed.map { now >= $0.clock.milliseconds + delay } ?? false
+    /// The version of the note that has confirmed the enabled stream; nil if there is none. [With the stream's own
+    /// version: its enabling fails, and the members that it has not reached go on writing without records.]
+    package var streamConfirmation: Version? {
+        guard let stream = streams?.enabled else { return nil }
+        return PlantedFault.streamEnabledByAge.isPlanted ? stream.id : version(of: stream.confirmation)
+    }
+
+    /// Whether the table was created with its enabled stream, so that no write can have missed it.
+    package var hasStreamSinceCreation: Bool { creationVersion != nil && streams?.enabled?.id == creationVersion }
+
+    /// The timestamp that the version of these new options must exceed. The millisecond of a stream's version is its
+    /// label. [Without the step: after a wrong clock, all versions lie in one future millisecond. Two streams get one
+    /// ARN, and a consumer of the first skips changes of the second.]
+    package func floor(for options: [TableOption]) -> HybridTimestamp? {
+        guard let highest = highestClock, options.contains(where: \.enablesStream),
+            !PlantedFault.streamLabelRepeated.isPlanted
+        else { return highestClock }
+        let next = HybridTimestamp(milliseconds: min(highest.milliseconds + 1, WireLimits.wallMilliseconds))
+        return max(highest, next)
     }
 }

@@ -2,7 +2,8 @@
 
 extension MetricFamily {
     static let indexes: [MetricFamily] = [
-        expiredItems, expiryLag, backfills, backfillRows, scanReads, receipts, receiptBytes, sharedChanges, offers,
+        expiredItems, expiryLag, expiryHold, backfills, backfillRows, scanReads, receipts, receiptBytes, sharedChanges,
+        offers,
     ]
 
     package static let expiredItems: MetricFamily = counter(
@@ -10,6 +11,10 @@ extension MetricFamily {
     package static let expiryLag: MetricFamily = gauge(
         "hedgehog_expiry_lag_seconds",
         "How long the oldest item that waits for the sweep of this replica has been due.",
+        unit: .seconds)
+    package static let expiryHold: MetricFamily = gauge(
+        "hedgehog_expiry_hold_seconds",
+        "How much longer this node erases nothing by its age, because cluster time has leapt ahead; usually 0.",
         unit: .seconds)
     package static let backfills: MetricFamily = gauge(
         "hedgehog_index_backfills", "Indexes that this replica is still building.")

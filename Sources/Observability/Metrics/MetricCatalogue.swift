@@ -296,7 +296,8 @@ extension MetricFamily {
     package static let restoredRows = counter(
         "hedgehog_restored_rows_total",
         "Rows of backups that this node was asked to restore: stored with the same_version or a new_version; left "
-            + "out because the table has an identical or a different item; expired since the backup; failed.",
+            + "out because the table has an identical or a different item; expired since the backup; removed, if the "
+            + "table's item was deleted for that; deferred, if the time was in doubt; failed.",
         labels: ["result"])
     package static let conditionalWrites = counter(
         "hedgehog_conditional_writes_total",

@@ -116,7 +116,8 @@ extension Coordinator {
     /// for a transaction.
     package func readRow(
         _ key: ItemKey, in table: TableState, preferring preferred: MemberIndex? = nil, returnsIntents: Bool = false,
-        trace: RequestTrace, completion: @escaping (Result<StoredItem?, Obstacle>) -> Void
+        heldItems: HeldItems = .hidden, trace: RequestTrace,
+        completion: @escaping (Result<StoredItem?, Obstacle>) -> Void
     ) {
         let read = StrongRead(replicas(of: key, in: table), context(trace)) { [services] outcome in
             let result: Result<StoredItem?, Obstacle> =
@@ -130,6 +131,7 @@ extension Coordinator {
         }
         read.preferred = preferred
         read.returnsIntents = returnsIntents
+        read.heldItems = heldItems
         services.scheduler.start(read)
     }
 
@@ -217,7 +219,9 @@ extension Coordinator {
     /// Cleans up after an interrupted write, which may have reached only some replicas of the key. Writes the key's
     /// newest item again under a new version, so that the interrupted write has either taken effect or never will.
     /// `completion` receives the result of the attempt; nil if none could be made.
-    func settle(_ place: RowPlace, above floor: Version = .zero, completion: @escaping (ChangeAnswer?) -> Void) {
+    package func settle(
+        _ place: RowPlace, above floor: Version = .zero, completion: @escaping (ChangeAnswer?) -> Void
+    ) {
         guard services.fenceSupport.problem == nil, services.roster.clockProblem == nil,
             let table = services.tables.catalog.live(place.table)
         else { return services.scheduler.enqueue { completion(nil) } }

@@ -20,12 +20,12 @@ struct EarlierRequest {
     private let otherFingerprints: [UInt32]
     private let millisecondsUnread: UInt64?
     private let time: ClusterTime
-    /// The time at which the request arrived at this machine, in milliseconds by the median of the members' clocks. It
-    /// is nil if the request has no idempotency key, because only the detection of retries needs it.
-    private let arrivedAt: UInt64?
+    /// The moment at which the request arrived at this machine. It is nil if the request has no idempotency key,
+    /// because only the detection of retries needs it.
+    private let arrival: ClusterTime.Moment?
     /// The earliest time at which the request may have arrived, if this node has just stood still. Nil if no client
     /// repeats the request.
-    private let earliestArrival: UInt64?
+    private let earliestArrival: ClusterTime.Moment?
 
     /// Creates the check for whether a client's request was executed already. It must be created as soon as the node
     /// starts on the request, because it computes the request's arrival time from the current time.
@@ -35,8 +35,10 @@ struct EarlierRequest {
         otherFingerprints = change.otherFingerprints
         millisecondsUnread = change.millisecondsUnread
         self.time = time
-        arrivedAt = change.millisecondsUnread.map { time.milliseconds.subtractingToZero($0) }
-        earliestArrival = change.mayBeRepeated ? min(time.earliestArrivalMilliseconds, arrivedAt ?? .max) : nil
+        let arrival: ClusterTime.Moment? = change.millisecondsUnread.map { time.present.earlier(byMilliseconds: $0) }
+        let earliest: ClusterTime.Moment? = change.mayBeRepeated ? time.earliestArrival : nil
+        self.arrival = arrival
+        earliestArrival = earliest.map { min($0, arrival ?? $0) }
     }
 
     /// Checks whether a client's request was executed before, by looking for it in the list of the item's last 32
@@ -50,13 +52,14 @@ struct EarlierRequest {
             return isSame ? .effective(step.version) : .otherRequest
         }
         if let mark = item?.lineage?.cutMark, mayHaveTwin(upTo: mark) { return .forgotten }
-        guard let item, let arrivedAt, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }
+        guard let item, let arrival, !PlantedFault.lateRequestExecuted.isPlanted else { return .none }
         // If the request waited long in the socket, the client may have retried it at another node. Each item lists its
         // last 32 writes to detect such duplicates. If the list has overflowed, the retry may be missing from it, so
         // the request is refused. Comparing timestamps would not be safe, because this node's time may be wrong after a
         // pause of its process.
         let wasReadLate = millisecondsUnread ?? 0 >= FenceLimits.repetitionMilliseconds
         if wasReadLate, item.lineage?.isFull == true { return .forgotten }
+        let arrivedAt: UInt64 = time.milliseconds(of: arrival)
         guard time.milliseconds.subtractingToZero(arrivedAt) >= FenceLimits.repetitionMilliseconds else { return .none }
         return item.remembersRequestsSince.milliseconds > arrivedAt ? .forgotten : .none
     }
@@ -67,11 +70,12 @@ struct EarlierRequest {
     private func mayHaveTwin(upTo cutMark: Version) -> Bool {
         guard let earliestArrival, !PlantedFault.cutMarkStopsNobody.isPlanted else { return false }
         if PlantedFault.cutMarkStopsUnread.isPlanted, millisecondsUnread ?? 0 > 0 { return true }
+        let arrivedAt: UInt64 = time.milliseconds(of: earliestArrival)
         // A mark from a clock that was ahead must not refuse the requests that have not waited.
-        let hasWaited = time.milliseconds >= earliestArrival + time.tokenLimits.marginMilliseconds
+        let hasWaited = time.milliseconds >= arrivedAt + time.tokenLimits.marginMilliseconds
         // [Otherwise: the machine resumes beside a peer that has just restarted, and does not learn of its pause.]
         let mayHaveWaited = hasWaited || time.isUnchecked && !PlantedFault.uncheckedTimeTrusted.isPlanted
         // The other attempt may also be the earlier one.
-        return mayHaveWaited && cutMark.clock.milliseconds + ReceiptLimits.lifetimeMilliseconds > earliestArrival
+        return mayHaveWaited && cutMark.clock.milliseconds + ReceiptLimits.lifetimeMilliseconds > arrivedAt
     }
 }

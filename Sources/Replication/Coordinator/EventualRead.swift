@@ -133,7 +133,7 @@ final class EventualRead: Operation {
         guard let row else { return finish(.noItem) }
         let time = context.services.time
         if time.isDue(row.expiry), context.waitsForTime(then: { self.conclude(row) }) { return }
-        guard let item = time.eventual(row) else { return fail(.uncertainTime) }
+        guard let item = time.eventual(row, in: replicas.tableID) else { return fail(.uncertainTime) }
         finish(Coordinator.ReadAnswer(item))
     }
 

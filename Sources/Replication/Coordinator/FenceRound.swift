@@ -35,6 +35,9 @@ final class FenceRound {
     private let known: StoredItem?
     private var grants: [Grant] = []
     private var refusedBy: Version?
+    private var refusers = MemberMask()
+    private let beganAtNanoseconds: UInt64
+    private var isWaitLimited: Bool = false
     private var pending: [MemberIndex] = []
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
@@ -53,11 +56,12 @@ final class FenceRound {
         self.context = context
         self.request = request
         self.known = known
+        beganAtNanoseconds = context.services.nowNanoseconds
         self.completion = completion
     }
 
     func start() {
-        ownAskedAtNanoseconds = context.services.nowNanoseconds
+        ownAskedAtNanoseconds = beganAtNanoseconds
         ask(liveOf: replicas.members)
     }
 
@@ -65,7 +69,7 @@ final class FenceRound {
     /// write with C. Then B accepts the offer, which overwrites that write.]
     func start(atOwn own: MemberIndex, onWidened: @escaping (OfferResult) -> Void) {
         self.onWidened = onWidened
-        ownAskedAtNanoseconds = context.services.nowNanoseconds
+        ownAskedAtNanoseconds = beganAtNanoseconds
         pending = [own]
         ask(own)
         if PlantedFault.offerBeforeOwnFence.isPlanted { context.enqueue { self.finish(.grantedByOwn(self.known)) } }
@@ -116,13 +120,16 @@ final class FenceRound {
             return ask(member)
         }
         pending.removeAll { $0 == member }
+        if answer.isAnswer { context.services.silentReplicas.noteAnswer(of: member) }
         switch answer {
         case .success(.granted(let grant)):
             let item = if case .item(let item) = grant.held { item } else { known }
             grants.append(Grant(holder: context.holder(member), item: item, isRecovering: grant.isRecovering))
             if member == context.roster.selfIndex { timeOwnReplica() } else { timeFastestPeer() }
             if onWidened != nil, !grant.isRecovering { return finish(.grantedByOwn(item)) }
-        case .success(.fenced(let version)): refusedBy = max(refusedBy ?? .zero, version)
+        case .success(.fenced(let version)):
+            refusedBy = max(refusedBy ?? .zero, version)
+            refusers.insert(member)
         case .success(.tableDeleted): return finish(.tableDeleted)
         default: failures.add(answer) { context.explain($0, of: member) }
         }
@@ -163,11 +170,31 @@ final class FenceRound {
 
     private var isFinished: Bool { completion == nil }
 
-    private func failIfQuorumImpossible() {
-        let isPossible = !pending.isEmpty && replicas.isQuorum(.fence) { member in
-            pending.contains(member) || grants.contains { $0.holder.member == member }
+    private func hasGranted(_ member: MemberIndex) -> Bool { grants.contains { $0.holder.member == member } }
+
+    /// Whether enough replicas have answered, but some of them with a refusal.
+    private var isSplit: Bool {
+        refusedBy != nil && replicas.isQuorum(.fence) { hasGranted($0) || refusers.contains($0) }
+    }
+
+    /// Returns whether the pending replicas can complete the quorum, and are worth the wait.
+    private func awaitsQuorum() -> Bool {
+        let silent: SilentReplicas = context.services.silentReplicas
+        let isSplit: Bool = isSplit
+        let awaited: [MemberIndex] = isSplit ? pending.filter { !silent.contains($0) } : pending
+        guard !awaited.isEmpty, replicas.isQuorum(.fence, where: { hasGranted($0) || awaited.contains($0) })
+        else { return false }
+        guard isSplit, !exchange(&isWaitLimited, with: true) else { return true }
+        context.limitWait(ofRoundSince: beganAtNanoseconds, atLeast: SilentReplicas.fenceMilliseconds) { [self] in
+            guard !isFinished else { return }
+            for member in pending { silent.note(member) }
+            failIfQuorumImpossible()
         }
-        guard !isFinished, !isPossible else { return }
+        return true
+    }
+
+    private func failIfQuorumImpossible() {
+        guard !isFinished, !awaitsQuorum() else { return }
         context.enqueue { [self] in finish(refusedBy.map { .fenced(by: $0) } ?? .short(last: failures.text)) }
     }
 

@@ -186,13 +186,14 @@ extension FencedWrite {
             return look()
         }
         // An item that has become due counts as absent. What is written in its place reaches W replicas first.
-        let base = found.map { context.services.time.current($0) ?? $0 }
+        let base = found.map { context.services.time.current($0, in: replicas.tableID) ?? $0 }
         searchReceipts(before: base) { self.awaitDecision(on: base, then: proceed) }
     }
 
     private func awaitDecision(on base: StoredItem?, then proceed: @escaping BaseReceiver) {
-        if changes.first?.isReady(for: base) ?? true { return proceed(base) }
-        prepareFirst(for: base) { self.awaitDecision(on: base, then: proceed) }
+        let shown: StoredItem? = context.services.time.shown(base, in: replicas.tableID)
+        if changes.first?.isReady(for: shown) ?? true { return proceed(base) }
+        prepareFirst(for: shown) { self.awaitDecision(on: base, then: proceed) }
     }
 
     /// Whether cluster time has turned out to be far ahead of the version, which dates the step of each change.

@@ -30,7 +30,8 @@ final class LocalChange: ChangeGroup {
     }
 
     private func consider(_ base: StoredItem?) {
-        guard let due = base?.live, due.intent == nil, context.services.time.hasPassed(due.expiry) else {
+        let time: ClusterTime = context.services.time
+        guard let due = base?.live, due.intent == nil, time.hasPassed(due.expiry, in: replicas.tableID) else {
             // A strong read finds the purge mark, too, and a transaction compares the two.
             return compute(from: base ?? context.services.store.mark(of: replicas.partition).deletion)
         }
@@ -45,7 +46,7 @@ final class LocalChange: ChangeGroup {
     }
 
     private func compute(from base: StoredItem?) {
-        prepare(on: base) { [self] in
+        prepare(on: context.services.time.shown(base, in: replicas.tableID)) { [self] in
             let table = context.services.tables.catalog.live(replicas.tableID) ?? replicas.table
             var shared = SharedWrite(of: self, on: base, from: version(above: base), in: table, $0)
             guard shared.item != nil else { return finish(shared) }

@@ -126,6 +126,7 @@ extension OperationContext {
         if services.offeredRows.contains(replicas.place), ownReplicaVotes(in: replicas) {
             ordered.append(ordered.removeFirst())
         }
+        services.silentReplicas.moveToEnd(of: &ordered)
         services.outrunReaders.moveToEnd(of: &ordered)
         return ordered
     }

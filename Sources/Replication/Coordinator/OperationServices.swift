@@ -35,6 +35,9 @@ package final class OperationServices {
     let outrunReaders: SlowReaders
     /// The members for which a page of a scan has given up waiting.
     let slowScanners: SlowReaders
+    let ownPages = OwnPages()
+    let silentReplicas = SilentReplicas()
+    package let enablings: StreamEnablings
     /// The keys of the eventually consistent writes that this node has acknowledged in the last two seconds. Eventually
     /// consistent reads of these keys are not hedged to a second replica, which might not have the write yet.
     let acknowledgedWrites: RecentWrites
@@ -58,6 +61,7 @@ package final class OperationServices {
         slowScanners = SlowReaders(clock: dependencies.clock)
         acknowledgedWrites = RecentWrites(
             clock: dependencies.clock, slots: dependencies.settings.recentWriteSlots)
+        enablings = StreamEnablings(time: dependencies.time)
         tracer = dependencies.tracer
         notebook = dependencies.notebook
         arrears = dependencies.arrears

@@ -115,7 +115,10 @@ final class PendingChange: Operation {
     }
 
     func membersChanged() {
-        if obstacle != nil, context.roster.record.memberIndexes.count > 1 { isLocal = false }
+        // A single node also gets a new record when its feature level rises, and its store stays the only replica.
+        let isAlone: Bool = context.roster.record.memberIndexes.count == 1
+        if isLocal, isAlone, !PlantedFault.newLevelEndsEdit.isPlanted { return }
+        if obstacle != nil, !isAlone { isLocal = false }
         if isLocal { return fail(.tooFewReplicas(last: "the members of the cluster have just changed")) }
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         if group?.changes.first === self { group?.membersChanged() }

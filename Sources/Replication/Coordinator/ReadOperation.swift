@@ -44,6 +44,7 @@ final class StrongRead: Operation {
     var preferred: MemberIndex?
     /// Whether a row with an intent is returned as it is. Otherwise the read waits for the transaction.
     var returnsIntents: Bool
+    var heldItems: HeldItems = .hidden
     /// The attempt for which the read has waited.
     private var awaited: Version?
 
@@ -179,7 +180,9 @@ final class StrongRead: Operation {
         guard let versions else { return }
         // An item that is due is absent only when W replicas hold its tombstone. [Otherwise: 404, and then 200 through
         // a node whose clock is slower.]
-        guard let item = context.services.time.current(found) else { return waitForTime(toConclude: found) }
+        let time: ClusterTime = context.services.time
+        guard var item = time.current(found, in: replicas.tableID) else { return waitForTime(toConclude: found) }
+        if heldItems == .erased, time.hides(item, in: replicas.tableID) { item = item.expired }
         if PlantedFault.dueTakenForAbsent.isPlanted, item.version != found.version { return answer(.item(item)) }
         // If the key's tombstones were purged, the read has no replica to repair: a purge happens only after all
         // replicas have stored the delete.
@@ -250,6 +253,9 @@ final class StrongRead: Operation {
 
     /// Requires: W replicas hold the row.
     private func deliver(_ row: StoredItem?) {
+        if heldItems != .shown, context.services.time.hides(row, in: replicas.tableID) {
+            return answer(.item(row?.expired))
+        }
         guard let intent = row?.intent, !returnsIntents else { return answer(.item(row)) }
         // The old value under a second transaction's intent was current at some moment of this read.
         guard awaited ?? intent.id == intent.id, !PlantedFault.readIgnoresIntent.isPlanted else {

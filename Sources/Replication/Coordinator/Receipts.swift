@@ -27,7 +27,8 @@ final class Receipts {
     }
 
     private func isRecent(_ step: Lineage.Step) -> Bool {
-        !context.services.time.hasPassed(step.receiptExpiry) && context.roster.record.level >= .tableOptions
+        !context.services.time.hasPassed(step.receiptExpiry, in: TableState.receipts.id)
+            && context.roster.record.level >= .tableOptions
     }
 
     /// Reads the receipt of this request if its step may have left the lineage of `item`.

@@ -3,6 +3,8 @@ struct RowDraft {
     var version: Version
     /// Nil if the key has no row.
     let base: StoredItem?
+    /// Whether clients find no item in place of `base`. Only a put or a delete then replaces its value.
+    let isBaseHidden: Bool
     /// The table with the newest options that the replicas have reported.
     var table: TableState
     let receipts: Receipts
@@ -15,7 +17,8 @@ struct RowDraft {
         switch decision {
         case .nothing: .keep
         case .delete: .delete
-        case .put(let value): time.expiry(after: lifetime, in: table, replacing: base).map { .put(value, $0) }
+        case .put(let value):
+            time.expiry(after: lifetime, in: table, replacing: isBaseHidden ? nil : base).map { .put(value, $0) }
         }
     }
 
@@ -50,8 +53,8 @@ struct RowDraft {
             services.roster.record.level >= .trimmedLineages || PlantedFault.trimmedBelowLevel.isPlanted
         else { return nil }
         if PlantedFault.trimmedByUncertainTime.isPlanted { return written - lifetime }
-        guard let now = time.confirmedMilliseconds else { return nil }
-        let arrival = PlantedFault.trimmedDuringBacklog.isPlanted ? now : time.earliestArrivalMilliseconds
+        guard let now = time.confirmedMilliseconds, !time.guardsRetries, !time.isHolding else { return nil }
+        let arrival = PlantedFault.trimmedDuringBacklog.isPlanted ? now : time.milliseconds(of: time.earliestArrival)
         return min(written, now, arrival).subtractingToZero(lifetime)
     }
 }

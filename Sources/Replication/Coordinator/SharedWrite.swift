@@ -10,6 +10,8 @@ struct SharedWrite {
     /// is never stored.] The changes that did not fit are missing.
     private(set) var answers: [(change: PendingChange, disposition: PendingChange.Disposition)] = []
     private let base: StoredItem?
+    /// Whether the changes find no item, although `base` has one. It seems expired, and expiry is held.
+    private let isBaseHidden: Bool
     private let group: ChangeGroup
     private let table: TableState
     private var version: Version
@@ -21,14 +23,16 @@ struct SharedWrite {
     init(of group: ChangeGroup, on base: StoredItem?, from version: Version, in table: TableState, _ first: Prepared?) {
         (self.group, self.base, self.version) = (group, base, version)
         self.table = table
+        isBaseHidden = group.context.services.time.hides(base, in: group.replicas.tableID)
         for change in group.changes where hasRoom {
             // A change of a large item decides on a worker, and so waits for the next write.
-            guard answers.isEmpty || change.isReady(for: item ?? base) else { break }
+            guard answers.isEmpty || change.isReady(for: item ?? shownBase) else { break }
             answers.append((change, apply(change, first?.change === change ? first?.edit : nil)))
         }
     }
 
     private var time: ClusterTime { group.context.services.time }
+    private var shownBase: StoredItem? { isBaseHidden ? base?.expired : base }
 
     /// A result that is due at once counts as absent only after it is stored and read again.
     private var hasRoom: Bool {
@@ -41,10 +45,10 @@ struct SharedWrite {
         if let answer = change.conclusion(from: base, isFenced: true) ?? earlierRequest(of: change) {
             return .answer(answer)
         }
-        if change.goal.kind == .change, let base, time.current(base) == nil {
+        if change.goal.kind == .change, let base, time.current(base, in: group.replicas.tableID) == nil {
             return .answer(change.failure(.uncertainTime))
         }
-        let present = item ?? base
+        let present = item ?? shownBase
         let judged = PlantedFault.changesShareBase.isPlanted ? base : present
         switch prepared.map(Ruling.write) ?? change.ruling(on: judged) {
         case .wait(let hindrance): return .wait(hindrance)
@@ -73,15 +77,15 @@ struct SharedWrite {
 
     private var nextDraft: RowDraft {
         RowDraft(
-            version: version, base: item ?? base, table: table, receipts: group.receipts,
-            services: group.context.services)
+            version: version, base: item ?? base, isBaseHidden: item == nil && isBaseHidden, table: table,
+            receipts: group.receipts, services: group.context.services)
     }
 
     /// A request may repeat a change of this write, or one that these changes have pushed out of the lineage.
     private func earlierRequest(of change: PendingChange) -> Coordinator.ChangeAnswer? {
         let isTwin = item?.lineage?.steps.contains { $0.identity.hash == change.goal.identity.hash } ?? false
         if PlantedFault.displacedRequestExecuted.isPlanted { return change.earlierRequest(in: item ?? base) }
-        return change.earlierRequest(in: isTwin && !PlantedFault.twinExecuted.isPlanted ? item : base)
+        return change.earlierRequest(in: isTwin && !PlantedFault.twinExecuted.isPlanted ? item : shownBase)
     }
 
     /// Returns the row to send, and notes it as an attempt of its changes. If none has anything to write, it is `base`
@@ -93,7 +97,7 @@ struct SharedWrite {
             guard case .answer(let answer) = disposition else { continue }
             if case .written = answer { change.sent.append(.init(version: row.version, answer: answer)) }
             if case .unchanged(_, let judged) = answer, item == nil {
-                answers[index].disposition = .answer(.unchanged(row, judged: judged))
+                answers[index].disposition = .answer(.unchanged(isBaseHidden ? row.expired : row, judged: judged))
             }
         }
         return row

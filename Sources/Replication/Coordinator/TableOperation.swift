@@ -261,7 +261,7 @@ extension TableOperation {
     private func writeWithOptions(_ table: TableState) {
         guard !options.isEmpty else { return writeIfChosen(table) }
         if let problem = context.roster.clockProblem { return fail(.clock(problem)) }
-        let version = context.services.stamper.stamp(above: table.options.highestClock)
+        let version = context.services.stamper.stamp(above: table.options.floor(for: options))
         var next = table
         next.options = table.options.merged(with: TableOptions(options, version: version))
         // A merge can exceed the limits. Changes that make nothing worse must still work then.

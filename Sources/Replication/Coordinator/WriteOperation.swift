@@ -203,8 +203,9 @@ extension WriteOperation {
             // Only the outcome of the transaction tells whether there is an item. An eventual delete assumes one.
             return consistency == .strong ? confirmAbsence() : write(above: newest.version)
         }
-        if case .delete = kind, let newest = versions.newest, context.services.time.hasPassed(newest.expiry) {
-            return consistency == .strong ? confirmAbsence() : answerNothingToDelete(versions)
+        if case .delete = kind, let newest = versions.newest, context.services.time.seemsExpired(newest.expiry) {
+            let isHeld: Bool = context.services.time.isHolding && !newest.isTombstone
+            return consistency == .strong || isHeld ? confirmAbsence() : answerNothingToDelete(versions)
         }
         if let newest = versions.newest, isContended(newest) {
             guard let item = takeItem(newest.version) else { return fail(.uncertainTime) }
@@ -245,6 +246,7 @@ extension WriteOperation {
             case .undecided: preconditionFailure("a read that settles its key was answered as undecided")
             }
         }
+        if !PlantedFault.heldItemOutlivesDelete.isPlanted { read.heldItems = .erased }
         confirmation = read
         read.start()
     }

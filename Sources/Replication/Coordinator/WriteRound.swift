@@ -69,6 +69,7 @@ final class WriteRound {
     /// copies what the write left behind.
     private var missed: [(member: MemberIndex, result: SendResult)] = []
     private var sentAt: UInt64 = 0
+    private var isWaitLimited: Bool = false
 
     init(
         _ replicas: ReplicaSet, _ context: OperationContext, item: StoredItem, _ options: Options,
@@ -150,6 +151,7 @@ final class WriteRound {
         pending.remove(member)
         if member == awaited { awaited = nil }
         room?.leave(member, isAnswered: answer.isAnswer)
+        if answer.isAnswer { context.services.silentReplicas.noteAnswer(of: member) }
         var result = SendResult.success
         let isOwn = member == context.roster.selfIndex
         switch answer {
@@ -229,8 +231,29 @@ final class WriteRound {
 
     private var isFinished: Bool { completion == nil }
 
+    /// Whether enough replicas have answered, but some of them with a refusal.
+    private var isSplit: Bool {
+        !refusals.members.isEmpty && !isEventual
+            && replicas.isQuorum(quorum) { holdsItem($0) || refusals.members.contains($0) }
+    }
+
+    /// Returns whether the pending replicas can complete the quorum, and are worth the wait.
+    private func awaitsQuorum() -> Bool {
+        guard isSplit else { return replicas.isQuorum(quorum) { holdsItem($0) || pending.contains($0) } }
+        let silent: SilentReplicas = context.services.silentReplicas
+        guard replicas.isQuorum(quorum, where: { holdsItem($0) || pending.contains($0) && !silent.contains($0) })
+        else { return false }
+        guard !exchange(&isWaitLimited, with: true) else { return true }
+        context.limitWait(ofRoundSince: sentAt, atLeast: SilentReplicas.writeMilliseconds) { [self] in
+            guard !isFinished else { return }
+            for member in replicas.members where pending.contains(member) { silent.note(member) }
+            failIfQuorumImpossible()
+        }
+        return true
+    }
+
     private func failIfQuorumImpossible() {
-        guard !isFinished, !replicas.isQuorum(quorum, where: { holdsItem($0) || pending.contains($0) }) else { return }
+        guard !isFinished, !awaitsQuorum() else { return }
         if useReserve() { return }
         // The failure is reported only at the end of the loop iteration, so that the completion handler never runs
         // before the method that started the write has returned.

@@ -157,6 +157,8 @@ package enum ClusterEvent: Equatable, Sendable {
     /// Reports that the time that this node uses for write timestamps may be wrong: no more than half of the members
     /// are known to have a wall clock that agrees with it.
     case clocksDisagree(agreeing: Int, members: Int)
+    /// Cluster time has leapt far ahead, so this node erases nothing by its age for so long.
+    case clocksLeapt(holdMilliseconds: UInt64)
 
     package struct Comparison: Equatable, Sendable {
         package let differing: Int

@@ -23,6 +23,8 @@ package struct MemberSettings: Sendable {
     /// The failure timeout: a member is suspect after this time without an answer, and dead after twice this time.
     package var failureTimeoutMilliseconds: UInt64 = 5_000
     package var maximumClockSkewMilliseconds: UInt64 = 500
+    /// How long a skip of cluster time must last until the node believes it.
+    package var leapHoldMilliseconds: UInt64 = TimeLimits.leapHoldMilliseconds
     /// Whether the store syncs every write to the disk before it acknowledges it. If not, this node takes no part in
     /// conditional writes.
     package var syncsEveryWrite = true
@@ -48,6 +50,12 @@ package struct MemberSettings: Sendable {
     package var catalogLimits = CatalogLimits()
     package var writeLimits = WriteLimits()
     package var tokenLimits: TokenLimits = TokenLimits()
+
+    /// How long steps and receipts are kept after a start or a skip: the lifetime of a receipt. A short hold shortens
+    /// it, too. The default hold and a twentieth are that lifetime.
+    var retryGuardMilliseconds: UInt64 {
+        min(tokenLimits.lifetimeMilliseconds, leapHoldMilliseconds + leapHoldMilliseconds / 20)
+    }
 
     package init(
         nodeID: NodeID, seeds: [String] = [], bootstrapExpect: Int = 1, replicas: Int = 3, readQuorum: Int? = nil,

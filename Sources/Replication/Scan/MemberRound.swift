@@ -59,13 +59,8 @@ final class MemberRound<Value> {
 
     /// Like `start`, if one member has been asked already. `known` is its answer, and the disk from which that came.
     func start(after known: (holder: Holder, answer: Result<PeerAnswer, PeerFailure>)?) {
-        let roster = context.roster
-        for member in roster.record.memberIndexes where replicas?.contains(member) ?? true {
-            let liveness = roster.liveness(of: member)
-            if liveness.answersReads { pending.insert(member) }
-            if liveness == .alive { awaited.insert(member) }
-            if isAllOrNothing, context.services.slowScanners.contains(member) { slow.insert(member) }
-        }
+        listMembers()
+        if known == nil { spareOwnIfStalled() }
         spares.formIntersection(pending)
         awaited.subtract(spares)
         let asked = pending.filter { !spares.contains($0) && $0 != known?.holder.member }
@@ -79,11 +74,46 @@ final class MemberRound<Value> {
         ask(asked)
     }
 
+    /// Like `start`, if one member has been asked already and is late. Its answer goes to `take`.
+    func start(besideLate late: MemberIndex) {
+        listMembers()
+        slow.insert(late)
+        finishIfDecided()
+        ask(pending.subtracting([late]))
+    }
+
+    func take(_ answer: Result<PeerAnswer, PeerFailure>, of holder: Holder) {
+        if completion != nil, pending.contains(holder.member) { answered(answer, by: holder) }
+    }
+
+    private func listMembers() {
+        let roster = context.roster
+        for member in roster.record.memberIndexes where replicas?.contains(member) ?? true {
+            let liveness = roster.liveness(of: member)
+            if liveness.answersReads { pending.insert(member) }
+            if liveness == .alive { awaited.insert(member) }
+            if isAllOrNothing, context.services.slowScanners.contains(member) { slow.insert(member) }
+        }
+    }
+
+    private func spareOwnIfStalled() {
+        guard isAllOrNothing, context.services.ownPages.areStalled, let own = context.roster.selfIndex else { return }
+        let prompt: Set<MemberIndex> = awaited.subtracting(slow).subtracting([own])
+        slow.insert(own)
+        if firstPartition(lacking: .fence, prompt.contains) == nil { spares.insert(own) }
+    }
+
     private func ask(_ members: Set<MemberIndex>) {
         guard completion != nil else { return }
         for member in members.sorted() {
-            context.call(member, ownOperations[member] ?? operation, over: lane) {
+            let operation: PeerCall.Operation = ownOperations[member] ?? operation
+            let receive: (Result<PeerAnswer, PeerFailure>) -> Void = {
                 if self.completion != nil { self.answered($0, by: self.context.holder(member)) }
+            }
+            if isAllOrNothing, member == context.roster.selfIndex {
+                context.services.ownPages.read(operation, at: member, over: lane, context, completion: receive)
+            } else {
+                context.call(member, operation, over: lane, completion: receive)
             }
         }
     }
@@ -100,6 +130,10 @@ final class MemberRound<Value> {
         guard completion != nil else { return }
         for member in awaited.sorted() where member != context.roster.selfIndex && slow.insert(member).inserted {
             context.services.slowScanners.note(member)
+        }
+        if let own = context.roster.selfIndex, awaited.contains(own), !PlantedFault.ownPageAwaited.isPlanted {
+            slow.insert(own)
+            context.services.ownPages.noteLate()
         }
         askSpares()
         finishIfDecided()

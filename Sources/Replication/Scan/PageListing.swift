@@ -2,7 +2,8 @@
 ///
 /// Usually all members send their rows. But if this node holds the whole range, it reads its own page first. It then
 /// asks only as many others as a quorum needs, and only for the keys and versions up to the end of that page. The rest
-/// are asked if one of these fails or is slow, and at once if the request `asksAllReplicas`.
+/// are asked if one of these fails or is slow, and at once if the request `asksAllReplicas`. If its own page is late,
+/// all others are asked for their whole rows.
 final class PageListing {
     /// `valueHolder` is the only member whose rows have values; nil if those of all have them.
     typealias Completion = (MemberRound<Page>.Outcome, [Page?], _ valueHolder: MemberIndex?) -> Void
@@ -32,16 +33,23 @@ final class PageListing {
 
     func start() {
         guard let replicas = commonReplicas, replicas.members.count > 1, context.ownReplicaVotes(in: replicas),
-            let own = context.roster.selfIndex
+            let own = context.roster.selfIndex, !context.services.ownPages.areStalled
         else { return makeRound(after: nil).start() }
         // The disk is noted before the read, because it could get another id before the answer is counted.
         let holder = context.holder(own)
-        context.call(own, .page(share), over: lane) { [self] in
-            if completion != nil { askOthers(of: replicas, after: $0, of: holder) }
+        context.services.ownPages.read(.page(share), at: own, over: lane, context) { [self] answer in
+            guard completion != nil else { return }
+            if let round { round.take(answer, of: holder) } else { askOthers(of: replicas, after: answer, of: holder) }
         }
     }
 
-    func endWaitForSlow() { round?.endWaitForSlow() }
+    func endWaitForSlow() {
+        if let round { return round.endWaitForSlow() }
+        guard completion != nil, let own = context.roster.selfIndex, !PlantedFault.ownPageAwaited.isPlanted
+        else { return }
+        context.services.ownPages.noteLate()
+        makeRound(after: nil).start(besideLate: own)
+    }
 
     func cancel() {
         completion = nil

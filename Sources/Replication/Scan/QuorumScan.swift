@@ -133,7 +133,9 @@ final class QuorumScan: Operation {
         if item.isTombstone { return .absent }
         // The listing of the member with the values does not count if its disk has got another id since.
         guard let whole = listed[valueHolder ?? holder], whole.version == item.version else { return open }
-        return context.services.time.isDue(item.expiry) ? open : .item(.init(key: position, item: whole))
+        let time: ClusterTime = context.services.time
+        guard time.isDue(item.expiry) else { return .item(.init(key: position, item: whole)) }
+        return !request.showsHeldItems && time.hides(item, in: request.table.id) ? .absent : open
     }
 
     /// Few reads run at once until the items are known to be small, and none begins once they fill a page. [Otherwise:
@@ -155,6 +157,7 @@ final class QuorumScan: Operation {
                 OperationContext(services: context.services, trace: trace)
             ) { self.readEnded($0, of: key, at: index) }
             read.preferred = holder
+            read.heldItems = request.showsHeldItems ? .shown : .hidden
             reading += 1
             context.observer.noted(.scanRead)
             context.scheduler.start(read)

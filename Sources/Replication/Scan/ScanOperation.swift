@@ -56,7 +56,7 @@ final class ScanOperation: Operation {
         guard page.entries.contains(where: { time.isDue($0.item.expiry) }) else { return answer(.page(page)) }
         // A change of the members starts a new round meanwhile.
         if context.waitsForTime(then: { [self] in if round == nil { answerUnexpired(of: page) } }) { return }
-        guard let now = time.passedExpiry else {
+        guard let now = time.apparentExpiry else {
             return answer(.unavailable(context.services.readUnavailable(.uncertainTime)))
         }
         var unexpired = Page(entries: page.entries.filter { $0.item.expiry > now }, next: page.next)
@@ -93,6 +93,7 @@ extension PageRequest {
         var share = self
         share.neighbour = nil
         share.asksAllReplicas = false
+        share.showsHeldItems = false
         share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
         share.maximumBytes = self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
         return share

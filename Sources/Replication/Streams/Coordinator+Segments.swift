@@ -13,8 +13,9 @@ extension Coordinator {
         // [Otherwise: a node whose clock leaps by a day drops segments whose records are fresh.]
         let now: UInt64? =
             PlantedFault.cutByUncertainTime.isPlanted ? services.time.milliseconds : services.time.confirmedMilliseconds
+        let isHolding: Bool = services.time.isHolding && !PlantedFault.heldSegmentDropped.isPlanted
         return SegmentRule(
-            for: stream.id, periodMilliseconds: period, nowMilliseconds: now,
+            for: stream.id, periodMilliseconds: period, nowMilliseconds: now, keepsCuts: isHolding,
             retentionMilliseconds: settings.streamRetentionMilliseconds,
             graceMilliseconds: settings.streamGraceMilliseconds, marksIn: services.tables.catalog)
     }
@@ -49,6 +50,6 @@ extension Coordinator {
     /// Whether the records of a batch are older than the retention. They may last a little longer.
     package func isPastRetention(_ batch: RecordBatch) -> Bool {
         let end: UInt64 = batch.expiry.milliseconds.subtractingToZero(services.settings.streamGraceMilliseconds)
-        return services.time.hasPassed(Expiry(milliseconds: end))
+        return services.time.seemsExpired(Expiry(milliseconds: end))
     }
 }

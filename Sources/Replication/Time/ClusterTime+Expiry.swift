@@ -1,29 +1,60 @@
 // Expiry goes by cluster time, and only while most members' clocks agree with it. [Otherwise: one clock that is a year
-// ahead deletes everything.]
+// ahead deletes everything.] An expiry that has *passed* lets its row be erased. During a hold none passes, but reads
+// still hide the rows that *seem* expired.
 extension ClusterTime {
     private var isTrusted: Bool { isAgreed || PlantedFault.expiryByOwnClock.isPlanted }
 
-    /// The latest expiry that has passed; nil while the time is uncertain.
-    package var passedExpiry: Expiry? {
+    /// The latest expiry that reads take for passed; nil while the time is uncertain. Nothing may be erased by it.
+    package var apparentExpiry: Expiry? {
         let now = milliseconds
         return isTrusted ? Expiry(milliseconds: min(now, openGap?.safeMilliseconds ?? now)) : nil
     }
 
-    /// Whether the expiry has passed by this node's time, which may be uncertain.
-    func isDue(_ expiry: Expiry) -> Bool { expiry != .never && expiry.milliseconds <= milliseconds }
-
-    package func hasPassed(_ expiry: Expiry) -> Bool { isDue(expiry) && passedExpiry.map { expiry <= $0 } == true }
-
-    /// Returns the row as it is now: an item that is due becomes its tombstone. Returns nil if that cannot be told.
-    func current(_ row: StoredItem) -> StoredItem? {
-        guard !row.isTombstone, isDue(row.expiry) else { return row }
-        // [Otherwise: the write of a committed transaction vanishes with the old item.]
-        guard row.intent == nil || PlantedFault.intentExpires.isPlanted else { return row }
-        return hasPassed(row.expiry) ? row.expired : nil
+    /// The latest expiry that has passed; nil while the time is uncertain, and during a hold.
+    package var passedExpiry: Expiry? {
+        guard let apparent = apparentExpiry else { return nil }
+        let hasLeapt: Bool = leaps.hasLeapt(to: apparent.milliseconds, steady: steadyClock.monotonicMilliseconds)
+        return hasLeapt && !PlantedFault.leapBelieved.isPlanted ? nil : apparent
     }
 
-    /// Like `current`, but an item stays while only an unconfirmed gap makes it due.
-    func eventual(_ row: StoredItem) -> StoredItem? { current(row.withoutIntent) ?? (isTrusted ? row : nil) }
+    /// Whether a guard keeps the due rows of a table.
+    package func suspendsExpiry(in table: TableID) -> Bool { isHolding || keepsRows(of: table) }
+
+    /// Whether the table has the receipts of requests, and these do not even seem expired.
+    private func keepsRows(of table: TableID) -> Bool {
+        table == TableState.receipts.id && (guardsRetries || isHolding) && !PlantedFault.guardedReceiptExpires.isPlanted
+    }
+
+    /// Whether the expiry has passed by this node's time, which may be uncertain.
+    package func isDue(_ expiry: Expiry) -> Bool { expiry != .never && expiry.milliseconds <= milliseconds }
+
+    package func seemsExpired(_ expiry: Expiry) -> Bool { isDue(expiry) && apparentExpiry.map { expiry <= $0 } == true }
+
+    package func hasPassed(_ expiry: Expiry, in table: TableID) -> Bool {
+        isDue(expiry) && !keepsRows(of: table) && passedExpiry.map { expiry <= $0 } == true
+    }
+
+    /// Returns the row that replicas should hold now: an item whose expiry has passed becomes its tombstone. Returns
+    /// nil if it cannot be told whether the item is absent.
+    func current(_ row: StoredItem, in table: TableID) -> StoredItem? {
+        guard isDue(row.expiry), row.canExpire, !keepsRows(of: table) else { return row }
+        guard seemsExpired(row.expiry) else { return nil }
+        return hasPassed(row.expiry, in: table) || PlantedFault.heldItemErased.isPlanted ? row.expired : row
+    }
+
+    /// Whether clients find no item in place of the row, although it stays because of a hold.
+    func hides(_ row: StoredItem?, in table: TableID) -> Bool {
+        guard let row, isDue(row.expiry), row.canExpire else { return false }
+        return isHolding && seemsExpired(row.expiry) && !keepsRows(of: table)
+    }
+
+    /// Returns the row as clients see it. The result must not be stored.
+    func shown(_ row: StoredItem?, in table: TableID) -> StoredItem? { hides(row, in: table) ? row?.expired : row }
+
+    /// Returns the row for an eventual read, in which an item stays while only an unconfirmed gap makes it due.
+    func eventual(_ row: StoredItem, in table: TableID) -> StoredItem? {
+        shown(current(row.withoutIntent, in: table), in: table) ?? (isTrusted ? row : nil)
+    }
 
     /// Returns when an item that is written now expires; nil if that depends on a time that is uncertain.
     func expiry(after lifetime: Lifetime, in table: TableState, replacing base: StoredItem? = nil) -> Expiry? {
@@ -52,4 +83,9 @@ extension OperationContext {
 extension Unavailable.Reason {
     static let uncertainTime: Self = .clock(
         "cluster time is uncertain, and expiry depends on it: the clocks of most members must be known and agree")
+}
+
+extension StoredItem {
+    /// [With an intent: the write of a committed transaction vanishes with the old item.]
+    fileprivate var canExpire: Bool { !isTombstone && (intent == nil || PlantedFault.intentExpires.isPlanted) }
 }

@@ -8,8 +8,8 @@ package final class ClusterTime {
     private let own: NodeID
     let clock: any TimeSource
     package let steadyClock: SteadyClock
-    private let store: any ReplicaStore
-    private let observer: any ClusterObserver
+    let store: any ReplicaStore
+    let observer: any ClusterObserver
     let toleranceMicroseconds: Int64
     /// The other members of the cluster, whose clocks are measured. Empty before the bootstrap and on a single node,
     /// where cluster time is this node's own wall clock.
@@ -22,7 +22,7 @@ package final class ClusterTime {
     /// and this node uses its own wall clock instead.
     private(set) var offset: Int64? {
         didSet {
-            if let oldValue, let offset, offset > oldValue { noteSkip(milliseconds: UInt64(offset - oldValue) / 1_000) }
+            if let oldValue, let offset { noteCorrection(milliseconds: (offset - oldValue) / 1_000) }
         }
     }
     private var errorMicroseconds: Int64 = 0
@@ -33,7 +33,21 @@ package final class ClusterTime {
     /// Whether operators have been told that no majority of the members' clocks agrees, so that they are told only
     /// once.
     private var isReportedUncertain = false
-    private var stored: StoredTime?
+    /// Whether this node is the only member of a bootstrapped cluster.
+    private(set) var isAlone: Bool = false
+    var stored: StoredTime?
+    var leaps: LeapWatch
+    let holdMilliseconds: UInt64
+    /// Whether the last confirmed time had leapt, so that each hold is logged once.
+    var wasHolding: Bool = false
+    /// Until this time of the steady clock, a peer's report begins a hold. Nil unless the store was empty at the start.
+    var takesHoldOfPeerUntil: UInt64?
+    var hasHoldOfPeer: Bool = false
+    let retryGuardMilliseconds: UInt64
+    /// The end of the guard of retries, by the steady clock.
+    var retriesGuardedUntil: UInt64 = 0
+    /// How far measurements have moved cluster time before it was first confirmed.
+    var firstCorrectionMilliseconds: Int64 = 0
     var gap: OpenGap?
     var standstill: Standstill?
     /// The wall clock less the monotonic one at the last reading, while this node goes by its own wall clock.
@@ -58,6 +72,9 @@ package final class ClusterTime {
         self.observer = observer
         toleranceMicroseconds = Int64(settings.maximumClockSkewMilliseconds) * 1_000
         tokenLimits = settings.tokenLimits
+        holdMilliseconds = settings.leapHoldMilliseconds
+        retryGuardMilliseconds = settings.retryGuardMilliseconds
+        leaps = LeapWatch(holdMilliseconds: holdMilliseconds, marginMilliseconds: tokenLimits.marginMilliseconds)
         steadyClock = SteadyClock(clock, heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds)
         steadyClock.onGap = { [weak self] in self?.open($0) }
     }
@@ -81,12 +98,8 @@ package final class ClusterTime {
 
 // Measurements.
 extension ClusterTime {
-    /// Restores this node's estimate of cluster time (the median of the members' wall clocks) after a restart, from the
-    /// value that it saved in `row`.
-    package func restore(_ row: [UInt8]?) {
-        guard let row, let stored = StoredTime(decoding: row) else { return }
-        self.stored = stored
-        let now = stored.milliseconds(wallMilliseconds: clock.wallMilliseconds)
+    /// Sets the time with which a restarted node begins.
+    func estimate(milliseconds now: UInt64) {
         offset = Int64(now) * 1_000 - monotonicMicroseconds
         errorMicroseconds = Int64(TimeLimits.savedOffsetToleranceMilliseconds) * 1_000
     }
@@ -95,6 +108,7 @@ extension ClusterTime {
     /// `isDead` tells whether the failure detector considers a member dead.
     package func adopt(_ record: ClusterRecord, isDead: (NodeID) -> Bool) {
         others = record.nodeIDs.filter { $0 != own }
+        isAlone = others.isEmpty
         readings = readings.filter { others.contains($0.key) }
         closeGapIfConfirmed()
         refresh(isDead: isDead)
@@ -149,6 +163,7 @@ extension ClusterTime {
         offset = followed
         errorMicroseconds = error + abs(followed - chosen)
         findSkewedClocks(ownReading)
+        observe()
         persist()
     }
 
@@ -170,13 +185,6 @@ extension ClusterTime {
         let isUncertain = !isAgreed && awaited.isEmpty
         if isUncertain, !isReportedUncertain { observer.noted(.clocksDisagree(agreeing: agreeing, members: members)) }
         isReportedUncertain = isUncertain
-    }
-
-    private func persist() {
-        let now = StoredTime(wallMilliseconds: clock.wallMilliseconds, clusterMilliseconds: milliseconds)
-        guard openGap == nil, stored?.isOutdated(by: now) ?? true else { return }
-        stored = now
-        store.saveInBackground(.time, now.encoded)
     }
 }
 

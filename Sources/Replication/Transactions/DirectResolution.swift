@@ -2,11 +2,14 @@
 /// has written the intent gets it, and must use it at most once. [Otherwise: one version names two values.]
 package struct ReservedVersion {
     private(set) var draft: RowDraft
+    /// The cluster time of the prepare. Its version alone may lie in the future, after a wrong clock.
+    let preparedAtMilliseconds: UInt64
 
     /// `next` has the version that follows the row. That one is left to snapshots, which save an applied intent under
     /// it. Returns nil if the block has no further version.
     init?(after next: RowDraft) {
         draft = next
+        preparedAtMilliseconds = min(next.version.clock.milliseconds, next.services.time.milliseconds)
         draft.version = next.version.nextShared
         guard next.base?.version.sharesWrite(with: draft.version) == true else { return nil }
     }
@@ -30,8 +33,10 @@ extension Coordinator {
         let row = IntentResolution(id: id, commits: commits).resolvedRow(draft)
         let replicas = replicas(of: item.key, in: item.table)
         let context = context(trace).coordinating(.put, on: replicas, .strong, isConditional: true)
+        let preparedAt: UInt64 = reserved.preparedAtMilliseconds
         services.scheduler.start(
-            DirectResolution(row, replicas, context, sendingBefore: deadline) { [services] isStored in
+            DirectResolution(row, replicas, context, preparedAt: preparedAt, sendingBefore: deadline) {
+                [services] isStored in
                 guard isStored || PlantedFault.refusedResolutionCounts.isPlanted else { return completion(nil) }
                 services.intentWaits[IntentWait.Subject(place: item.place, id: id)]?.finish(nil)
                 completion(row)
@@ -45,6 +50,7 @@ private final class DirectResolution: Operation {
     private let row: StoredItem
     private let replicas: ReplicaSet
     private let context: OperationContext
+    private let preparedAt: UInt64
     private let sendingDeadline: UInt64
     private let answerDeadline: UInt64
     /// Nil once the round has taken it over.
@@ -53,12 +59,13 @@ private final class DirectResolution: Operation {
     private var completion: ((Bool) -> Void)?
 
     init(
-        _ row: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, sendingBefore deadline: UInt64,
-        completion: @escaping (Bool) -> Void
+        _ row: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, preparedAt: UInt64,
+        sendingBefore deadline: UInt64, completion: @escaping (Bool) -> Void
     ) {
         self.row = row
         self.replicas = replicas
         self.context = context
+        self.preparedAt = preparedAt
         sendingDeadline = deadline
         answerDeadline = context.scheduler.nextDeadline
         self.completion = completion
@@ -81,7 +88,6 @@ private final class DirectResolution: Operation {
     ///
     /// The monotonic clock stands still in a paused machine, but the answers to the commit correct its cluster time.
     private var isTooLate: Bool {
-        let preparedAt = row.version.clock.milliseconds
         let ageMilliseconds = context.services.time.milliseconds.subtractingToZero(preparedAt)
         return context.scheduler.isPast(sendingDeadline) || ageMilliseconds >= context.scheduler.timeoutMilliseconds
     }

@@ -120,7 +120,7 @@ def contents(board):
 def indexes(board: Board) -> None:
     board.row("Indexes, expiry and receipts", leads_to="storage")
     board.add(
-        6,
+        8,
         8,
         series(
             "Indexes being built",
@@ -158,6 +158,12 @@ def indexes(board: Board) -> None:
             "s",
             per_node("hedgehog_expiry_lag_seconds{@}"),
             limit=60,
+        ),
+        series(
+            "Expiry hold",
+            "How much longer expiry waits, because the clocks have leapt ahead or a node was down for long.",
+            "s",
+            per_node("hedgehog_expiry_hold_seconds{@}"),
         ),
         series(
             "Idempotency receipts",

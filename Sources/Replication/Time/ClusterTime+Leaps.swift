@@ -1,0 +1,69 @@
+// Most clocks can be wrong together for a while. Two guards keep that from doing what cannot be undone:
+//
+// - The **hold** follows a leap, or a start that lies far beyond the store's last time. Reads then hide due items, but
+//   nothing is erased. [Otherwise: the clocks are 40 days ahead for ten seconds, and every item with a TTL of a month
+//   is gone.]
+// - The **guard of retries** follows each start and each skip ahead, however short. It keeps the steps and receipts by
+//   which a repeated request is recognised. [Otherwise: the nodes crash and start two hours ahead. An edit drops the
+//   step of a second ago, and its retry counts again.]
+extension ClusterTime {
+    /// Must be called at every tick of the node.
+    package func tick() {
+        steadyClock.tick()
+        lookForWallClockStep()
+        observe()
+        if isAlone { persist() }
+    }
+
+    /// Lets the watch see the time, if it is confirmed.
+    func observe() {
+        // Before the bootstrap, a node has no other clocks that could disagree with its own.
+        guard isAlone || members > 1, let now = confirmedMilliseconds else { return }
+        if !leaps.hasObserved, !PlantedFault.retriesUnguardedAtStart.isPlanted { guardRetries() }
+        let steady: UInt64 = steadyClock.monotonicMilliseconds
+        leaps.observe(now, steady: steady)
+        let isLeap: Bool = leaps.hasLeapt(to: now, steady: steady)
+        guard !exchange(&wasHolding, with: isLeap), isLeap else { return }
+        observer.noted(.clocksLeapt(holdMilliseconds: leaps.millisecondsLeft(steady: steady)))
+    }
+
+    /// Whether expiry is held because cluster time has leapt.
+    package var isHolding: Bool {
+        isAgreed && leaps.hasLeapt(to: milliseconds, steady: steadyClock.monotonicMilliseconds)
+            && !PlantedFault.leapBelieved.isPlanted
+    }
+
+    /// How long the hold lasts unless the clocks are corrected; 0 if there is none.
+    package var holdMillisecondsLeft: UInt64 {
+        isHolding ? leaps.millisecondsLeft(steady: steadyClock.monotonicMilliseconds) : 0
+    }
+
+    /// The time as it would be without the skips that have not lasted for a whole hold; nil before the first time.
+    var believedMilliseconds: UInt64? { leaps.believedMilliseconds(steady: steadyClock.monotonicMilliseconds) }
+
+    /// Cluster time, or the believed time while the clocks have just been set back. It dates what must not seem old
+    /// once they are corrected.
+    package var latestMilliseconds: UInt64 {
+        PlantedFault.setBackBelieved.isPlanted ? milliseconds : max(milliseconds, believedMilliseconds ?? 0)
+    }
+
+    /// Whether heartbeats report the hold. One that was taken from a peer is not passed on.
+    package var reportsHold: Bool { !hasHoldOfPeer && isHolding }
+
+    /// Takes the report that a peer holds expiry. An empty store has no last time by which it could notice the leap.
+    /// [Otherwise: a disk is replaced while the clocks are ahead. Its sweep erases the items, and repair spreads that.]
+    package func notePeerHolds() {
+        let steady: UInt64 = steadyClock.monotonicMilliseconds
+        guard let end = takesHoldOfPeerUntil, steady < end, let now = confirmedMilliseconds, !isHolding,
+            !PlantedFault.holdOfPeerIgnored.isPlanted
+        else { return }
+        takesHoldOfPeerUntil = nil
+        hasHoldOfPeer = true
+        leaps.doubt(now, steady: steady)
+    }
+
+    /// Whether no step may be trimmed, and no receipt counts as expired.
+    var guardsRetries: Bool { !leaps.hasObserved || steadyClock.monotonicMilliseconds < retriesGuardedUntil }
+
+    func guardRetries() { retriesGuardedUntil = steadyClock.monotonicMilliseconds + retryGuardMilliseconds }
+}

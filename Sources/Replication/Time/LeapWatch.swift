@@ -1,0 +1,74 @@
+/// Keeps the **believed time**: the last confirmed cluster time that did not come by a skip, advanced by the steady
+/// clock. A skip in either direction is believed only after it has lasted for the whole hold. Most clocks agree with it
+/// at once, but one time server may have set them all, and a single node has only its own.
+///
+/// All readings are in milliseconds. `steady` is that of `SteadyClock`.
+struct LeapWatch {
+    /// Cluster time that is further ahead of the believed time has leapt.
+    static let leapMilliseconds: Int64 = 30 * 60_000
+
+    /// A skip that is not believed yet.
+    private struct Skip {
+        let offset: Int64
+        let seenAt: UInt64
+    }
+
+    private let holdMilliseconds: UInt64
+    /// A smaller difference is no skip.
+    private let marginMilliseconds: UInt64
+    /// The believed time less the steady clock; nil until there is a first time.
+    private var believedOffset: Int64?
+    private var skip: Skip?
+    private(set) var hasObserved: Bool = false
+
+    init(holdMilliseconds: UInt64, marginMilliseconds: UInt64) {
+        self.holdMilliseconds = holdMilliseconds
+        self.marginMilliseconds = marginMilliseconds
+    }
+
+    /// Begins with the last time of an earlier process. [Otherwise: a restart ends the hold.]
+    mutating func resume(from last: UInt64, steady: UInt64) {
+        precondition(!hasObserved, "a stored time replaces one that was confirmed")
+        believedOffset = Int64(last) - Int64(steady)
+    }
+
+    /// Takes a reading of confirmed cluster time.
+    mutating func observe(_ time: UInt64, steady: UInt64) {
+        let offset = Int64(time) - Int64(steady)
+        let isFirst: Bool = !exchange(&hasObserved, with: true)
+        let lead: Int64 = offset - (believedOffset ?? offset)
+        // Each restart takes time, so only a long one counts as a skip.
+        let isUsualStart: Bool = isFirst && (0...Self.leapMilliseconds).contains(lead)
+        if lead.magnitude < marginMilliseconds || isUsualStart { return believe(offset) }
+        if skip.map({ (offset - $0.offset).magnitude >= marginMilliseconds }) ?? true {
+            skip = Skip(offset: offset, seenAt: steady)
+        }
+        if millisecondsLeft(steady: steady) == 0 { believe(offset) }
+    }
+
+    /// Takes `time` for the result of a leap. It is believed after the hold, or once it has been set back by a leap.
+    mutating func doubt(_ time: UInt64, steady: UInt64) {
+        believedOffset = Int64(time) - Int64(steady) - 2 * Self.leapMilliseconds
+        skip = nil
+    }
+
+    private mutating func believe(_ offset: Int64) {
+        believedOffset = offset
+        skip = nil
+    }
+
+    /// Nil until there is a first time.
+    func believedMilliseconds(steady: UInt64) -> UInt64? {
+        believedOffset.map { UInt64(clamping: Int64(steady) + $0) }
+    }
+
+    /// Also judges a time that `observe` has not seen yet.
+    func hasLeapt(to time: UInt64, steady: UInt64) -> Bool {
+        believedOffset.map { Int64(time) - Int64(steady) - $0 > Self.leapMilliseconds } ?? false
+    }
+
+    /// How much longer the present skip must last to be believed.
+    func millisecondsLeft(steady: UInt64) -> UInt64 {
+        holdMilliseconds.subtractingToZero(steady - (skip?.seenAt ?? steady))
+    }
+}
