@@ -14,6 +14,15 @@ import Testing
     }
 
     @Test(
+        "Requests keep their guarantees beside wrong clocks and sick replicas",
+        arguments: Situation.allCases.filter {
+            ClockScript.steps(of: $0) != nil || SickReplicaScript.steps(of: $0) != nil
+        })
+    func clocksAndDisks(situation: Situation) {
+        #expect(Run(seed: 1, situation: situation).execute().failure == nil)
+    }
+
+    @Test(
         "Offers keep their rules in their schedules",
         arguments: Situation.allCases.filter { OfferScript.steps(of: $0) != nil })
     func offers(situation: Situation) {

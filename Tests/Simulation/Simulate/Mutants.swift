@@ -214,6 +214,15 @@ struct Mutants {
         .changedCatalogUnnoticed: .streamWithoutOutboxes, .newLeaderUnnoticed: .streamWithoutOutboxes,
         .fenceOfOldMembers: .editOfLeavingMember,
         .ballotReusedAfterRestart: .proposerRestartsDuringVote,
+        .retriesUnguardedAtStart: .retryAfterStartAhead, .retriesUnguardedAtSkip: .retryAfterSkip,
+        .guardedReceiptExpires: .retryAfterSkip, .setBackBelieved: .clocksSetBack,
+        .firstMeasurementIsStandstill: .startWithOldTime, .leapBelieved: .leapAhead, .heldItemErased: .leapAhead,
+        .heldItemOutlivesDelete: .leapAhead, .feedHidesHeldItem: .leapAhead, .purgedDuringHold: .leapAhead,
+        .heldItemRemovedByRestore: .leapAhead, .holdForgottenAtStart: .startFarAhead, .leapStored: .startFarAhead,
+        .holdOfPeerIgnored: .diskReplacedDuringHold, .heldSegmentDropped: .streamBesideLeap,
+        .streamLabelRepeated: .streamAfterFutureTag, .enablingDatedByVersion: .streamAfterFutureTag,
+        .silentReplicaAwaited: .editsBesideHungDisk, .ownPageAwaited: .pagesBesideSlowReads,
+        .schemaNotConfirmed: .schemaOfRecreatedTable, .newLevelEndsEdit: .levelRisesAtLoneNode,
     ]
     /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
     /// that the scenario itself can fail.
@@ -225,6 +234,8 @@ struct Mutants {
         (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions), (.wholeOutboxRemoved, .streams),
         (.tokenNotChecked, .transactions), (.segmentClosedUnwritten, .streams), (.cutKeepsTurn, .streams),
         (.resolvedAfterDeadline, .streamEnabledDuringPause),
+        (.leapBelieved, .leapAtLoneNode), (.leapBelieved, .streamBesideLeap),
+        (.ownPageAwaited, .pagesOfFiveBesideSlowReads),
         (.queuedOfferNotAwaited, .offerQueuedAtDiskLoss),
         (.queuedOfferNotAwaited, .offerQueuedAtRemoval),
         (.offerIgnoresProcess, .offerLateAfterDiskLoss),

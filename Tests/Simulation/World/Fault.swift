@@ -25,6 +25,8 @@ package struct Fault: Sendable {
         case pausedMachine = "paused machine"
         case twoFailures = "failure of two members"
         case zoneFailure = "failure of a zone"
+        case startWithWrongClock = "start with a wrong clock"
+        case hungDisk = "hung disk"
 
         /// The kinds of faults among which the simulation chooses at random. The others are scheduled separately,
         /// because adding a kind to this list would change which faults each existing seed produces.

@@ -2,8 +2,9 @@ internal import Cluster
 internal import Items
 internal import Transactions
 
-// The scripts on which writes trim, and which steps they drop. `Situation` describes each of them.
+// The scripts on which writes trim, and which steps they drop.
 extension LineageScript {
+    /// An item is trimmed, and requests of 59 minutes ago are repeated.
     func repeatWithinHour() {
         incrementTwice(at: a)
         passTime(milliseconds: 2 * 60_000)
@@ -21,6 +22,7 @@ extension LineageScript {
         expectCutMark(in: increment(at: c), followedBy: 2)
     }
 
+    /// Cancelled transactions rewrite an item two hours apart, and a client then uses its ETag.
     func rewriteOldItem() {
         guard let tagged = increment(at: a)?.version else { return }
         cancelTransaction()
@@ -50,6 +52,7 @@ extension LineageScript {
         run.wait(until: "the intent is gone") { run.nodes.allSatisfy(\.disk.intents.isEmpty) }
     }
 
+    /// A node whose clocks have leapt two hours ahead edits an item, between a request and its repetition.
     func editWithClockAhead() {
         increment(at: b)
         let request = makeIncrement(by: .sdk)
@@ -66,6 +69,7 @@ extension LineageScript {
         correctClock(of: a)
     }
 
+    /// All machines sleep for two hours, and an item is edited as soon as they wake up.
     func editAfterSleep() {
         incrementTwice(at: a)
         sleep()
@@ -82,9 +86,10 @@ extension LineageScript {
 
     func isReadingBacklog(_ node: SimulatedNode) -> Bool {
         guard let time = time(at: node) else { return false }
-        return time.earliestArrivalMilliseconds + FenceLimits.stepLifetimeMilliseconds < time.milliseconds
+        return time.milliseconds(of: time.earliestArrival) + FenceLimits.stepLifetimeMilliseconds < time.milliseconds
     }
 
+    /// An old item is edited before and after the feature level allows cut marks.
     /// The simulation runs no earlier program, so the script applies its rule: a lineage that is not full is complete.
     func upgrade() {
         let first = increment(at: a)
@@ -105,6 +110,7 @@ extension LineageScript {
         expectCount(4)
     }
 
+    /// A transaction trims the items of a stream. Then an edit trims a step whose record is not moved yet.
     func transactInStream() {
         let stream = StreamScript(base)
         let rules = [transactions.adding(1), transactions.adding(1)]

@@ -1,12 +1,13 @@
 internal import Cluster
 
-// The scripts in which a coordinator stands still. `Situation` describes each of them.
+// The scripts in which a coordinator stands still.
 extension LineageScript {
     /// A replica, which may offer its writes, and a member that is no replica, and so always asks for fences.
     private var coordinators: [SimulatedNode] {
         [a] + run.nodes.filter { node in !run.replicas.contains { $0 === node } }
     }
 
+    /// An unacknowledged attempt takes effect, and its step is trimmed while its coordinator is paused.
     func hideAttempt() {
         increment(at: a)
         var request = makeIncrement(by: .neverRepeating)
@@ -29,6 +30,7 @@ extension LineageScript {
         correctClock(of: a)
     }
 
+    /// Edits overtake a put, and their steps are trimmed while its coordinator is paused.
     func hideLostPut() {
         run.network.holds = { $0.from == a.index && $0.isPut }
         let reply = transactions.put(100, 0, .strong, at: a)
@@ -63,6 +65,7 @@ extension LineageScript {
         expect(failure.reason == .contended, otherwise: "the coordinator has not judged its attempt: \(failure)")
     }
 
+    /// Requests wait at a paused machine until the steps of their repetitions are trimmed.
     func hideRepetitions() {
         for (index, node) in coordinators.enumerated() { hideRepetitions(from: node, firstKey: 4 * index) }
     }
@@ -101,6 +104,7 @@ extension LineageScript {
         write(makeIncrement(of: firstKey, by: .sdk), at: paused)
     }
 
+    /// A machine resumes two hours behind, and edits an item. The request is repeated after the next edit.
     func editWithClockBehind() {
         for (key, node) in coordinators.enumerated() { editWithClockBehind(key, at: node) }
     }
@@ -126,6 +130,7 @@ extension LineageScript {
         correctClock(of: paused)
     }
 
+    /// Requests for a trimmed item lie unread for a second, and for half an hour.
     /// The longer wait counts as a standstill, but is too short for a repetition to have been trimmed.
     func readRequestLate() {
         incrementTwice(at: b)

@@ -1,7 +1,8 @@
 internal import Cluster
 
-// The scripts in which no peer tells a coordinator the time. `Situation` describes each of them.
+// The scripts in which no peer tells a coordinator the time.
 extension LineageScript {
+    /// The wall clock of a single node is set two hours ahead, between a request and its repetition.
     func stepClockOfLoneNode() {
         increment(at: a)
         let request = makeIncrement(by: .withIdempotencyKey)
@@ -15,6 +16,7 @@ extension LineageScript {
         expectCutMark(in: increment(at: a), followedBy: 2)
     }
 
+    /// A paused machine resumes with a request whose repetition is trimmed. Its only peer has no confirmed time.
     func resumeBesideUncertainPeer() {
         let paused = a
         let restarted = b

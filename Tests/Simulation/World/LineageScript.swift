@@ -172,6 +172,8 @@ extension LineageScript {
 extension Scenario {
     mutating func configureLineageScript(_ situation: Situation) {
         tokenLimits.backlogMilliseconds = LineageScript.backlogMilliseconds
+        // The guard of retries would hide a fault in the rules that apply after it.
+        leapHoldMilliseconds = 0
         timing.replicaMilliseconds = 4_500
         switch situation {
         case .trimAfterUpgrade: allowedLevel = .directResolutions

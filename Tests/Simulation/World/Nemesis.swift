@@ -29,6 +29,8 @@ final class Nemesis {
         scheduleDamage()
         if plan.pausesMachines { schedulePause() }
         if plan.failsTwoMembers { scheduleTwoFailures() }
+        if !plan.startWithWrongClocks.isEmpty { scheduleWrongStart() }
+        if plan.hangsDisk { scheduleHungDisk() }
         if !plan.failingZone.isEmpty, plan.intervalMilliseconds != nil { scheduleZoneFailure() }
     }
 
@@ -46,6 +48,7 @@ final class Nemesis {
         for node in nodes {
             node.thaw()
             node.clock.catchUp()
+            endHang(of: node.disk)
             repairDisk(of: node)
             node.disk.syncMicroseconds = SimulatedDisk.usualSyncMicroseconds
             node.clock.drift(perMillion: 0)
@@ -92,7 +95,8 @@ final class Nemesis {
         case .clockDrift: driftClocks(of: node)
         case .degradedNetwork: degradeNetwork()
         case .damagedItem: damageItem(of: node)
-        case .pausedMachine, .twoFailures, .zoneFailure: preconditionFailure("an outage has a schedule of its own")
+        case .pausedMachine, .twoFailures, .zoneFailure, .startWithWrongClock, .hungDisk:
+            preconditionFailure("an outage has a schedule of its own")
         }
     }
 
@@ -192,6 +196,7 @@ extension Nemesis {
 // Long outages, beside which the other faults go on.
 extension Nemesis {
     private static let breakMicroseconds = 500_000...5_000_000
+    private static let clockErrors: [Int64] = [-18_000_000, -1_200_000, 5_000, 1_200_000, 7_200_000, 3_456_000_000]
 
     private func after(_ microseconds: Int, _ step: @escaping () -> Void) {
         world.after(microseconds) { [self] in
@@ -220,6 +225,54 @@ extension Nemesis {
                 schedulePause()
             }
         }
+    }
+
+    private func scheduleWrongStart() {
+        after(random.within(Self.breakMicroseconds)) { [self] in
+            let candidates = plan.startWithWrongClocks.map { nodes[$0] }
+            start(random.chance(50) ? candidates : [random.pick(candidates)], offBy: random.pick(Self.clockErrors))
+        }
+    }
+
+    /// All victims get the same wrong time, as from one time server.
+    private func start(_ victims: [SimulatedNode], offBy milliseconds: Int64) {
+        // The first time that a store sees is believed.
+        guard nodes.allSatisfy({ $0.disk.rows[.time] != nil }) else { return scheduleWrongStart() }
+        let names = victims.map(\.id.description).joined(separator: " and ")
+        counts[.startWithWrongClock] += 1
+        world.note("FAULT \(names) start with clocks that are off by \(milliseconds) ms")
+        for node in victims {
+            node.kill()
+            node.clock.jump(byMilliseconds: milliseconds)
+            node.start()
+        }
+        // The clocks are also corrected if all faults end first.
+        world.after(random.within(200_000...3_000_000)) { [self] in
+            world.note("END   the clocks of \(names) are off")
+            for node in victims { node.clock.jump(byMilliseconds: -milliseconds) }
+            scheduleWrongStart()
+        }
+    }
+
+    private func scheduleHungDisk() {
+        after(random.within(Self.breakMicroseconds)) { [self] in
+            let node = random.pick(nodes)
+            let disk = node.disk
+            let hangsInReads = random.chance(40)
+            counts[.hungDisk] += 1
+            world.note("FAULT the \(hangsInReads ? "reads" : "syncs") of \(node.id) hang")
+            if hangsInReads { disk.areReadsStalled = true } else { disk.isStalled = true }
+            after(random.within(300_000...8_000_000)) { [self] in
+                world.note("END   the disk of \(node.id) hangs")
+                endHang(of: disk)
+                scheduleHungDisk()
+            }
+        }
+    }
+
+    private func endHang(of disk: SimulatedDisk) {
+        disk.isStalled = false
+        disk.areReadsStalled = false
     }
 
     private func scheduleTwoFailures() {

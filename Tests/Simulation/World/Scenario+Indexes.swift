@@ -58,7 +58,10 @@ extension Scenario {
         switch situation {
         case .expiryOfConditionalItem, .expiryBesideFence: timing.replicaMilliseconds = 4_500
         case .expiryBehindPurge: gcGraceMilliseconds = 2_000
-        case .receiptsAfterManyChanges: (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
+        case .receiptsAfterManyChanges:
+            (faults.losesDisks, antiEntropyIntervalMilliseconds) = (true, 1_000)
+            // The script lets minutes pass by moving the clocks.
+            leapHoldMilliseconds = 0
         case _ where OfferScript.steps(of: situation) != nil: configureOfferScript(situation)
         case .damageBehindFence: readQuorum = 3
         case .creationsByClaim: allowedLevel = .keySchemas
@@ -86,6 +89,8 @@ extension Scenario {
         case .streamExpires, .streamSegmentsExpire: streamRetentionMilliseconds = 4_000
         case .streamOfEarlierLevel: allowedLevel = .streams
         case _ where LineageScript.steps(of: situation) != nil: configureLineageScript(situation)
+        case _ where ClockScript.steps(of: situation) != nil: configureClockScript(situation)
+        case _ where SickReplicaScript.steps(of: situation) != nil: configureSickReplicaScript(situation)
         default: break
         }
         if TransactionScript.steps(of: situation) != nil || StreamScript.steps(of: situation) != nil {

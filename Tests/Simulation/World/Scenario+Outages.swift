@@ -14,6 +14,17 @@ extension Scenario {
         if seed % 7 == 5, members == 5 { faults.failsTwoMembers = true }
     }
 
+    /// Some of the later runs start nodes with wrong clocks, and some hang a disk.
+    mutating func chooseSickMachines(_ seed: UInt64) {
+        guard seed > Self.lastSeedOfMutants, !hasExtraNode, !isOverload else { return }
+        if seed % 7 == 6 || seed % 14 == 4 { faults.hangsDisk = true }
+        // A short gc grace needs clocks that differ little.
+        guard seed % 7 == 0 || seed % 7 == 4, allowsOutages, gcGraceMilliseconds > 60_000 else { return }
+        // While most clocks are ahead, reads hide items and records. The checks take that for a loss.
+        let hasExpiry = indexesItems || hasStream || hasArchive
+        faults.startWithWrongClocks = hasExpiry ? [0] : Array(0..<members)
+    }
+
     static func pausedMachines(seed: UInt64) -> Scenario {
         var scenario = transactions(seed: seed)
         if !scenario.allowsOutages { scenario = plainTransactions }

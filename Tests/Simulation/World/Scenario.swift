@@ -71,6 +71,7 @@ package struct Scenario: Sendable {
     var streamRetentionMilliseconds = StreamLimits.retentionMilliseconds
     var catalogLimits = CatalogLimits()
     var tokenLimits = TokenLimits()
+    var leapHoldMilliseconds = TimeLimits.leapHoldMilliseconds
     /// The situation that a script produces in this run, instead of random requests and faults; nil for a random run.
     package internal(set) var script: Situation?
     /// In some simulated runs, one node has a long operation timeout. This is the shorter timeout of the remaining
@@ -122,6 +123,10 @@ package struct Scenario: Sendable {
         var resetsClocks = false
         /// Whether machines are paused together with their clocks, one at a time.
         var pausesMachines = false
+        /// The indexes of the nodes that crash and start with a wrong wall clock, which is corrected soon.
+        var startWithWrongClocks: [Int] = []
+        /// Whether the syncs or the reads of one disk at a time hang, while its heartbeats go on.
+        var hangsDisk = false
         /// Whether two members are down together for long.
         var failsTwoMembers = false
         /// The indexes of the members of the first zone, if they fail together and are to be removed together.
@@ -173,6 +178,7 @@ package struct Scenario: Sendable {
         hasArchive = seed > 200 && seed % 7 == 3 && !isOverload
         chooseOutages(seed)
         chooseOffers(seed)
+        chooseSickMachines(seed)
         if seed % 3 == 1 { nodeBeforeUpgrade = Int(seed / 3 % UInt64(members)) }
         // A zone that fails during an upgrade keeps the level below 6, so its members cannot leave together.
         if seed > Self.lastSeedOfMutants, seed % 25 == 11 { self = .zoneFails(seed: seed) }

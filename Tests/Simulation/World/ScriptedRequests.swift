@@ -144,8 +144,8 @@ final class ScriptedRequests {
             node.member?.coordinator.restore(rows, table: subject.table, .keep, trace: .none) { [self] report in
                 switch report.outcomes[0] {
                 case .storedWithVersion, .storedWithNewVersion: end(number, action, .done)
-                case .identical, .different, .expired: end(number, action, .notApplied)
-                case .failed: end(number, action, .unknown)
+                case .identical, .different, .expired, .deferred: end(number, action, .notApplied)
+                case .removed, .failed: end(number, action, .unknown)
                 }
                 request.answer = report.outcomes[0]
             }

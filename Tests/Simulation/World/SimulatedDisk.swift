@@ -31,6 +31,8 @@ final class SimulatedDisk {
     var syncMicroseconds = usualSyncMicroseconds
     /// While this is set, no sync ends.
     var isStalled = false
+    /// While this is set, no read ends that memory cannot answer.
+    var areReadsStalled = false
     private(set) var items: [Address: StoredItem] = [:] { didSet { listedOutboxes = nil } }
     /// Computed from the items when it is asked for.
     var listedOutboxes: OutboxList?

@@ -242,6 +242,7 @@ extension Scenario {
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         settings.tokenLimits = tokenLimits
+        settings.leapHoldMilliseconds = leapHoldMilliseconds
         return settings
     }
 }

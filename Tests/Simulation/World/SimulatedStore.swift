@@ -203,6 +203,9 @@ extension SimulatedStore {
         _ table: TableID?, completion: @escaping (Result<Value, StoreError>) -> Void,
         _ query: @escaping (SimulatedDisk) throws(StoreError) -> Value
     ) {
+        guard !disk.areReadsStalled else {
+            return process.after(5_000) { [self] in read(table, completion: completion, query) }
+        }
         diskReads += 1
         world.after(world.random.skewed(10...20_000)) { [self] in
             let result: Result<Value, StoreError>

@@ -437,32 +437,35 @@ package enum Situation: String, CaseIterable, Sendable {
     case machinePaused = "machine-paused"
     /// Both clocks of a node jump two hours ahead: among its peers, cut off, and beside a dead member.
     case clocksLeap = "clocks-leap"
-    /// An item is trimmed, and requests of 59 minutes ago are repeated.
+    // `LineageScript`, `ClockScript` and `SickReplicaScript` describe the following ones.
     case trimBeforeRepetition = "trim-before-repetition"
-    /// Cancelled transactions rewrite an item two hours apart, and a client then uses its ETag.
     case trimBesideRewrites = "trim-beside-rewrites"
-    /// A node whose clocks have leapt two hours ahead edits an item, between a request and its repetition.
     case trimWithClockAhead = "trim-with-clock-ahead"
-    /// All machines sleep for two hours, and an item is edited as soon as they wake up.
     case trimAfterSleep = "trim-after-sleep"
-    /// An old item is edited before and after the feature level allows cut marks.
     case trimAfterUpgrade = "trim-after-upgrade"
-    /// A transaction trims the items of a stream. Then an edit trims a step whose record is not moved yet.
     case trimBesideTransaction = "trim-beside-transaction"
-    /// An unacknowledged attempt takes effect, and its step is trimmed while its coordinator is paused.
     case trimHidesAttempt = "trim-hides-attempt"
-    /// Edits overtake a put, and their steps are trimmed while its coordinator is paused.
     case trimHidesLostPut = "trim-hides-lost-put"
-    /// Requests wait at a paused machine until the steps of their repetitions are trimmed.
     case trimHidesRepetition = "trim-hides-repetition"
-    /// A machine resumes two hours behind, and edits an item. The request is repeated after the next edit.
     case trimAfterStaleVersion = "trim-after-stale-version"
-    /// Requests for a trimmed item lie unread for a second, and for half an hour.
     case trimBeforeUnreadRequest = "trim-before-unread-request"
-    /// The wall clock of a single node is set two hours ahead, between a request and its repetition.
     case trimAtLoneNode = "trim-at-lone-node"
-    /// A paused machine resumes with a request whose repetition is trimmed. Its only peer has no confirmed time.
     case trimBesideUncertainPeer = "trim-beside-uncertain-peer"
+    case retryAfterStartAhead = "retry-after-start-ahead"
+    case retryAfterSkip = "retry-after-skip"
+    case clocksSetBack = "clocks-set-back"
+    case startWithOldTime = "start-with-old-time"
+    case leapAhead = "leap-ahead"
+    case leapAtLoneNode = "leap-at-lone-node"
+    case startFarAhead = "start-far-ahead"
+    case diskReplacedDuringHold = "disk-replaced-during-hold"
+    case streamBesideLeap = "stream-beside-leap"
+    case streamAfterFutureTag = "stream-after-future-tag"
+    case editsBesideHungDisk = "edits-beside-hung-disk"
+    case pagesBesideSlowReads = "pages-beside-slow-reads"
+    case pagesOfFiveBesideSlowReads = "pages-of-five-beside-slow-reads"
+    case schemaOfRecreatedTable = "schema-of-recreated-table"
+    case levelRisesAtLoneNode = "level-rises-at-lone-node"
     /// A reader has seen a write that is lost with two disks, and then given up.
     case feedOfGivenUpWrite = "feed-of-given-up-write"
     /// A change reaches one replica, and finds its own item when it tries again. It must report the one before.

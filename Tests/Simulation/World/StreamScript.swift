@@ -177,10 +177,9 @@ struct StreamScript {
         base.expect(entries.map(\.new) == [Array("2".utf8)], otherwise: "a resolution has brought a moved entry back")
     }
 
-    private func isEnabled(at node: SimulatedNode) -> Bool {
-        guard let member = node.member else { return false }
-        return base.table(at: node).options.recordsAllWrites(
-            atMilliseconds: member.clusterMilliseconds, delayMilliseconds: member.optionDelayMilliseconds)
+    func isEnabled(at node: SimulatedNode) -> Bool {
+        guard let member = node.member, let items = node.process?.items else { return false }
+        return items.recordsAllWrites(in: base.table(at: node), delayMilliseconds: member.optionDelayMilliseconds)
     }
 
     private func enableInPart() {

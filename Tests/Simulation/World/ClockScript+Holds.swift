@@ -1,0 +1,130 @@
+internal import Cluster
+internal import Items
+internal import Transactions
+
+// The scripts in which items seem expired for a while.
+extension ClockScript {
+    private static let month: Lifetime = .seconds(30 * 86_400)
+    private static let leap: Int64 = 40 * day
+
+    private func putItems(_ keys: Range<Int>) { for key in keys { base.put(key, city: key, Self.month) } }
+
+    private func expectItems(_ cities: [Int], after event: String) {
+        let found = base.scan(at: b)?.cities.sorted()
+        expect(found == cities, otherwise: "after \(event), the table has \(found ?? []) in place of \(cities)")
+    }
+
+    /// Each kind of request meets items that seem expired. Only the one that a client deletes or replaces is gone when
+    /// the clocks are corrected. A leap that lasts erases the others.
+    func readDuringHold() {
+        base.create(.index(IndexedTable.index()), .feed(true))
+        putItems(0..<8)
+        let saved = base.stored(6, on: a)
+        base.put(6, city: 9)
+        base.put(8, city: 8)
+        _ = base.delete(8)
+        moveClocks(by: Self.leap)
+        expectHidden()
+        changeNothing()
+        expect(base.delete(4) == .noItem, otherwise: "a delete has found a hidden item")
+        let creation = base.wait(for: counters.begin(counters.makeIncrement(of: 5, by: .sdk), at: b))
+        expect(creation?.writtenRow?.expiry == .never, otherwise: "a new item keeps the expiry of a hidden one")
+        let deferred = restore(saved, as: 6)
+        let reader = FeedReader(run.world, run.checker)
+        catchUp(reader)
+        _ = base.delete(5)
+        run.run(milliseconds: 1_500)
+
+        moveClocks(by: -Self.leap)
+        expectItems([0, 1, 2, 3, 7, 9], after: "a leap")
+        expect(deferred == .deferred, otherwise: "a restore does not report the item that it has left")
+        catchUp(reader)
+        expect(reader.equals(base.table(at: a).id, on: run.nodes), otherwise: "a reader's copy lacks hidden items")
+        base.put(9, city: 8)
+        let version = base.stored(9, on: a)?.version.clock.milliseconds ?? .max
+        expect(version <= a.clock.wallMilliseconds + 1_000, otherwise: "a purge has dated new writes in the future")
+
+        moveClocks(by: Self.leap)
+        run.wait(until: "a lasting leap is believed") { run.nodes.allSatisfy(\.disk.expiries.isEmpty) }
+        expect(restore(saved, as: 6) == .removed, otherwise: "a restore leaves the item in place of an expired one")
+        expectItems([8], after: "the hold")
+    }
+
+    private func expectHidden() {
+        for level in [Consistency.strong, .eventual] {
+            expect(base.get(0, level, at: b) == .noItem, otherwise: "an item that seems expired is returned")
+            expect(base.scan(level, at: c)?.cities == [9], otherwise: "a scan lists items that seem expired")
+        }
+        expect(base.query(at: a)?.cities == [9], otherwise: "a query lists items that seem expired")
+    }
+
+    /// Each of these requests writes its row again.
+    private func changeNothing() {
+        var unneeded = ItemChange(identity: .withoutKey(run.world.random.next())) { $0 == nil ? .nothing : .delete }
+        unneeded.start = .fence
+        let answer = counters.send(.init(key: 1, change: unneeded), to: a)
+        expect(answer == .unchanged(nil, judged: nil), otherwise: "an edit has found a hidden item")
+
+        let transactions = counters.transactions
+        let refusal = NumberRule()
+        refusal.holds = { _ in false }
+        let cancelled = transactions.wait(for: transactions.begin([transactions.adding(1), refusal], from: 2))
+        expect(cancelled == nil, otherwise: "a transaction with a false condition succeeds")
+
+        guard run.nodes.count > 1 else { return }
+        let place = RowPlace(table: base.table(at: a).id, key: IndexedTable.key(7))
+        _ = base.ask(a) { coordinator, _, done in coordinator.settle(place, completion: done) }
+    }
+
+    private func restore(_ row: StoredItem?, as key: Int) -> RestoreOutcome? {
+        let entries = row.map { [Page.Entry(key: IndexedTable.key(key), item: $0)] } ?? []
+        return base.ask(b) { $0.restore(entries, table: $1, .replace, trace: .none, completion: $2) }?.outcomes.first
+    }
+
+    private func catchUp(_ reader: FeedReader) {
+        run.wait(until: "a reader has caught up") {
+            let hasMore: Bool?? = base.ask(a) { _, table, completion in
+                if let items = a.process?.items { reader.poll(table, items, completion: completion) }
+            }
+            return hasMore == false
+        }
+    }
+
+    /// All nodes start 40 days ahead, twice. A usual restart begins no hold.
+    func startFarAhead() {
+        base.create()
+        putItems(0..<2)
+        for leap in [Self.leap, 0] {
+            restart(movingClocksBy: leap)
+            expect(base.get(at: b) == .noItem, otherwise: "an item that seems expired is returned")
+            run.run(milliseconds: 1_500)
+        }
+        restart(movingClocksBy: -Self.leap)
+        expectItems([0, 1], after: "a start with wrong clocks")
+
+        base.put(2, city: 2, .seconds(60))
+        restart(movingClocksBy: 20 * Self.minute)
+        run.run(milliseconds: 1_000)
+        expect(base.stored(2, on: a)?.isTombstone == true, otherwise: "a short stop holds the sweep")
+    }
+
+    /// A node starts on an empty disk while the clocks are ahead, and recovers.
+    func replaceDiskDuringHold() {
+        base.create()
+        putItems(0..<2)
+        moveClocks(by: Self.leap)
+        run.replaceDisk(of: c)
+        run.wait(until: "the disk is recovered") { c.member.map { !$0.isRecovering && $0.record != nil } ?? false }
+        run.run(milliseconds: 1_500)
+        let wasHolding = run.nodes.allSatisfy { counters.time(at: $0)?.isHolding == true }
+        moveClocks(by: -Self.leap)
+        run.run(milliseconds: 2_000)
+        expectItems([0, 1], after: "a recovery beside wrong clocks")
+        expect(wasHolding, otherwise: "a hold has ended before the correction")
+        expect(counters.time(at: c)?.isHolding == false, otherwise: "a hold outlasts the correction")
+    }
+}
+
+extension Coordinator.ChangeAnswer {
+    fileprivate var writtenRow: StoredItem? { if case .written(let row, _) = self { row } else { nil } }
+}
