@@ -4,6 +4,7 @@
 //   hung-history no write to the folder `history` ends
 //   slow         each sync takes 300 ms
 //   slow-tables  table files are written at 10 kB a second, so that flushes fall behind while the log stays fast
+//   slow-reads   each read of a table file takes 8 s
 //   read-only    writes and syncs of the files in the data directory fail with EROFS
 
 #include <errno.h>
@@ -48,6 +49,17 @@ ssize_t write(int descriptor, const void *bytes, size_t count) {
 ssize_t pwrite(int descriptor, const void *bytes, size_t count, off_t offset) {
     while (has_fault("hung-history") && path_contains(descriptor, "/store/history/")) usleep(10000);
     return syscall(SYS_pwrite64, descriptor, bytes, count, offset);
+}
+
+ssize_t pread(int descriptor, void *bytes, size_t count, off_t offset) {
+    if (has_fault("slow-reads") && path_contains(descriptor, ".sst")) {
+        for (int step = 0; step < 800 && has_fault("slow-reads"); step++) usleep(10000);
+    }
+    return syscall(SYS_pread64, descriptor, bytes, count, offset);
+}
+
+ssize_t pread64(int descriptor, void *bytes, size_t count, off_t offset) {
+    return pread(descriptor, bytes, count, offset);
 }
 
 int fsync(int descriptor) {

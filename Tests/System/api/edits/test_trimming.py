@@ -1,10 +1,12 @@
 """An edit drops the steps of its item's lineage that are over an hour old."""
 
+import time
 from pathlib import Path
 from typing import Any
 
 import pytest
 from api.edits.counters import APIS, Counter, create_table
+from faults.all_clocks import shorten_hold
 from harness.checks import wait_until
 from harness.node_queries import metric
 
@@ -12,6 +14,7 @@ STEPS = 32
 LATER_SECONDS = 3900
 # Background work commits rows, too. So each figure is the least of so many items.
 ITEMS = 7
+GUARD_SECONDS = 1
 # After a heartbeat, the next commit also stores the state of its sender.
 RARE_HEARTBEATS = ["--heartbeat-interval-ms", "2000", "--failure-timeout-ms", "60000"]
 
@@ -32,11 +35,14 @@ def bytes_of_an_increment(node: Any, counters: list[Counter]) -> int:
 
 
 def restart_later(cluster: Any) -> None:
-    """A step of a running node's clock would pause the trimming for two minutes."""
+    """A step of a running node's clock would pause the trimming for two minutes. A start pauses it for the guard of
+    retries, which the nodes have shortened."""
     for number in cluster.processes.numbers:
         cluster.processes.terminate(number)
         cluster.processes.clock(number).set(LATER_SECONDS)
     cluster.start()
+    wait_until(lambda: cluster.total("hedgehog_expiry_hold_seconds") == 0, "the hold ends")
+    time.sleep(GUARD_SECONDS)
 
 
 @pytest.mark.parametrize("api", APIS)
@@ -48,7 +54,7 @@ def test_old_edits_cost_no_bytes_and_recent_ones_count_once(fresh_cluster: Any, 
             counter.increment(node)
         return counters
 
-    cluster = fresh_cluster(count=count, clocks=True, flags=RARE_HEARTBEATS)
+    cluster = fresh_cluster(count=count, clocks=True, flags=RARE_HEARTBEATS, prepare=shorten_hold)
     node = cluster.first
     create_table(cluster, api, "counts")
     old = edited("old", STEPS - 1)
