@@ -219,10 +219,10 @@ def write_archive(test, old, name):
                 archive.add(os.path.join(cluster.folder, path), path, filter=portable)
 
 
-def unpack(test, path, name, clocks=False):
+def unpack(test, path, name, clocks=False, flags=()):
     """Returns a cluster on the directories of an archive, which is not started yet, and what it must hold."""
     test.say(name)
-    cluster = Cluster(os.path.join(test.folder, name), clocks=clocks, flags=FLAGS)
+    cluster = Cluster(os.path.join(test.folder, name), clocks=clocks, flags=[*FLAGS, *flags])
     test.at_end(cluster.end)
     with tarfile.open(path) as archive:
         archive.extractall(cluster.folder)
@@ -252,7 +252,8 @@ def check_same_day(test, path, name):
 
 def check_archive(test, path):
     name = os.path.basename(path).removesuffix(".tar.gz")
-    cluster, expected = unpack(test, path, name)
+    # The directories seem years old, so their expired items wait for the hold.
+    cluster, expected = unpack(test, path, name, flags=["--leap-hold", "1s"])
     first, items = cluster.node(1), expected["items"]
     first.start()
     wait_until(lambda: is_listening(first), "node-1 opens its directory")
