@@ -24,9 +24,16 @@ package struct WrittenPath: Sendable {
         "/usr/local/var": "db lib log run",
         "/var": "backups cache crash db empty lib local lock log mail opt run snap spool tmp www",
         "/var/lib": "apt containerd containers docker dpkg kubelet misc mysql postgresql private rpm systemd",
+        "/var/lib/docker": "containers image overlay2 volumes",
         "/var/local": "lib",
         "/var/log": "journal",
         "/var/spool": "cron mail",
+    ]
+
+    /// All folders below these belong to the system, unless they have our name.
+    private static let systemTrees: [String] = [
+        "/bin", "/boot", "/lib", "/lib64", "/proc", "/sbin", "/sys", "/usr/bin", "/usr/include", "/usr/lib",
+        "/usr/lib64", "/usr/libexec", "/usr/sbin", "/usr/share", "/var/lib/apt", "/var/lib/dpkg",
     ]
 
     private let text: String
@@ -58,6 +65,9 @@ package struct WrittenPath: Sendable {
         guard let name = names.last else { return true }
         let parent = "/" + names.dropLast().joined(separator: "/")
         if parent == "/home" || parent == "/Users" { return name != user }
+        if parent == "/run/user" || name == ".ssh" { return true }
+        let isInTree: Bool = Self.systemTrees.contains { (parent + "/").hasPrefix($0 + "/") }
+        if isInTree, !names.contains(where: { $0.hasPrefix("hedgehog") }) { return true }
         return Self.sharedFolders[parent]?.split(atASCII: " ").contains(name) == true
     }
 

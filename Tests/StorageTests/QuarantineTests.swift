@@ -56,4 +56,10 @@ import Testing
         if case .damaged = error { Issue.record("\(error)") }
         #expect("\(error)".contains("dmesg") && "\(error)".contains("mv /d /d.damaged"))
     }
+
+    @Test("The advice moves a damaged directory beside itself, and no shared folder", arguments: ["", "/", "/.", "//"])
+    func advisedMove(ending: String) {
+        #expect(DiskAdvice.replaceDirectory("/srv/d" + ending).contains("mv /srv/d /srv/d.damaged"))
+        #expect(!DiskAdvice.replaceDirectory("/var/lib" + ending).contains("mv "))
+    }
 }

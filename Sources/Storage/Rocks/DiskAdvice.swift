@@ -30,8 +30,16 @@ package enum DiskAdvice {
 
     /// Tells the operator what to do about damage that the store cannot repair by itself: replace the data directory.
     package static func replaceDirectory(_ directory: String) -> String {
-        let command = ShellCommand("mv").operands([directory, directory + ".damaged"])
-        return "stop the node and move its data away: \(command); then start it again, and it "
-            + "recovers from the other replicas; without any, restore a backup first"
+        let outcome: String = "recovers from the other replicas; without any, restore a backup first"
+        if WrittenPath(directory).isSharedFolder() {
+            return "stop the node; \(directory) is a shared folder, so leave it in its place; start the node with a "
+                + "new folder as --data-dir, and it " + outcome
+        }
+        // After a final `/` or `/.`, the suffix would name a folder inside the directory.
+        var names: [String] = directory.split(atASCII: "/")
+        while names.count > 1, names.last == "" || names.last == "." { names.removeLast() }
+        let path: String = names.joined(separator: "/")
+        let command = ShellCommand("mv").operands([path, path + ".damaged"])
+        return "stop the node and move its data away: \(command); then start it again, and it " + outcome
     }
 }

@@ -38,12 +38,21 @@ def private_folders(*options):
     ("/var/lib/.", "/var/lib"), ("/var/./lib//", "/var/lib"), ("/var/lib/hedgehogdb/..", "/var/lib"),
     ("/../var/lib/a/b/../../", "/var/lib"), ("/.", ""), ("/var/log", "/var/log"), ("/usr/bin/", "/usr/bin"),
     ("/root", "/root"), ("/home/ann", "/home/ann"), ("/dev/shm", "/dev/shm"), ("/etc/ssh", "/etc/ssh"),
+    ("/usr/lib/x86_64-linux-gnu", "/usr/lib/x86_64-linux-gnu"), ("/root/.ssh", "/root/.ssh"),
+    ("/run/user/1000", "/run/user/1000"),
 ])
 @pytest.mark.parametrize("option", ["--config-dir", "--data-dir"])
 def test_init_cluster_gives_no_shared_folder_away(option, given, taken):
     folders, warnings = private_folders("db-1", option, given)
     assert folders[option == "--data-dir"] == f"{taken}/hedgehogdb"
     assert f"{option} {given} is a shared folder" in warnings
+
+
+def test_init_cluster_warns_of_a_folder_with_other_files(tmp_path):
+    (tmp_path / "redis").mkdir()
+    assert private_folders("db-1", "--folder", "a", "--data-dir", tmp_path / "redis")[1] == ""
+    (tmp_path / "redis/dump.rdb").touch()
+    assert "has other files" in private_folders("db-1", "--folder", "b", "--data-dir", tmp_path / "redis")[1]
 
 
 def test_init_cluster_corrects_links_parents_and_stored_plans(tmp_path):
