@@ -40,7 +40,7 @@ extension Exchange: Caller {
         guard body.count > loopBytes, let workers = context.workers else { return try proceed(try parse(body)) }
         let work = { @Sendable in Result { () throws(Failure) in try parse(body) } }
         do {
-            try workers.offload(work) { [self] result in
+            try workers.compute(work) { [self] result in
                 guard isOpen else { return }
                 do throws(Failure) { try proceed(try result.get()) } catch { fail(error) }
             }

@@ -180,7 +180,7 @@ extension Exchange {
             return respond(status: status, fields: compressedFields, body: Gzip.compress(body))
         }
         do {
-            try workers.offload({ Gzip.compress(body) }) { [self] compressed in
+            try workers.compute({ Gzip.compress(body) }) { [self] compressed in
                 if isOpen { respond(status: status, fields: compressedFields, body: compressed) }
             }
         } catch {

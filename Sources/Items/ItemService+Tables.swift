@@ -21,7 +21,9 @@ extension ItemService {
         precondition(!tables.isEmpty, "no schema is to be confirmed")
         if PlantedFault.schemaNotConfirmed.isPlanted { return host.enqueue { completion(.success(true)) } }
         let gathering = Gathering<Result<Bool, ItemError>>(count: tables.count) { results in
-            completion(results.first { (try? $0.get()) != true } ?? .success(true))
+            // The request runs again only if all its tables are now known.
+            let failure: Result<Bool, ItemError>? = results.first { (try? $0.get()) == nil }
+            completion(failure ?? .success(results.allSatisfy { (try? $0.get()) == true }))
         }
         for (place, known) in tables.enumerated() {
             readTable(known.name, trace: trace) { latest in

@@ -146,7 +146,7 @@ final class ImportRun {
         if !hasMoreLines { swap(&part, &arrived) }
         let (reader, gzip, bytes, isLast) = (reader, gzip, part, hasWholeBody && arrived.isEmpty)
         do {
-            try workers.offload({
+            try workers.compute({
                 var reader = reader
                 let rows = gzip?.withLock { reader.take(bytes, isLast: isLast, unpackedBy: $0) }
                     ?? reader.take(bytes, isLast: isLast)

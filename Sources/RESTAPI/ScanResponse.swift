@@ -115,7 +115,7 @@ final class ScanResponse {
             completion(exchange.send(compressed))
         }
         do {
-            try workers.offload(compress) { send($0.0, $0.1) }
+            try workers.compute(compress) { send($0.0, $0.1) }
         } catch {
             let (gzip, compressed) = compress()
             send(gzip, compressed)

@@ -35,6 +35,11 @@ struct BulkJobs<Job> {
 
     mutating func end(_ number: Int) { running[number] = nil }
 
+    /// Whether jobs that have run for long take all places, so that a further one may have to wait for a broken disk.
+    func hangs(nowNanoseconds now: UInt64) -> Bool {
+        running.values.count { now >= $0 + ReactorLimits.urgentWaitNanoseconds } >= max(maximumRunning, 1)
+    }
+
     private func hasRoom(nowNanoseconds now: UInt64) -> Bool {
         guard now < yieldsUntilNanoseconds else { return true }
         let computing: Int = running.values.count { now < $0 + ReactorLimits.bulkComputingNanoseconds }

@@ -4,6 +4,8 @@ package enum ReactorLimits {
     static let reservedUrgentJobs: Int = 64
     /// How long an urgent job waits for a worker thread before the event loop runs it.
     static let urgentWaitNanoseconds: UInt64 = 500_000_000
+    /// How many computations the event loop takes over in one tick, while all worker threads hang.
+    static let reclaimedComputations: Int = 16
     /// The time after a small request for which the jobs of long scans still leave it a core.
     static let yieldingNanoseconds: UInt64 = 250_000_000
     /// A job of a long scan that has run for longer presumably waits for the disk, and so uses no core.

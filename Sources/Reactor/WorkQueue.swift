@@ -14,6 +14,11 @@ package final class WorkQueue {
     private let started = StartedJobs()
     /// The pending urgent jobs by their numbers, with the times at which the loop takes them back.
     private var urgentJobs: [Int: (job: Job, dueNanoseconds: UInt64)] = [:]
+    /// The pending computations, by their numbers.
+    private var computations: [Int: Job] = [:]
+    /// The number of jobs that threads had begun when they last made progress, and that time.
+    private var progress: (count: Int, atNanoseconds: UInt64) = (0, 0)
+    private var reclaimedCount: Int = 0
     private var bulk: BulkJobs<(_ number: Int) -> Void>
 
     /// `maximumPending` bounds `pendingCount`, apart from a few urgent jobs.
@@ -38,16 +43,50 @@ package final class WorkQueue {
     package func offloadBulk<Value: Sendable>(
         _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
     ) throws(ReactorError) {
+        try addBulkJob(then: complete) { [self] in _ = start(work, then: $0) }
+    }
+
+    /// Like `offload` or `offloadBulk`, for work that needs no disk. The loop runs it while all threads hang in other
+    /// jobs. [Otherwise: the other replicas deliver a page, but its answer waits behind reads of the own disk.]
+    package func compute<Value: Sendable>(
+        isBulk: Bool = false, _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
+    ) throws(ReactorError) {
+        loop.assertOnLoop()
+        if isBulk, !bulk.hangs(nowNanoseconds: EventLoop.monotonicNanoseconds()) {
+            return try addBulkJob(then: complete) { [self] in startComputation(work, then: $0) }
+        }
+        guard pendingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
+        startComputation(work, then: complete)
+    }
+
+    private func addBulkJob<Value>(
+        then complete: @escaping (Value) -> Void, start: @escaping (@escaping (Value) -> Void) -> Void
+    ) throws(ReactorError) {
         loop.assertOnLoop()
         guard pendingCount + bulk.waitingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
         bulk.add { [self] number in
-            _ = start(work) { value in
+            start { value in
                 self.bulk.end(number)
                 self.startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
                 complete(value)
             }
         }
         startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
+    }
+
+    private func startComputation<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
+    ) {
+        let number: Int = submittedCount
+        let counted = { @Sendable [started] () -> Value in
+            started.computing.add(1, ordering: .relaxed)
+            defer { started.computing.subtract(1, ordering: .relaxed) }
+            return work()
+        }
+        computations[number] = start(counted) { value in
+            self.computations[number] = nil
+            complete(value)
+        }
     }
 
     package func noteSmallRequest() { bulk.hasNewSmallRequest = true }
@@ -75,12 +114,25 @@ package final class WorkQueue {
         urgentJobs[number] = (job, EventLoop.monotonicNanoseconds() + ReactorLimits.urgentWaitNanoseconds)
     }
 
-    /// Takes back the urgent jobs that have waited too long for a thread. The loop then runs and completes them.
+    /// Takes back the urgent jobs that have waited too long for a thread, and the computations if all threads hang.
+    /// The loop then runs and completes them.
     package func reclaimUrgentJobs(nowNanoseconds: UInt64) {
         loop.assertOnLoop()
         for (number, urgent) in urgentJobs where urgent.dueNanoseconds <= nowNanoseconds {
             urgentJobs[number]?.dueNanoseconds = .max
-            urgent.job.reclaim()
+            if urgent.job.reclaim() { reclaimedCount += 1 }
+        }
+        reclaimComputations(nowNanoseconds: nowNanoseconds)
+    }
+
+    /// Threads that are only busy keep their queue, because the loop must not take over the work of an overload.
+    private func reclaimComputations(nowNanoseconds now: UInt64) {
+        let begun: Int = started.count.load(ordering: .relaxed) - reclaimedCount
+        let isComputing: Bool = started.computing.load(ordering: .relaxed) > 0
+        if begun > progress.count || waitingCount == 0 || isComputing { progress = (max(begun, progress.count), now) }
+        guard now - min(progress.atNanoseconds, now) >= ReactorLimits.urgentWaitNanoseconds else { return }
+        for number in computations.keys.sorted().prefix(ReactorLimits.reclaimedComputations) {
+            if computations.removeValue(forKey: number)?.reclaim() == true { reclaimedCount += 1 }
         }
     }
 
@@ -111,6 +163,8 @@ package final class WorkQueue {
 /// raise the number, and the event loop reads it.
 private final class StartedJobs: Sendable {
     let count = Atomic(0)
+    /// The computations that are running now.
+    let computing = Atomic(0)
 }
 
 /// A job for a worker thread of libuv. Only `perform` runs on that thread. libuv's hand-over to the thread and back
@@ -138,9 +192,9 @@ private class Job {
         precondition(status == 0, "queueing a job fails only without a work function")
     }
 
-    /// Removes the job from the queue of the threads, unless one of them has begun it.
-    final func reclaim() {
-        _ = uv_cancel(UnsafeMutableRawPointer(request).assumingMemoryBound(to: uv_req_t.self))
+    /// Removes the job from the queue of the threads and returns true, unless one of them has begun it.
+    final func reclaim() -> Bool {
+        uv_cancel(UnsafeMutableRawPointer(request).assumingMemoryBound(to: uv_req_t.self)) == 0
     }
 
     private func finish(wasReclaimed: Bool) {

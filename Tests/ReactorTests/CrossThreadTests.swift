@@ -105,6 +105,25 @@ import Testing
         #expect(queue.pendingCount == 0 && queue.waitingCount == 0)
     }
 
+    @Test("A computation completes although all threads hang", arguments: [false, true])
+    func computation(isBulk: Bool) throws {
+        let loop = try EventLoop()
+        let hanging = 128
+        let queue = WorkQueue(loop: loop)
+        let disk = DispatchSemaphore(value: 0)
+        var results: [Int] = []
+        for _ in 0..<hanging { try queue.offload({ disk.wait() }, then: {}) }
+        try queue.compute(isBulk: isBulk, { 7 }) { value in
+            results.append(value)
+            for _ in 0..<hanging { disk.signal() }
+        }
+        // Each thread that begins a job is progress, and lets one call pass.
+        for second in 1...2 * UInt64(hanging) { queue.reclaimUrgentJobs(nowNanoseconds: second * 1_000_000_000) }
+        loop.run()
+        #expect(results == [7])
+        #expect(queue.pendingCount == 0 && queue.waitingCount == 0)
+    }
+
     @Test("A full work queue throws, and accepts a job again when one has completed")
     func boundedQueue() throws {
         let loop = try EventLoop()

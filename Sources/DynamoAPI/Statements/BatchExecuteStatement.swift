@@ -44,7 +44,9 @@ struct BatchExecuteStatement: DynamoRequest {
                 let proceed: () -> Void = {
                     do throws(DynamoError) { try start(plan, call) } catch { call.fail(error) }
                 }
-                let isRejected: Bool = plan.contains { $0.error?.mayFollowFromSchema == true }
+                let isRejected: Bool = zip(statements, plan).contains { parsed, planned in
+                    parsed.error == nil && planned.error?.mayFollowFromSchema == true
+                }
                 if isRejected { call.confirmSchemas(then: proceed) } else { proceed() }
             }
         }

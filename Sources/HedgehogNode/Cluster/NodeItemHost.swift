@@ -43,11 +43,11 @@ final class NodeItemHost: ItemHost {
     func enqueue(_ work: @escaping () -> Void) { workers.loop.enqueue(work) }
 
     func offload<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
-        (try? workers.offload(work, then: complete)) != nil
+        (try? workers.compute(work, then: complete)) != nil
     }
 
     func offloadBulk<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
-        (try? workers.offloadBulk(work, then: complete)) != nil
+        (try? workers.compute(isBulk: true, work, then: complete)) != nil
     }
 
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64) {

@@ -13,6 +13,8 @@ final class SilentReplicas {
 
     func contains(_ member: MemberIndex) -> Bool { members.contains(member) }
 
+    func containsAny(of replicas: [MemberIndex]) -> Bool { !members.isEmpty && replicas.contains(where: contains) }
+
     func note(_ member: MemberIndex) {
         if !PlantedFault.silentReplicaAwaited.isPlanted { members.insert(member) }
     }
