@@ -37,7 +37,11 @@ extension ItemService {
         options.lifetime = lifetime ?? action.lifetime
         let began = host.monotonicNanoseconds
         change(key, in: table, by: edit.rule(bodyBytes: body.bytes), options, trace: trace) { [self] changed in
-            confirmAbsence(in: changed.flatMap { result(of: edit, $0) }, .write, since: began, completion: completion)
+            let edited: Result<Edited, ItemError> = changed.flatMap { result(of: edit, $0) }
+            guard case .delete = action, conditions.isEmpty, case .success(.unchanged) = changed else {
+                return confirmAbsence(in: edited, .write, since: began, completion: completion)
+            }
+            eraseHeldItems([(key, table)], trace: trace) { completion($0.map { .failure($0) } ?? edited) }
         }
     }
 

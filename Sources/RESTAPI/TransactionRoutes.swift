@@ -41,13 +41,13 @@ package struct TransactionRoutes {
         }
     }
 
-    /// Only a majority of the members can tell that a table does not exist, or for a request with a key that it belongs
-    /// to the DynamoDB API. [Otherwise: a node misses that the table was created again, and denies a committed key.]
+    /// Only a majority of the members can tell that a table does not exist, or that it belongs to the DynamoDB API.
+    /// [Otherwise: a node misses that the table was created again, and denies a committed key.]
     private func findTables(of request: TransactionRequest, _ exchange: Exchange, asked: Set<TableName> = []) {
         var found: [TableState] = []
         for name in request.operations.lazy.map(\.table) {
             let known = tables.live[Array(name.description.utf8)]
-            let isInDoubt = known?.hasKeySchema == true && request.token != nil && !asked.contains(name)
+            let isInDoubt = known?.hasKeySchema == true && !asked.contains(name)
             guard let table = known, !isInDoubt else {
                 if asked.contains(name) { return exchange.fail(Failure(.noTable(name))) }
                 return items.readTable(name, trace: exchange.trace) {
@@ -74,7 +74,7 @@ package struct TransactionRoutes {
         }
         let token = request.token?.within(tablePrefix: exchange.context.client?.tablePrefix)
         exchange.context.hasUncheckedToken = false
-        items.transact(actions, token: token, trace: exchange.trace) { result in
+        let answer = { (result: Result<ItemService.Transacted<Outcome, ItemError>, ItemError>) in
             guard exchange.isOpen else { return }
             exchange.context.details.noteTransaction(on: actions.map(\.item), result)
             switch exchange.unwrap(result) {
@@ -88,6 +88,16 @@ package struct TransactionRoutes {
                         $0.members(of: results[$1].value, results[$1].written, operations[$1])
                     }
                 }
+            }
+        }
+        items.transact(actions, token: token, trace: exchange.trace) { result in
+            guard case .success(.succeeded(let results)) = result else { return answer(result) }
+            let missed = operations.indices.filter {
+                operations[$0].isDeletion && operations[$0].conditions.isEmpty && results[$0].written == nil
+            }
+            // The transaction has committed, even if this fails.
+            items.eraseHeldItems(missed.map { (operations[$0].key, tables[$0]) }, trace: exchange.trace) { _ in
+                answer(result)
             }
         }
     }

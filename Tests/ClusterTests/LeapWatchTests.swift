@@ -14,7 +14,7 @@ struct LeapWatchTests {
         return readings.map { minute, error in
             let time = UInt64(Self.firstMinute + minute + error) * 60_000
             let steady = UInt64(minute) * 60_000
-            watch.observe(time, steady: steady)
+            watch.observe(time, steady: steady, witnessedAt: steady)
             return !watch.hasLeapt(to: time, steady: steady)
         }
     }

@@ -246,7 +246,10 @@ final class Gossip {
         {
             message.repair = arrears.report
             message.repair.queuedRequests = UInt16(clamping: pacer.queuedRequests)
-            message.repair.holdsExpiry = properties[target]?.knownLevel ?? .first >= .holdReports && time.reportsHold
+            if properties[target]?.knownLevel ?? .first >= .holdReports {
+                message.repair.holdsExpiry = time.reportsHold
+                message.repair.hasSkipped = time.reportsSkip
+            }
         }
         return message
     }
@@ -306,6 +309,7 @@ extension Gossip {
         time.measured(message.sender.nodeID, wallMilliseconds: message.wallMilliseconds, sentAtNanoseconds: sentAt)
         time.refresh(isDead: membership.isDead)
         if message.repair.holdsExpiry { time.notePeerHolds() }
+        if message.repair.hasSkipped { time.notePeerHasSkipped() }
         bootstrap.learn(message)
     }
 }

@@ -51,7 +51,7 @@ package final class Purger: BackgroundTask {
         let mayPurge = calls.roster.record.next == nil || PlantedFault.purgeWhileJoint.isPlanted
         guard running == nil, mayPurge, let own = calls.roster.selfIndex else { return }
         // [Otherwise: the clocks are a month ahead for seconds. The purge mark then dates all writes a month ahead.]
-        guard !time.isHolding || PlantedFault.purgedDuringHold.isPlanted else { return }
+        guard !time.mayHaveLeapt || PlantedFault.purgedDuringHold.isPlanted else { return }
         let now = clock.monotonicMilliseconds
         for _ in nextAt.indices {
             next = PartitionID((next.index + 1) % nextAt.count)

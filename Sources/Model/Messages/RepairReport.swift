@@ -19,6 +19,8 @@ package struct RepairReport: Equatable, Sendable {
     package var isInDoubt: Bool = false
     /// Whether the sender holds expiry, because cluster time has leapt.
     package var holdsExpiry: Bool = false
+    /// Whether the sender guards retries, because the clocks have made its cluster time skip.
+    package var hasSkipped: Bool = false
     /// The mean number of clients' requests that have lately waited in queues.
     package var queuedRequests: UInt16 = 0
 
@@ -27,14 +29,14 @@ package struct RepairReport: Equatable, Sendable {
     package var isEmpty: Bool { self == RepairReport() }
 }
 
-// Layout: flags (1; bit 0: in doubt; bit 1: holds expiry), queued requests (2), count (2), then for each debt the node
-// id (text), pending hints (8) and dropped hints (8).
+// Layout: flags (1; bit 0: in doubt; bit 1: holds expiry; bit 2: has skipped), queued requests (2), count (2), then for
+// each debt the node id (text), pending hints (8) and dropped hints (8).
 extension RepairReport {
     private static let minimumDebtBytes: Int = 18
     static let minimumBytes: Int = 5
 
     func append(to bytes: inout [UInt8]) {
-        bytes.append((isInDoubt ? 1 : 0) | (holdsExpiry ? 2 : 0))
+        bytes.append((isInDoubt ? 1 : 0) | (holdsExpiry ? 2 : 0) | (hasSkipped ? 4 : 0))
         bytes.appendBigEndian(queuedRequests)
         bytes.appendBigEndian(UInt16(debts.count))
         for debt in debts {
@@ -47,9 +49,10 @@ extension RepairReport {
     /// Throws for an empty report, because a heartbeat leaves that out.
     init(reading reader: inout WireReader) throws(WireError) {
         let start = reader.offset
-        let flags: UInt8 = try reader.flags(known: 3)
+        let flags: UInt8 = try reader.flags(known: 7)
         isInDoubt = flags & 1 != 0
         holdsExpiry = flags & 2 != 0
+        hasSkipped = flags & 4 != 0
         queuedRequests = try reader.integer(UInt16.self, .number)
         let count = try reader.count(
             UInt16.self, .knownNodes, limit: WireLimits.knownNodes, eachBytes: Self.minimumDebtBytes)

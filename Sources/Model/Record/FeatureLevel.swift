@@ -51,7 +51,7 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let trimmedLineages: FeatureLevel = FeatureLevel(7)
     /// All members answer offers, by which a conditional write takes one round.
     package static let offers: FeatureLevel = FeatureLevel(7)
-    /// All members report in their heartbeats that they hold expiry after a leap of the clocks.
+    /// All members report in their heartbeats that their clocks have skipped, and that they hold expiry.
     package static let holdReports = FeatureLevel(8)
     /// The highest level that this program knows.
     package static let latest = FeatureLevel(8)

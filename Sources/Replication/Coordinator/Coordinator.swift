@@ -212,7 +212,7 @@ extension Coordinator {
     package func settleDue(_ fences: StandingFences) {
         fences.dropFailedOffers { services.tables.catalog.live($0) != nil }
         for place in fences.takeDue() {
-            settle(place, above: fences.failedOffers[place] ?? .zero) { fences.settleEnded(place, with: $0) }
+            settle(place, above: fences.floorOfSettling(place)) { fences.settleEnded(place, with: $0) }
         }
     }
 

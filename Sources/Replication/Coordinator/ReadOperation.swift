@@ -259,7 +259,8 @@ final class StrongRead: Operation {
         guard let intent = row?.intent, !returnsIntents else { return answer(.item(row)) }
         // The old value under a second transaction's intent was current at some moment of this read.
         guard awaited ?? intent.id == intent.id, !PlantedFault.readIgnoresIntent.isPlanted else {
-            return answer(.item(row?.withoutIntent))
+            let old: StoredItem? = row?.withoutIntent
+            return answer(.item(heldItems == .shown ? old : context.services.time.shown(old, in: replicas.tableID)))
         }
         awaited = intent.id
         state = .awaitingIntent

@@ -167,6 +167,13 @@ package final class StandingFences {
         return taken
     }
 
+    /// Returns the version that the row must exceed with which this node settles a key. [Otherwise: a node with a wrong
+    /// clock leaves a fence of next month on one replica. The others grant each lower one, so it stays for a month.]
+    func floorOfSettling(_ place: RowPlace) -> Version {
+        let own: Version? = PlantedFault.settledBelowOwnFence.isPlanted ? nil : store.fences[place]
+        return max(failedOffers[place] ?? .zero, own ?? .zero)
+    }
+
     /// Records the end of an attempt to decide the pending conditional write of a key. If that write is still pending,
     /// the next attempt is due after a retry delay.
     func settleEnded(_ place: RowPlace, with answer: Coordinator.ChangeAnswer?) {

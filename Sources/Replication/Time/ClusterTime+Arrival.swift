@@ -64,18 +64,17 @@ extension ClusterTime {
     func noteCorrection(milliseconds correction: Int64) {
         if !leaps.hasObserved, !PlantedFault.firstMeasurementIsStandstill.isPlanted {
             firstCorrectionMilliseconds += correction
-        } else if correction > 0 {
-            noteSkip(milliseconds: UInt64(correction))
+            return
         }
+        if correction.magnitude >= tokenLimits.marginMilliseconds { reportSkip() }
+        if correction > 0 { noteSkip(milliseconds: UInt64(correction)) }
     }
 
     /// Notes that cluster time has just skipped so far ahead: by a gap of the monotonic clock, or by a correction.
     func noteSkip(milliseconds skipped: UInt64) {
         guard skipped >= tokenLimits.marginMilliseconds else { return }
         if !PlantedFault.retriesUnguardedAtSkip.isPlanted { guardRetries() }
-        var before: UInt64 = milliseconds.subtractingToZero(skipped)
-        if !PlantedFault.setBackBelieved.isPlanted { before = max(before, believedMilliseconds ?? 0) }
-        let began: Moment = moment(atMilliseconds: before)
+        let began: Moment = moment(atMilliseconds: max(milliseconds.subtractingToZero(skipped), floorMilliseconds))
         standstill = Standstill(
             began: min(began, recentStandstill?.began ?? began),
             backlogEndMilliseconds: clock.monotonicMilliseconds + tokenLimits.backlogMilliseconds)

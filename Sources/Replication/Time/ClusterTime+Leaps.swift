@@ -21,21 +21,35 @@ extension ClusterTime {
         guard isAlone || members > 1, let now = confirmedMilliseconds else { return }
         if !leaps.hasObserved, !PlantedFault.retriesUnguardedAtStart.isPlanted { guardRetries() }
         let steady: UInt64 = steadyClock.monotonicMilliseconds
-        leaps.observe(now, steady: steady)
+        leaps.observe(now, steady: steady, witnessedAt: witnessedAt(steady: steady))
         let isLeap: Bool = leaps.hasLeapt(to: now, steady: steady)
         guard !exchange(&wasHolding, with: isLeap), isLeap else { return }
+        // This node was there before the leap. [Otherwise: it is corrected a moment before a peer, and takes its hold.]
+        takesHoldOfPeerUntil = nil
         observer.noted(.clocksLeapt(holdMilliseconds: leaps.millisecondsLeft(steady: steady)))
     }
 
+    private func witnessedAt(steady: UInt64) -> UInt64 {
+        if PlantedFault.leapBelievedUnwitnessed.isPlanted { return steady }
+        guard isAlone else { return witnesses.witnessedAt }
+        // The last member of a larger cluster keeps its offset, and so does not follow a correction of its wall clock.
+        let shown: UInt64 = stored?.correcting(wallMilliseconds: clock.wallMilliseconds) ?? clock.wallMilliseconds
+        return offset == nil || milliseconds < shown + tokenLimits.marginMilliseconds ? steady : 0
+    }
+
     /// Whether expiry is held because cluster time has leapt.
-    package var isHolding: Bool {
-        isAgreed && leaps.hasLeapt(to: milliseconds, steady: steadyClock.monotonicMilliseconds)
+    package var isHolding: Bool { isAgreed && mayHaveLeapt }
+
+    /// Whether this node's time has leapt, also if it is uncertain.
+    package var mayHaveLeapt: Bool {
+        leaps.hasLeapt(to: milliseconds, steady: steadyClock.monotonicMilliseconds)
             && !PlantedFault.leapBelieved.isPlanted
     }
 
-    /// How long the hold lasts unless the clocks are corrected; 0 if there is none.
+    /// How long the hold lasts unless the clocks are corrected; 0 if there is none. Its last second waits until most
+    /// members answer.
     package var holdMillisecondsLeft: UInt64 {
-        isHolding ? leaps.millisecondsLeft(steady: steadyClock.monotonicMilliseconds) : 0
+        isHolding ? max(leaps.millisecondsLeft(steady: steadyClock.monotonicMilliseconds), 1_000) : 0
     }
 
     /// The time as it would be without the skips that have not lasted for a whole hold; nil before the first time.
@@ -43,8 +57,10 @@ extension ClusterTime {
 
     /// Cluster time, or the believed time while the clocks have just been set back. It dates what must not seem old
     /// once they are corrected.
-    package var latestMilliseconds: UInt64 {
-        PlantedFault.setBackBelieved.isPlanted ? milliseconds : max(milliseconds, believedMilliseconds ?? 0)
+    package var latestMilliseconds: UInt64 { max(milliseconds, floorMilliseconds) }
+
+    var floorMilliseconds: UInt64 {
+        PlantedFault.setBackBelieved.isPlanted ? 0 : leaps.floorMilliseconds(steady: steadyClock.monotonicMilliseconds)
     }
 
     /// Whether heartbeats report the hold. One that was taken from a peer is not passed on.
@@ -61,9 +77,32 @@ extension ClusterTime {
         hasHoldOfPeer = true
         leaps.doubt(now, steady: steady)
     }
+}
 
+// The guard of retries. Steps that were stamped while the clocks were behind seem old to every node, also to one that
+// has missed both skips. So the others report a skip, and a node that does not hear them keeps its guard up.
+extension ClusterTime {
     /// Whether no step may be trimmed, and no receipt counts as expired.
-    var guardsRetries: Bool { !leaps.hasObserved || steadyClock.monotonicMilliseconds < retriesGuardedUntil }
+    var guardsRetries: Bool {
+        let steady: UInt64 = steadyClock.monotonicMilliseconds
+        let isInTouch: Bool =
+            isAlone || witnesses.areRecent(steady: steady) || PlantedFault.retriesUnguardedWhileCutOff.isPlanted
+        return !leaps.hasObserved || steady < retriesGuardedUntil || !isInTouch
+    }
 
     func guardRetries() { retriesGuardedUntil = steadyClock.monotonicMilliseconds + retryGuardMilliseconds }
+
+    /// The last report guards its receiver until the guard of this node ends.
+    func reportSkip() {
+        let end: UInt64 = steadyClock.monotonicMilliseconds + retryGuardMilliseconds
+        reportsSkipUntil = end.subtractingToZero(witnesses.recentMilliseconds)
+    }
+
+    package var reportsSkip: Bool { steadyClock.monotonicMilliseconds < reportsSkipUntil }
+
+    package func notePeerHasSkipped() {
+        if PlantedFault.skipOfPeerIgnored.isPlanted || PlantedFault.retriesUnguardedAtSkip.isPlanted { return }
+        let end: UInt64 = steadyClock.monotonicMilliseconds + witnesses.recentMilliseconds
+        retriesGuardedUntil = max(retriesGuardedUntil, end)
+    }
 }

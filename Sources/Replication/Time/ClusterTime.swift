@@ -46,6 +46,9 @@ package final class ClusterTime {
     let retryGuardMilliseconds: UInt64
     /// The end of the guard of retries, by the steady clock.
     var retriesGuardedUntil: UInt64 = 0
+    /// Until this time of the steady clock, heartbeats report a skip.
+    var reportsSkipUntil: UInt64 = 0
+    var witnesses: ClockWitnesses
     /// How far measurements have moved cluster time before it was first confirmed.
     var firstCorrectionMilliseconds: Int64 = 0
     var gap: OpenGap?
@@ -75,6 +78,9 @@ package final class ClusterTime {
         holdMilliseconds = settings.leapHoldMilliseconds
         retryGuardMilliseconds = settings.retryGuardMilliseconds
         leaps = LeapWatch(holdMilliseconds: holdMilliseconds, marginMilliseconds: tokenLimits.marginMilliseconds)
+        witnesses = ClockWitnesses(
+            heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds,
+            marginMilliseconds: tokenLimits.marginMilliseconds)
         steadyClock = SteadyClock(clock, heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds)
         steadyClock.onGap = { [weak self] in self?.open($0) }
     }
@@ -122,6 +128,7 @@ extension ClusterTime {
             receivedAt: monotonicMicroseconds)
         steadyClock.lookForGap()
         guard sentAtNanoseconds >= measuresSince else { return }
+        witnesses.note(reading, of: member)
         judgeGap(by: member, before: readings[member], after: reading)
         if readings[member]?.isReplaced(by: reading) ?? true { readings[member] = reading }
     }
@@ -163,6 +170,7 @@ extension ClusterTime {
         offset = followed
         errorMicroseconds = error + abs(followed - chosen)
         findSkewedClocks(ownReading)
+        witnesses.judge(followed, by: ownReading, and: others, steady: steadyClock.monotonicMilliseconds)
         observe()
         persist()
     }

@@ -19,6 +19,8 @@ struct LeapWatch {
     /// The believed time less the steady clock; nil until there is a first time.
     private var believedOffset: Int64?
     private var skip: Skip?
+    /// The first time of this process less the steady clock, until a time is believed.
+    private var startOffset: Int64?
     private(set) var hasObserved: Bool = false
 
     init(holdMilliseconds: UInt64, marginMilliseconds: UInt64) {
@@ -32,18 +34,21 @@ struct LeapWatch {
         believedOffset = Int64(last) - Int64(steady)
     }
 
-    /// Takes a reading of confirmed cluster time.
-    mutating func observe(_ time: UInt64, steady: UInt64) {
+    /// Takes a reading of confirmed cluster time. Most clocks were last seen to agree with it at `witnessedAt`, and
+    /// only that shows how long a skip has lasted. [Otherwise: a node loses its peers while the clocks are ahead. Their
+    /// last readings outvote its corrected clock for the whole hold.]
+    mutating func observe(_ time: UInt64, steady: UInt64, witnessedAt: UInt64) {
         let offset = Int64(time) - Int64(steady)
         let isFirst: Bool = !exchange(&hasObserved, with: true)
         let lead: Int64 = offset - (believedOffset ?? offset)
         // Each restart takes time, so only a long one counts as a skip.
         let isUsualStart: Bool = isFirst && (0...Self.leapMilliseconds).contains(lead)
         if lead.magnitude < marginMilliseconds || isUsualStart { return believe(offset) }
+        if isFirst { startOffset = offset }
         if skip.map({ (offset - $0.offset).magnitude >= marginMilliseconds }) ?? true {
             skip = Skip(offset: offset, seenAt: steady)
         }
-        if millisecondsLeft(steady: steady) == 0 { believe(offset) }
+        if millisecondsLeft(steady: witnessedAt) == 0 { believe(offset) }
     }
 
     /// Takes `time` for the result of a leap. It is believed after the hold, or once it has been set back by a leap.
@@ -55,11 +60,18 @@ struct LeapWatch {
     private mutating func believe(_ offset: Int64) {
         believedOffset = offset
         skip = nil
+        startOffset = nil
     }
 
     /// Nil until there is a first time.
     func believedMilliseconds(steady: UInt64) -> UInt64? {
         believedOffset.map { UInt64(clamping: Int64(steady) + $0) }
+    }
+
+    /// The believed time, or after a long stop the time since the start, which is not believed yet. An earlier cluster
+    /// time has been set back.
+    func floorMilliseconds(steady: UInt64) -> UInt64 {
+        believedOffset.map { UInt64(clamping: Int64(steady) + max($0, startOffset ?? $0)) } ?? 0
     }
 
     /// Also judges a time that `observe` has not seen yet.
@@ -69,6 +81,6 @@ struct LeapWatch {
 
     /// How much longer the present skip must last to be believed.
     func millisecondsLeft(steady: UInt64) -> UInt64 {
-        holdMilliseconds.subtractingToZero(steady - (skip?.seenAt ?? steady))
+        holdMilliseconds.subtractingToZero(steady.subtractingToZero(skip?.seenAt ?? steady))
     }
 }

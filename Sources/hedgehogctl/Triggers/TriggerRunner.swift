@@ -130,7 +130,9 @@ final class TriggerRunner {
             switch gone {
             case .invalid: "the trigger's stored position is not valid"
             case .replaced: "the trigger's stream is gone: it has expired, or the table was deleted or created anew"
-            case .expired: "changes were missed: they are older than 24 hours, or the database may have lost writes"
+            case .expired:
+                "changes were missed: they are older than 24 hours, or the database may have lost writes; if the "
+                    + "cluster's clocks are ahead, correct them at once, and the records return"
             case .disabled: "the stream was disabled, and the trigger has reached its end"
             }
         return ControlFailure.notCarriedOut(

@@ -221,6 +221,8 @@ struct Mutants {
         .heldItemRemovedByRestore: .leapAhead, .holdForgottenAtStart: .startFarAhead, .leapStored: .startFarAhead,
         .holdOfPeerIgnored: .diskReplacedDuringHold, .heldSegmentDropped: .streamBesideLeap,
         .streamLabelRepeated: .streamAfterFutureTag, .enablingDatedByVersion: .streamAfterFutureTag,
+        .skipOfPeerIgnored: .retryAfterMissedSkip, .retriesUnguardedWhileCutOff: .retryAfterMissedSkip,
+        .leapBelievedUnwitnessed: .cutOffDuringLeap, .settledBelowOwnFence: .fenceOfWrongClock,
         .silentReplicaAwaited: .editsBesideHungDisk, .ownPageAwaited: .pagesBesideSlowReads,
         .schemaNotConfirmed: .schemaOfRecreatedTable, .newLevelEndsEdit: .levelRisesAtLoneNode,
     ]

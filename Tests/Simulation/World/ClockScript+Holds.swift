@@ -108,6 +108,21 @@ extension ClockScript {
         expect(base.stored(2, on: a)?.isTombstone == true, otherwise: "a short stop holds the sweep")
     }
 
+    /// Node c loses its peers while the clocks are ahead, and for longer than a hold after their correction.
+    func cutOffDuringHold() {
+        base.create()
+        putItems(0..<2)
+        moveClocks(by: Self.leap)
+        run.cut(c, from: a, b)
+        for node in run.nodes { node.clock.jump(byMilliseconds: -Self.leap) }
+        waitOutGuards()
+        run.run(milliseconds: 2_000)
+        run.network.reconnectAll()
+        moveClocks(by: 0)
+        run.run(milliseconds: 3_000)
+        expectItems([0, 1], after: "a cut during a leap")
+    }
+
     /// A node starts on an empty disk while the clocks are ahead, and recovers.
     func replaceDiskDuringHold() {
         base.create()

@@ -30,6 +30,49 @@ extension ClockScript {
         }
     }
 
+    /// Node c measures no clock while the others are two hours behind. It edits one item before its next measurement,
+    /// and one afterwards.
+    func retryAfterMissedSkip() {
+        base.create()
+        waitOutGuards()
+        run.network.holds = { $0.from == c.index && $0.isHeartbeat }
+        for node in [a, b] { node.clock.jump(byMilliseconds: -2 * Self.hour) }
+        run.run(milliseconds: 1_000)
+        let requests = (0..<2).map { key in
+            counters.increment(key, at: a)
+            return counters.makeIncrement(of: key, by: .sdk)
+        }
+        for request in requests {
+            counters.write(request, at: a)
+            counters.increment(request.key, at: a)
+        }
+        for node in [a, b] { node.clock.jump(byMilliseconds: 2 * Self.hour) }
+        run.run(milliseconds: 1_500)
+        counters.increment(0, at: c)
+        counters.releaseMessages()
+        run.run(milliseconds: 3_000)
+        counters.increment(1, at: c)
+        for request in requests {
+            _ = counters.send(request, to: a)
+            counters.expectCount(4, of: request.key)
+        }
+    }
+
+    /// A coordinator with a clock that was 40 days ahead has left a fence on one replica, and is gone.
+    func settleFenceOfWrongClock() {
+        base.create()
+        counters.increment(at: a)
+        let milliseconds = a.clock.wallMilliseconds + UInt64(40 * Self.day)
+        let fence = Version(clock: HybridTimestamp(milliseconds: milliseconds), writeID: 1)
+        let address = SimulatedDisk.Address(table: base.table(at: a).id, key: IndexedTable.key(0))
+        c.kill()
+        c.disk.apply(SimulatedBatch(fences: [address: fence], fencedClock: fence.clock))
+        c.start()
+        run.wait(until: "the fence has ended") { c.disk.fences.isEmpty }
+        counters.increment(at: b)
+        counters.expectCount(2)
+    }
+
     /// Makes requests on three items from `key` on, and repeats them after the fault and another client's edit. They
     /// are recognised by a step, by a receipt and by a token.
     private func repeatRequests(of key: Int, after fault: () -> Void) {

@@ -26,6 +26,9 @@ struct ClockScript {
         switch situation {
         case .retryAfterStartAhead: retryAfterStartAhead
         case .retryAfterSkip: retryAfterSkip
+        case .retryAfterMissedSkip: retryAfterMissedSkip
+        case .cutOffDuringLeap: cutOffDuringHold
+        case .fenceOfWrongClock: settleFenceOfWrongClock
         case .clocksSetBack: editWhileClocksAreSetBack
         case .startWithOldTime: editAfterStartWithOldTime
         case .leapAhead, .leapAtLoneNode: readDuringHold
@@ -89,6 +92,7 @@ extension Scenario {
         case .diskReplacedDuringHold:
             faults.losesDisks = true
             timing = Timing()
+        case .retryAfterMissedSkip: timing.failureMilliseconds = 10_000
         case .streamBesideLeap: segmentPeriods = [.milliseconds(1_000)]
         default: break
         }

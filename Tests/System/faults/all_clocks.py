@@ -1,6 +1,7 @@
 """Faults of all wall clocks of a cluster at once, as one time server causes them. The cluster needs `clocks=True`."""
 
 import time
+from collections.abc import Sequence
 from email.utils import parsedate_to_datetime
 from typing import Any
 
@@ -20,16 +21,17 @@ def shorten_hold(node: Any) -> None:
     set_hold(node, "1s")
 
 
-def set_clocks(cluster: Any, offset_seconds: float) -> None:
-    """Returns when the cluster time of each node follows the clocks."""
+def set_clocks(cluster: Any, offset_seconds: float, running: Sequence[Any] = ()) -> None:
+    """Returns when the cluster time of each node follows the clocks, or that of the `running` ones."""
     def follows(node: Any) -> bool:
         shown = parsedate_to_datetime(node.ask("GET", "/livez").header("Date")).timestamp()
         return abs(shown - time.time() - offset_seconds) < 60
 
     for clock in cluster.processes.clocks:
         clock.set(offset_seconds)
-    wait_until(lambda: all(map(follows, cluster.nodes)), "cluster time follows the clocks")
-    cluster.settle()
+    wait_until(lambda: all(map(follows, running or cluster.nodes)), "cluster time follows the clocks")
+    if not running:
+        cluster.settle()
 
 
 def crash_and_start(cluster: Any, offset_seconds: float) -> None:

@@ -1,5 +1,6 @@
 """One of three nodes is alive, but its disk hangs or its catalog is outdated. No request may fail for that."""
 
+import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -48,15 +49,18 @@ def test_queries_and_scans_ask_the_others_while_the_own_disk_is_slow(fresh_clust
     sick = cluster.first
     cluster.create("orders", id="S", number="N")
     for number in range(20):
-        cluster.call("PutItem", "orders", Item=item(id="ann", number=number, text="x" * 1000))
+        cluster.call("PutItem", "orders", Item=item(id="ann", number=number, text="x" * 5000))
     # The start writes the items into a table file, and has no caches.
     sick.kill()
     sick.start_and_wait()
     cluster.settle()
-    with disk_fault("slow-reads", sick):
+    query = {"KeyConditionExpression": "id = :id"} | values(id="ann")
+    with disk_fault("slow-reads", sick), ThreadPoolExecutor(8) as pool:
+        # Their reads take all worker threads, and such large answers are built on workers, too.
+        assert list(pool.map(lambda _: found("Query", **query), range(8))) == [20] * 8
         for consistent in False, True:
             assert found("Scan", ConsistentRead=consistent) == 20
-            assert found("Query", KeyConditionExpression="id = :id", ConsistentRead=consistent, **values(id="ann")) == 20
+            assert found("Query", ConsistentRead=consistent, **query) == 20
             assert found("Scan", FilterExpression="attribute_exists(id)", ConsistentRead=consistent) == 20
         for level in "eventual", "strong":
             assert call(sick, "GET", f"orders/items?consistency={level}").json()["count"] == 20
@@ -101,6 +105,8 @@ def test_a_cut_off_node_rejects_no_request_by_an_outdated_key(network, fresh_clu
         wait_until(lambda: attempt(first, "POST", "", {"name": "native"}).status in (201, 409), "a native table")
         assert send_all() == {"ServiceUnavailable"}
         assert attempt(third, "PUT", "native/items/a?consistency=strong", {}).status == 503
+        put = json.dumps({"operations": [{"op": "put", "table": "native", "key": "a", "item": {}}]}).encode()
+        assert third.ask("POST", "/api/v1/transactions", put).status == 503
     wait_until(lambda: send_all() == {"ok"}, "the requests succeed")
     assert send("GetItem", table | {"Key": item(old="a")}) == "ValidationException"
 

@@ -1,5 +1,6 @@
 """Most clocks are wrong for seconds. No write counts twice or is refused, and no item or record is erased."""
 
+import json
 import time
 
 import pytest
@@ -46,6 +47,28 @@ def test_a_retry_after_a_start_ahead_counts_once(fresh_cluster, count, ahead):
     assert cluster.call("GetItem", "dynamodb", Key=item(id="token"))["Item"] == item(id="token", n=1)
 
 
+def test_a_retry_counts_once_at_a_node_that_has_missed_a_set_back(fresh_cluster):
+    hold_seconds = 20
+    cluster = fresh_cluster(clocks=True, prepare=lambda node: set_hold(node, f"{hold_seconds}s"))
+    *others, paused = cluster.nodes
+    for api in APIS:
+        create_table(cluster, api, api)
+    counters = [Counter(cluster, api, api, "calm") for api in APIS]
+    # The guard of the start must have ended.
+    time.sleep(hold_seconds * 1.1)
+    paused.pause()
+    set_clocks(cluster, -2 * HOUR, others)
+    for counter in counters * 3:
+        counter.increment(others[0])
+    set_clocks(cluster, 0, others)
+    paused.resume()
+    cluster.settle()
+    for counter in counters:
+        counter.increment(paused)
+        counter.repeat(others[0], counter.identities[0])
+    assert [counter.value(others[0]) for counter in counters] == [4] * len(counters)
+
+
 def counter_with_cut_mark(cluster, nodes, hours):
     """Only these nodes, which are the first, live through the hours. They need a short hold."""
     create_table(cluster, "dynamodb", "counts")
@@ -88,6 +111,19 @@ def test_updates_work_at_a_node_that_starts_with_its_old_time(fresh_cluster):
     assert refusals(counter, [third]) == []
 
 
+def test_updates_work_at_a_node_that_has_just_returned_when_the_clocks_fall_behind(fresh_cluster):
+    cluster = fresh_cluster(clocks=True, prepare=shorten_hold)
+    *others, third = cluster.nodes
+    counter = counter_with_cut_mark(cluster, others, hours=3)
+    set_hold(third, "10m")
+    cluster.processes.clock(3).set(3 * HOUR)
+    third.start_and_wait()
+    cluster.settle()
+    for hours in -2, 3:
+        set_clocks(cluster, hours * HOUR)
+    assert refusals(counter, [third]) == []
+
+
 @pytest.mark.parametrize("count", [1, 3])
 @pytest.mark.parametrize("move", [set_clocks, crash_and_start])
 def test_reads_hide_items_while_the_clocks_are_ahead_and_erase_none(fresh_cluster, count, move):
@@ -102,16 +138,40 @@ def test_reads_hide_items_while_the_clocks_are_ahead_and_erase_none(fresh_cluste
     assert attempt(cluster.next_node, "GET", "month/items/key-0?consistency=strong").status == 404
     assert attempt(cluster.next_node, "POST", "month/items/key-1/touch", b"").status == 404
     assert attempt(cluster.next_node, "DELETE", "month/items/key-2").status == 404
+    assert attempt(cluster.next_node, "DELETE", "month/items/key-3", None, ["Idempotency-Key: once"]).status == 404
+    deletion = json.dumps({"operations": [{"op": "delete", "table": "month", "key": "key-4"}]}).encode()
+    assert cluster.next_node.ask("POST", "/api/v1/transactions", deletion).status == 200
     time.sleep(SWEEP_SECONDS)
     holds = [metric(node, HOLD) for node in cluster.nodes]
     findings = {each["code"] for each in ask_json(cluster.first, "/api/v1/debug/health")["findings"]}
 
     move(cluster, 0)
-    assert set(exported(cluster.first, "month")) == {f"key-{number}" for number in range(ITEMS) if number != 2}
+    assert set(exported(cluster.first, "month")) == {f"key-{number}" for number in {*range(ITEMS)} - {2, 3, 4}}
     assert all(0 < hold <= 600 for hold in holds)
     assert "expiry_held" in findings
     assert "expiry_behind" not in findings
     assert [metric(node, HOLD) for node in cluster.nodes] == [0] * count
+
+
+def test_a_node_that_loses_its_peers_during_a_leap_erases_nothing(fresh_cluster):
+    hold_seconds = 15
+    cluster = fresh_cluster(clocks=True, prepare=lambda node: set_hold(node, f"{hold_seconds}s"))
+    *lost, third = cluster.nodes
+    call(cluster.first, "POST", "", {"name": "month", "ttl": 30 * DAY})
+    put_all(cluster.first, "month", {f"key-{number}": {} for number in range(ITEMS)})
+    set_clocks(cluster, 40 * DAY, cluster.nodes)
+    for node in lost:
+        node.kill()
+    for clock in cluster.processes.clocks:
+        clock.set(0)
+    time.sleep(hold_seconds + SWEEP_SECONDS)
+    assert metric(third, HOLD) > 0
+    for node in lost:
+        node.start()
+    for node in lost:
+        node.wait_until_ready()
+    set_clocks(cluster, 0)
+    assert len(exported(third, "month")) == ITEMS
 
 
 def test_a_leap_that_lasts_is_believed(fresh_cluster):
