@@ -9,6 +9,16 @@ import Testing
     /// Returns a cluster whose item has been edited 32 times.
     private func edited(nodes: Int = 3, level: FeatureLevel = .trimmedLineages) throws -> ReplicaGroup {
         let group = try ReplicaGroup(nodes, level: level)
+        // The group has no heartbeats, so each node confirms its time as if it were alone.
+        for node in group.nodes {
+            let record = node.calls.record
+            let alone = ClusterRecord(
+                clusterID: record.clusterID, epoch: 1, members: [record.members[node.index]],
+                quorums: try Quorums(replicas: 1, members: 1, read: nil, write: nil), partitions: 16,
+                gcGraceMilliseconds: 600_000, hintWindowMilliseconds: 300_000)
+            node.dependencies.time.adopt(alone) { _ in false }
+            node.dependencies.time.observe()
+        }
         for id in 1...32 as ClosedRange<UInt64> { _ = group.append("a", id: id, fingerprint: 0) }
         return group
     }
@@ -48,7 +58,9 @@ import Testing
         _ = group.append("b", id: 100)
         _ = group.append("a", id: 32, fingerprint: 0)
         #expect(group.values == [String(repeating: "a", count: 32) + "b"])
-        group.advance(node.settings.tokenLimits.backlogMilliseconds)
+        node.dependencies.time.observe()
+        group.advance(node.settings.retryGuardMilliseconds)
+        node.dependencies.time.observe()
         _ = group.append("c", id: 101)
         #expect(try row(of: group).lineage?.steps.count == 3)
     }
