@@ -127,8 +127,7 @@ def test_a_node_with_missed_keys_denies_no_committed_token(network, start):
         for number in numbers:
             wait_until(lambda number=number: send(first, number) == "ok", f"transaction {number} commits")
         assert repeat_all() == ["InternalServerError"] * len(typed) + ["unknown"]
-        wait_until(lambda: result_of(Caller(third).attempt(*typed[0])) == CANCELLED,
-                   "it cancels a request without a token by its own table")
+        assert result_of(Caller(third).attempt(*typed[0])) == "ServiceUnavailable"
     wait_until(are_repeated, "it recognises the tokens after its return")
     assert later <= {"ok", "InternalServerError", "TransactionInProgressException", "unknown"}
     outdated = {"TransactItems": [{"Delete": {"TableName": "other", "Key": item(old="a")}}],
