@@ -154,12 +154,17 @@ def test_reads_hide_items_while_the_clocks_are_ahead_and_erase_none(fresh_cluste
 
 
 def test_a_node_that_loses_its_peers_during_a_leap_erases_nothing(fresh_cluster):
+    def has_measured_all():
+        members = ask_json(third, "/api/v1/cluster/nodes")["nodes"]
+        return all(abs(member.get("clock_offset_ms") or 0) < HOUR * 1000 for member in members)
+
     hold_seconds = 15
     cluster = fresh_cluster(clocks=True, prepare=lambda node: set_hold(node, f"{hold_seconds}s"))
     *lost, third = cluster.nodes
     call(cluster.first, "POST", "", {"name": "month", "ttl": 30 * DAY})
     put_all(cluster.first, "month", {f"key-{number}": {} for number in range(ITEMS)})
     set_clocks(cluster, 40 * DAY, cluster.nodes)
+    wait_until(has_measured_all, "node-3 has measured both other clocks")
     for node in lost:
         node.kill()
     for clock in cluster.processes.clocks:
