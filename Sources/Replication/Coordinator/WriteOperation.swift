@@ -147,7 +147,7 @@ final class WriteOperation: Operation {
 extension WriteOperation {
     private func startStrong(_ replicas: ReplicaSet) {
         if PlantedFault.oneRoundStrongWrite.isPlanted, case .put = kind { return write(above: nil) }
-        // [Otherwise: only a replica whose disk hangs is heard. It shows no recent edit, so a lineage is erased.]
+        // [Otherwise: only a replica whose disk hangs answers. It shows no recent edit, so a lineage is erased.]
         let skipsOwn: Bool = !context.services.silentReplicas.containsAny(of: replicas.members)
         let own = skipsOwn && floorCoversOwnReplica(in: replicas) ? context.ownReplica(in: replicas) : nil
         let quorum = PlantedFault.firstRoundOfR.isPlanted ? Quorum.read : .fence

@@ -133,9 +133,8 @@ final class QuorumScan: Operation {
         if item.isTombstone { return .absent }
         // The listing of the member with the values does not count if its disk has got another id since.
         guard let whole = listed[valueHolder ?? holder], whole.version == item.version else { return open }
-        let time: ClusterTime = context.services.time
-        guard time.isDue(item.expiry) else { return .item(.init(key: position, item: whole)) }
-        return !request.showsHeldItems && time.hides(item, in: request.table.id) ? .absent : open
+        guard context.services.time.isDue(item.expiry) else { return .item(.init(key: position, item: whole)) }
+        return !request.showsHeldItems && context.services.time.hides(item, in: request.table.id) ? .absent : open
     }
 
     /// Few reads run at once until the items are known to be small, and none begins once they fill a page. [Otherwise:

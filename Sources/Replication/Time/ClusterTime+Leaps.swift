@@ -80,7 +80,7 @@ extension ClusterTime {
 }
 
 // The guard of retries. Steps that were stamped while the clocks were behind seem old to every node, also to one that
-// has missed both skips. So the others report a skip, and a node that does not hear them keeps its guard up.
+// has missed both skips. So the others report a skip, and a node that does not reach them keeps its guard up.
 extension ClusterTime {
     /// Whether no step may be trimmed, and no receipt counts as expired.
     var guardsRetries: Bool {
