@@ -25,7 +25,8 @@ from harness.shell import Shell
 
 FILES = ("doc/hedgehogdb/docs/alerts.md", "hedgehogdb/dashboards/ring.json", "hedgehogdb/rules/alerts.yml",
          "hedgehogdb/hedgehogdb.logrotate", "man/man1/hedgehogctl.1.gz", "doc/hedgehogdb/CHANGELOG.md",
-         "hedgehogdb/hedgehogdb@.service", "hedgehogdb/hedgehogdb-trigger@.service")
+         "hedgehogdb/hedgehogdb@.service", "hedgehogdb/hedgehogdb-trigger@.service",
+         "hedgehogdb/hedgehogdb-trigger-user@.service")
 
 
 @pytest.fixture(scope="module")
