@@ -285,6 +285,18 @@ struct FullDiskTests {
         #expect(isCommittedAtLast(put(other.id, "after", 1), fixture))
     }
 
+    @Test("A small write on a full disk gives another program little of the reserve, so deletes still work")
+    func smallWrite() throws {
+        let fixture = try fixture(reserveBytes: nil)
+        disk.fillCompletely()
+        while fixture.store.state == .writable { fixture.iterate() }
+        var shortened = users
+        shortened.options = TableOptions([.feed(.bytes, 4_096)], version: version(9))
+        #expect(fixture.submit(shortened) == .committed)
+        disk.fillCompletely()
+        #expect(fixture.submit(delete(users.id, "old", 9)) == .committed)
+    }
+
     @Test("The check whether a failed database can be opened again gives none of the reserved space to other programs")
     func probe() {
         var health = WriteHealth(directory: disk.path, disk: DiskSpaceMonitor(directory: disk.path, reserveBytes: nil))

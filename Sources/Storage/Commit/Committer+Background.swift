@@ -15,7 +15,8 @@ extension Committer {
     func commitBackgroundRows() {
         let hasRows = !backgroundRows.isEmpty
         guard hasRows || isTrimDue else { return }
-        if hasRows, health.isShortOfSpace { makeRoom(nowNanoseconds: monotonicNanoseconds()) }
+        // These rows are small enough for the margin that a flush gets.
+        if hasRows, health.isShortOfSpace { makeRoom(for: 0, nowNanoseconds: monotonicNanoseconds()) }
         beginBatch([])
         _ = finishBatch(engine.commitThreadDatabase, synced: true, raisesDurableSequence: false)
         // Rows that the store refuses are not tried again at once either.

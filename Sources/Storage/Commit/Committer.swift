@@ -288,17 +288,22 @@ extension Committer {
             tick(nowNanoseconds: now)
         }
         if health.isShortOfSpace, commands.contains(where: mayUseReserve) {
-            makeRoom(nowNanoseconds: now)
+            makeRoom(for: commands.reduce(0) { $0 + $1.weightBytes }, nowNanoseconds: now)
         }
         batch.begin(nowNanoseconds: now, commands: commands.count)
     }
 
     /// Makes room on a full disk, because even a deletion needs space to be written. Reopens RocksDB if it refuses
-    /// writes, and deletes the placeholder files that reserve space for this case. If that is not enough, waits a
+    /// writes, and deletes the placeholder files whose space a write of `bytes` needs. If that is not enough, waits a
     /// limited time for compactions to free more space.
-    func makeRoom(nowNanoseconds: UInt64) {
+    func makeRoom(for bytes: Int, nowNanoseconds: UInt64) {
         if health.fault != nil || harmlessErrors > 0 { tick(nowNanoseconds: nowNanoseconds) }
-        health.releaseReserve()
+        let database: Database? = engine.commitThreadDatabase
+        if database?.isCompacting == false {
+            health.releaseReserve(forWriteOf: bytes, unflushedBytes: database?.unflushedBytes ?? 0)
+        } else {
+            health.releaseReserve()
+        }
         let end = nowNanoseconds + StorageLimits.roomWaitMilliseconds * 1_000_000
         while !health.disk.hasRoom(leavingQuarters: 1), !holdsCompactions, monotonicNanoseconds() < end {
             compactions.hurry()

@@ -112,6 +112,22 @@ struct DiskSpaceMonitor {
         return DataDirectory.takesFiles(directory)
     }
 
+    /// Removes only as many placeholder files as a write of `bytes` and RocksDB's next flush need, and at most those
+    /// that `releaseReserve` removes. [Otherwise: the store writes one row of metadata while another program is filling
+    /// the disk. That program gets the whole space, and the store can delete nothing.]
+    mutating func releaseReserve(forWriteOf bytes: Int, unflushedBytes: UInt64) {
+        readSpace()
+        let neededBytes: UInt64 = Self.flushBytes(unflushedBytes) + 2 * UInt64(bytes)
+        guard let space, neededBytes <= availableBytes, space.freeFiles >= StorageLimits.filesToReopen / 2 else {
+            return releaseReserve()
+        }
+        guard space.freeBytes < neededBytes, reserve.heldFiles > StorageLimits.filesKeptToReopen else { return }
+        let fileBytes: UInt64 = reserve.heldBytes / reserve.heldFiles
+        let keptBytes: UInt64 = max(availableBytes - neededBytes, fileBytes * StorageLimits.filesKeptToReopen)
+        reserve.hold(keptBytes, fileBytes: fileBytes)
+        readSpace()
+    }
+
     /// Frees disk space for deletes and compactions by removing three quarters of the placeholder files that reserve
     /// it. The next call of `holdReserve` creates them again. The last quarter stays reserved for reopening the
     /// database. [Otherwise: another program takes the freed space and a compaction fails. RocksDB deletes that

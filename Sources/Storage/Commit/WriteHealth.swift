@@ -123,6 +123,10 @@ extension WriteHealth {
 
     mutating func releaseReserve() { disk.releaseReserve() }
 
+    mutating func releaseReserve(forWriteOf bytes: Int, unflushedBytes: UInt64) {
+        disk.releaseReserve(forWriteOf: bytes, unflushedBytes: unflushedBytes)
+    }
+
     /// Gives all reserved disk space to the opening of the database. Called when the failed database has been closed.
     mutating func makeRoomToReopen() {
         disk.releaseWholeReserve()

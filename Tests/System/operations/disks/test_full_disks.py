@@ -155,7 +155,8 @@ def test_full_disk_needs_copies_and_is_named(beside_full_disk, request):
         command = subprocess.Popen([CONTROL, "set-replication", "3", "--read-quorum", "1", "--write-quorum", "3",
                                     "--yes", "--wait", "--url", first.url], stdout=file, stderr=file)
     request.addfinalizer(command.kill)
-    wait_until(lambda: cause in output.read_text(), "hedgehogctl names the full disk while it waits")
+    wait_until(lambda: cause in output.read_text() or command.poll() is not None, "hedgehogctl waits or ends")
+    assert cause in output.read_text()
     wait_until(lambda: all(waiting_for(node).startswith(cause) for node in cluster.nodes), "each status names it")
     assert cause in " ".join(cluster.command("doctor", node=first).out.split())
     Path(full.store).with_name("ballast").unlink()
