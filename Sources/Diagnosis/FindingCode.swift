@@ -34,6 +34,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     case zoneRisk = "zone_risk"
     case streamUnsynced = "stream_unsynced"
     case triggerStopped = "trigger_stopped"
+    case triggerUnknown = "trigger_unknown"
     case triggerFailing = "trigger_failing"
     case triggerBehind = "trigger_behind"
     case streamReaderBehind = "stream_reader_behind"
@@ -135,6 +136,7 @@ extension Finding {
         case .zoneRisk: ("the cluster would not have survived the loss of a zone", [])
         case .streamUnsynced: ("\(member) ran with --sync interval, although tables had streams", [])
         case .triggerStopped: ("a trigger had stopped", [])
+        case .triggerUnknown: ("the state of a trigger was unknown", [])
         case .triggerFailing: ("the handler of a trigger failed again and again", [])
         case .triggerBehind: ("a trigger was far behind", [])
         case .streamReaderBehind: ("a consumer of a stream was far behind", [])

@@ -362,6 +362,23 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case ownPageAwaited = "own-page-awaited"
     case schemaNotConfirmed = "schema-not-confirmed"
     case newLevelEndsEdit = "new-level-ends-edit"
+    case takeoverWithoutSilence = "takeover-without-silence"
+    case silenceOfAnyVersion = "silence-of-any-version"
+    case takeoverByOwnSetting = "takeover-by-own-setting"
+    case leaseFromAnswer = "lease-from-answer"
+    case leaseNeverEnds = "lease-never-ends"
+    case leaseNotReleased = "lease-not-released"
+    case lostAnswerEndsLease = "lost-answer-ends-lease"
+    case invocationUnverified = "invocation-unverified"
+    case rollbackPassesVerification = "rollback-passes-verification"
+    case rolledBackStateOverwritten = "rolled-back-state-overwritten"
+    case lastWriteUnchecked = "last-write-unchecked"
+    case positionOfLastRead = "position-of-last-read"
+    case positionBeforeSave = "position-before-save"
+    case failedRecordsPassed = "failed-records-passed"
+    case futureReportTrusted = "future-report-trusted"
+    case reportDatedByVersion = "report-dated-by-version"
+    case silenceNotWatched = "silence-not-watched"
 
 #if PLANTED_FAULTS
     /// The known mistake that this process makes on purpose, to test whether the simulation detects it. Set once,

@@ -24,6 +24,10 @@ package struct TriggerState: Equatable, Sendable {
     package var lastError: String = ""
     /// The error that has ended the last runner, until another one reads all shards.
     package var endedBy: String = ""
+    /// Rises with each write of a runner, so that no two have the same state. Runners of release 0.5.0 leave it out.
+    package var renewal: Int = 0
+    /// The cluster time of that write by the runner's last answer; 0 if it is left out.
+    package var reportedSeconds: Int = 0
 
     package init(position: String) { self.position = position }
 
@@ -41,6 +45,8 @@ package struct TriggerState: Equatable, Sendable {
         savedBatches = item.count("saved_batches") ?? 0
         lastError = item.string("last_error")
         endedBy = item.string("ended_by")
+        renewal = item.count("renewal") ?? 0
+        reportedSeconds = item.count("reported_at") ?? 0
     }
 
     package var json: [UInt8] {
@@ -57,19 +63,18 @@ package struct TriggerState: Equatable, Sendable {
             $0.member("saved_batches", savedBatches)
             $0.member("last_error", lastError)
             $0.member("ended_by", endedBy)
+            if renewal > 0 { $0.member("renewal", renewal) }
+            if reportedSeconds > 0 { $0.member("reported_at", reportedSeconds) }
         }
         return writer.bytes
     }
 
-    /// The time leaves room for a restart, or for a second runner to take over.
-    package func isStopped(afterSilentSeconds seconds: Int) -> Bool {
-        !endedBy.isEmpty || seconds > 2 * takeoverSeconds
-    }
-
-    /// Without a runner nobody knows whether records wait, so any since its last report may.
-    package func lagSeconds(writtenAt written: Int, now: Int) -> Int {
-        let oldest: Int = dueSeconds == 0 ? written : min(dueSeconds, written)
-        return max(0, (isStopped(afterSilentSeconds: now - written) ? now : written) - oldest)
+    /// Whether the two differ at most in the members that each write sets anew.
+    func hasContent(of other: TriggerState) -> Bool {
+        var same: TriggerState = self
+        same.renewal = other.renewal
+        same.reportedSeconds = other.reportedSeconds
+        return same == other
     }
 
     /// Lambda's rule for the names of functions.

@@ -22,6 +22,22 @@ struct TriggerRulesTests {
         #expect(scene(.triggerStopped, 1).first.summary.hasPrefix("the trigger orders/mailer has stopped"))
     }
 
+    @Test func aTriggerIsUnknownOnlyIfNoMemberCanReadIt() {
+        let unread = Scene { scene in
+            scene[1].set(.triggerUnknown, "orders/mailer", to: 1)
+            scene[2].set(.triggerUnknown, "orders/mailer", to: 1)
+            scene[3].set(.triggerUnknown, "orders/*", to: 1)
+        }
+        #expect(unread.lines == ["warning trigger_unknown"])
+        #expect(unread.first.summary == "the state of the trigger orders/mailer is unknown")
+        let readByOne = Scene { scene in
+            scene[1].set(.triggerUnknown, "orders/mailer", to: 1)
+            scene[2].set(.triggerLag, "orders/mailer", to: 0)
+            scene[3].set(.triggerUnknown, "orders/*", to: 1)
+        }
+        #expect(readByOne.lines == [])
+    }
+
     @Test func oneTriggerDoesNotHideAnother() {
         let lines = scene(.triggerStopped, 1, names: ["orders/mailer", "orders/search"]).lines
         #expect(lines == ["warning trigger_stopped", "warning trigger_stopped"])

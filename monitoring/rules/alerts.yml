@@ -761,12 +761,13 @@ groups:
           max by (job, trigger) (hedgehog_trigger_stopped) == 1
           or max by (job, trigger) (hedgehog_trigger_retries) >= 5
           or max by (job, trigger) (hedgehog_trigger_lag_seconds) >= 12 * 3600
+          or min by (job, trigger) (hedgehog_trigger_unknown) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The trigger {{ $labels.trigger }} has stopped, fails or is 12 hours behind"
+          summary: "The trigger {{ $labels.trigger }} has stopped, fails, is 12 hours behind or cannot be read"
           description: Records expire after 24 hours. hedgehogctl list-triggers shows its state and its error.
-          findings: trigger_stopped, trigger_failing, trigger_behind
+          findings: trigger_stopped, trigger_unknown, trigger_failing, trigger_behind
           runbook_url: "{{ $externalLabels.runbooks }}#hedgehogtriggerblocked"
       - alert: HedgehogTriggerGaveUp
         # Only a runner keeps the count up to date. Without one, HedgehogTriggerBlocked fires.

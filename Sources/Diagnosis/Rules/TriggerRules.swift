@@ -1,7 +1,7 @@
 internal import Base
 internal import Observability
 
-/// Finds triggers that have stopped, fail, are behind or have given up batches.
+/// Finds triggers that have stopped, fail, are behind or have given up batches, and those that cannot be read.
 struct TriggerRules {
     /// So many attempts take about two seconds.
     private static let blockingFailures: Double = 5
@@ -9,14 +9,34 @@ struct TriggerRules {
 
     let survey: Survey
 
-    /// All members read the same items, so one that has them is enough.
+    /// All members read the same items, so the first one that knows a trigger is enough.
     var findings: [Finding] {
-        guard let metrics = survey.joined.map(\.metrics).first(where: { !$0.series(.triggerLag).isEmpty }) else {
-            return []
+        var known: Set<String> = []
+        var findings: [Finding] = []
+        for metrics in survey.joined.map(\.metrics) {
+            for (labels, lag) in metrics.series(.triggerLag) where known.insert(labels[0]).inserted {
+                if let finding = delay(of: labels[0], lag: lag, metrics) { findings.append(finding) }
+                if let finding = savedBatches(of: labels[0], metrics) { findings.append(finding) }
+            }
         }
-        return metrics.series(.triggerLag).flatMap { labels, lag in
-            [delay(of: labels[0], lag: lag, metrics), savedBatches(of: labels[0], metrics)].compactMap { $0 }
+        return findings + unknownTriggers(beside: known).map(unknown)
+    }
+
+    /// `TABLE/*` counts only if no member has a name for a trigger of that table.
+    private func unknownTriggers(beside known: Set<String>) -> [String] {
+        let unread = survey.joined.flatMap { $0.metrics.series(.triggerUnknown) }.filter { $1 == 1 }.map { $0.0[0] }
+        let names: Set<String> = Set(unread).subtracting(known)
+        let named: Set<String> = known.union(names.filter { !$0.hasSuffix("*") })
+        return names.sorted().filter { name in
+            !name.hasSuffix("*") || !named.contains { $0.hasPrefix(name.dropLast()) }
         }
+    }
+
+    private func unknown(_ trigger: String) -> Finding {
+        Finding(
+            .warning, .triggerUnknown, at: nil, "the state of the trigger \(trigger) is unknown",
+            impact: "No member can read it, and a runner delivers nothing while it cannot either. " + Self.loss,
+            advice: "Strong reads fail. Cure the findings on members and their disks first.")
     }
 
     private func delay(of trigger: String, lag: Double, _ metrics: MetricReadings) -> Finding? {

@@ -2,7 +2,8 @@
 
 extension MetricFamily {
     static let triggers: [MetricFamily] = [
-        triggerLag, triggerStopped, triggerRetries, triggerSavedBatches, triggerInvocationFailures, triggerRecords,
+        triggerLag, triggerStopped, triggerUnknown, triggerRetries, triggerSavedBatches, triggerInvocationFailures,
+        triggerRecords,
     ]
 
     package static let triggerLag: MetricFamily = gauge(
@@ -12,6 +13,10 @@ extension MetricFamily {
     package static let triggerStopped: MetricFamily = gauge(
         "hedgehog_trigger_stopped", "1 if an error has ended the runner, or none has reported for twice --takeover.",
         labels: ["trigger"])
+    package static let triggerUnknown: MetricFamily = gauge(
+        "hedgehog_trigger_unknown",
+        "1 if this node has failed to read the trigger's state for 10 s. Its other series are then left out. The name "
+            + "is TABLE/* if no read has succeeded since the node's start.", labels: ["trigger"])
     package static let triggerRetries: MetricFamily = gauge(
         "hedgehog_trigger_retries", "How often the batch that blocks a shard has failed in a row; 0 if none does.",
         labels: ["trigger"])

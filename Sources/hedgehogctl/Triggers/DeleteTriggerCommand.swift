@@ -28,7 +28,7 @@ struct DeleteTriggerCommand: ParsableCommand {
     }
 
     /// [Otherwise: a supervisor restarts the runner, whose --since then repeats or skips changes.]
-    private func isAbandoned(_ stored: TriggerTable.Stored, in table: TriggerTable) throws -> Bool {
+    private func isAbandoned(_ stored: StoredTrigger, in table: TriggerTable) throws -> Bool {
         guard !stored.state.runner.isEmpty else { return true }
         name.log("waiting up to \(stored.state.takeoverSeconds) s for a sign of its runner \(stored.state.runner)")
         for _ in 0..<stored.state.takeoverSeconds {

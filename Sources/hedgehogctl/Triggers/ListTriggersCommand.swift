@@ -9,10 +9,26 @@ struct ListTriggersCommand: ParsableCommand {
     private struct Row {
         let table: String
         let name: String
-        let state: TriggerState
-        let status: String
-        let lagSeconds: Int
+        var watch: RunnerWatch
+        let savedBatches: Int
+
+        var state: TriggerState {
+            var state: TriggerState = watch.state
+            state.savedBatches = savedBatches
+            return state
+        }
+
+        var status: String {
+            if watch.state.runner.isEmpty || watch.isStopped { return "stopped" }
+            return watch.state.failuresInRow > 0 ? "failing" : "running"
+        }
+
+        /// Whether only a change of the item can show that its runner is alive.
+        var needsSecondRead: Bool { !watch.state.runner.isEmpty && watch.needsSecondRead }
     }
+
+    /// With the default `--takeover`, a runner writes its item within this time.
+    private static let secondReadSeconds: UInt32 = 3
 
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "list-triggers", abstract: "Show the triggers, how far they are behind, and their errors.")
@@ -27,31 +43,40 @@ struct ListTriggersCommand: ParsableCommand {
             if let table, !names.contains(table + suffix) { _ = try session.answer(to: .describe(table)) }
             let tables: [String] = names.filter { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
             let sources = FeedSources(session, keepsTrying: false, waitSeconds: 0)
-            let rows: [Row] = try tables.filter { $0 == table ?? $0 }.flatMap { table in
+            var rows: [Row] = try tables.filter { $0 == table ?? $0 }.flatMap { table in
                 let items = try sources.items(of: table + suffix, under: TriggerState.keyPrefix)
                 return try items.compactMap { try row($0.name, of: table, sources) }
             }
+            try readAgain(&rows, sources)
             try session.show(json(of: rows), list: "triggers") { text(of: rows).utf8 }
         }
     }
 
-    /// Both times are the cluster's: that of the item's version, and that of the answer.
     private func row(_ name: String, of table: String, _ sources: FeedSources) throws -> Row? {
-        let call: Call = .get(table + TriggerState.tableSuffix, TriggerState.keyPrefix + name, .strong)
-        guard let found = try sources.response(to: call, unless: [404]), var state = TriggerState(json: found.item)
-        else { return nil }
-        let now: Int = sources.clusterSeconds
-        let digits = (found.headers["ETag"] ?? "").drop { !$0.isHexDigit }.prefix(16)
-        guard let clock = UInt64(digits, radix: 16) else {
-            throw ControlFailure.invalidAnswer("it has no ETag")
+        guard let (state, version) = try read(name, of: table, sources) else { return nil }
+        let watch = RunnerWatch(state, version: version, at: sources.time)
+        let count: Int = try SavedBatches.count(of: name, in: table + TriggerState.tableSuffix, sources)
+        return Row(table: table, name: name, watch: watch, savedBatches: count)
+    }
+
+    private func readAgain(_ rows: inout [Row], _ sources: FeedSources) throws {
+        guard rows.contains(where: \.needsSecondRead) else { return }
+        Terminal.wait(seconds: Self.secondReadSeconds)
+        for (index, row) in rows.enumerated() where row.needsSecondRead {
+            guard let (state, version) = try read(row.name, of: row.table, sources) else { continue }
+            rows[index].watch.update(state, version: version, at: sources.time)
         }
-        let written = Int(HybridTimestamp(rawValue: clock).milliseconds / 1_000)
-        let isStopped: Bool = state.runner.isEmpty || state.isStopped(afterSilentSeconds: now - written)
-        state.savedBatches = try SavedBatches.count(of: name, in: table + TriggerState.tableSuffix, sources)
-        return Row(
-            table: table, name: name, state: state,
-            status: isStopped ? "stopped" : state.failuresInRow > 0 ? "failing" : "running",
-            lagSeconds: state.lagSeconds(writtenAt: written, now: now))
+    }
+
+    private func read(
+        _ name: String, of table: String, _ sources: FeedSources
+    ) throws -> (state: TriggerState, version: HybridTimestamp)? {
+        let call: Call = .get(table + TriggerState.tableSuffix, TriggerState.keyPrefix + name, .strong)
+        guard let found = try sources.response(to: call, unless: [404]), let state = TriggerState(json: found.item)
+        else { return nil }
+        let digits = (found.headers["ETag"] ?? "").drop { !$0.isHexDigit }.prefix(16)
+        guard let clock = UInt64(digits, radix: 16) else { throw ControlFailure.invalidAnswer("it has no ETag") }
+        return (state, HybridTimestamp(rawValue: clock))
     }
 
     private func json(of rows: [Row]) -> [UInt8] {
@@ -61,7 +86,7 @@ struct ListTriggersCommand: ParsableCommand {
                     $0.member("table", row.table)
                     $0.member("name", row.name)
                     $0.member("status", row.status)
-                    $0.member("lag_seconds", row.lagSeconds)
+                    $0.member("lag_seconds", row.watch.lagSeconds)
                     $0.member("state") { $0.raw { $0 += row.state.json } }
                 }
             }
@@ -76,7 +101,8 @@ struct ListTriggersCommand: ParsableCommand {
         for row in rows {
             let state: TriggerState = row.state
             let counts: [String] = [state.records, state.failures, state.savedBatches].map(\.description)
-            let cells: [String] = [row.table, row.name, row.status, "\(row.lagSeconds) s"] + counts + [state.runner]
+            let lag: String = "\(row.watch.lagSeconds) s"
+            let cells: [String] = [row.table, row.name, row.status, lag] + counts + [state.runner]
             grid.add(cells.map(printable))
             let error: String = state.endedBy.isEmpty && state.failuresInRow > 0 ? state.lastError : state.endedBy
             if !error.isEmpty { errors += printable("\(row.table)/\(row.name): \(error)") + "\n" }

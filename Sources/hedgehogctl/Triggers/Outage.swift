@@ -2,10 +2,9 @@ internal import Control
 
 /// Tolerates requests that no node serves, and reports only the first of a series.
 struct Outage {
-    static let pause: Duration = .milliseconds(500)
-
+    /// The failure of the last request; nil if a node has served it.
+    private(set) var failure: ControlFailure?
     private let name: TriggerName
-    private var isReported: Bool = false
 
     init(_ name: TriggerName) { self.name = name }
 
@@ -13,12 +12,12 @@ struct Outage {
     mutating func attempt<Value>(_ work: () throws -> Value) throws -> Value? {
         do {
             let value: Value = try work()
-            isReported = false
+            failure = nil
             return value
         } catch let failure as ControlFailure where FeedSources.isTransient(failure) {
             let text: String = failure.description.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-            if !isReported { name.log("trying all nodes until one answers: \(text)") }
-            isReported = true
+            if self.failure == nil { name.log("trying all nodes until one answers: \(text)") }
+            self.failure = failure
             return nil
         }
     }

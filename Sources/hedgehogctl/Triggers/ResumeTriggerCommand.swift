@@ -10,6 +10,9 @@ struct ResumeTriggerCommand: ParsableCommand {
         commandName: "resume-trigger", abstract: "Let a trigger go on after expired records, or in the next stream.",
         discussion: "It skips no record of the last 24 hours. Start the runner again afterwards.")
 
+    private static let remedy: String = "if the handler keeps a copy or a total, compare that with the table"
+    private static let expiry: String = "the records that have expired or were lost never reach the handler; " + remedy
+
     @OptionGroup var name: TriggerName
     @OptionGroup var server: ServerOptions
 
@@ -18,21 +21,29 @@ struct ResumeTriggerCommand: ParsableCommand {
             let table = TriggerTable(name, session)
             guard var stored = try table.read() else { throw name.unknown }
             let position: String = stored.state.position
-            var place: StreamPlace =
-                try afterExpired(position, table.sources) ?? nextStream(after: position, table.sources)
+            let inSameStream: StreamPlace? = try afterExpired(position, table.sources)
+            var place: StreamPlace = try inSameStream ?? nextStream(after: position, table.sources)
             try place.fix(table.sources)
             stored.state.position = place.token
             // A runner that still holds the old position loses its lease.
             (stored.state.runner, stored.state.endedBy) = ("", "")
             // A write whose answer was lost is repeated at another node, and then finds its own version.
-            let written: TriggerTable.Stored? = try table.write(stored.state, over: stored.version) ?? table.read()
+            let written: StoredTrigger? = try table.write(stored.state, over: stored.version) ?? table.read()
             guard written?.state.position == place.token else {
                 throw ControlFailure.notCarriedOut("the trigger has changed meanwhile; repeat the command")
             }
+            session.advise("warning: " + (inSameStream == nil ? gap(after: position, before: place) : Self.expiry))
             try session.show(JSONWriter.line { $0.member("position", place.token) }) {
                 "\(name.name) goes on in the stream \(printable(place.label))\n".utf8
             }
         }
+    }
+
+    private func gap(after position: String, before place: StreamPlace) -> String {
+        let old: String = printable(String(position.prefix { $0 != "," }))
+        return "changes between the last record that the trigger has got from the stream \(old) and the oldest of "
+            + "the stream \(printable(place.label)) never reach the handler: a table records none while it has no "
+            + "stream; " + Self.remedy
     }
 
     /// Moves only the logs whose next record has expired. Returns nil if the stream is gone or read to its end.

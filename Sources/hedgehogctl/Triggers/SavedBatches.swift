@@ -16,6 +16,13 @@ struct SavedBatches {
         let reason: String
     }
 
+    struct CountedPage {
+        /// The batches of this page and of the earlier ones.
+        let total: Int
+        /// Nil after the last page.
+        let next: String?
+    }
+
     private static let partBytes: Int = 32 << 10
 
     let table: TriggerTable
@@ -48,12 +55,22 @@ struct SavedBatches {
 
     func count() throws -> Int { try Self.count(of: table.name.name, in: stateTable, table.sources) }
 
-    /// Counts up to one page, so that the request stays cheap.
     static func count(of name: String, in stateTable: String, _ sources: FeedSources) throws -> Int {
+        var page: CountedPage = try count(of: name, in: stateTable, after: nil, sources)
+        while page.next != nil { page = try count(of: name, in: stateTable, after: page, sources) }
+        return page.total
+    }
+
+    static func count(
+        of name: String, in stateTable: String, after earlier: CountedPage?, _ sources: FeedSources
+    ) throws -> CountedPage {
         var range = ScanRange(prefix: "saved/\(name)/", consistency: .strong)
         range.keysOnly = true
         range.limit = 1_000
-        return JSONMembers(try sources.answer(to: .scan(stateTable, range))[...]).count("count") ?? 0
+        if let next = earlier?.next { try range.advance(to: next) }
+        let page = JSONMembers(try sources.answer(to: .scan(stateTable, range))[...])
+        let total: Int = (earlier?.total ?? 0) + (page.count("count") ?? 0)
+        return CountedPage(total: total, next: page["next"].flatMap(jsonString))
     }
 
     func all() throws -> [Entry] {

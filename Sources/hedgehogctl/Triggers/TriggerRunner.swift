@@ -1,107 +1,135 @@
-internal import Attributes
 internal import Base
 internal import Control
 internal import Triggers
 
-/// Waits until no other runner works, starts the lanes, and stores their position.
-final class TriggerRunner {
-    /// A changed position is stored so often. After a crash, the batches since then are repeated.
-    private static let storeInterval: Duration = .milliseconds(200)
+#if canImport(FoundationEssentials)
+internal import FoundationEssentials
+#else
+internal import Foundation
+#endif
 
+/// Carries out the steps of a `TriggerSupervisor`, which it shares with the threads of its lanes.
+final class TriggerRunner {
     private let trigger: Trigger
     private let session: Session
     private let table: TriggerTable
-    private let lease: TriggerLease
+    private let supervisor: Locked<TriggerSupervisor>
     private let waiter: LoopWait
     private let timeoutMilliseconds: Int?
     private var outage: Outage
-    private var stored: (state: TriggerState, at: ContinuousClock.Instant)?
-    private var countedAt: ContinuousClock.Instant?
+    private var threads: [WorkerThread] = []
+    private var savedCount: SavedBatchCount
+    private var isStopRequested: Bool = false
 
     init(_ trigger: Trigger, _ session: Session) {
         self.trigger = trigger
         self.session = session
         table = TriggerTable(trigger.name, session)
-        lease = TriggerLease(table, takeoverSeconds: trigger.takeoverSeconds)
+        let process: ProcessInfo = .processInfo
+        supervisor = Locked(
+            TriggerSupervisor(
+                runner: "\(process.hostName):\(process.processIdentifier):\(randomHexadecimal(digits: 8))",
+                takeoverSeconds: trigger.takeoverSeconds,
+                closedStream: trigger.name.explained(StreamPlace.Gone.disabled)))
         waiter = LoopWait(session.loop)
         outage = Outage(trigger.name)
+        savedCount = SavedBatchCount(table: table)
         timeoutMilliseconds = session.timeoutMilliseconds
     }
 
     func run(since: String?) throws {
+        defer {
+            supervisor.withLock { $0.abort() }
+            joinLanes()
+        }
         do {
-            try TriggerStart(trigger: trigger, table: table, waiter: waiter).prepare(since: since)
+            let start = TriggerStart(trigger: trigger, table: table, waiter: waiter)
+            while try outage.attempt({ try start.prepare(since: since) }) == nil {
+                let pause: Duration = .milliseconds(TriggerSupervisor.outagePauseMilliseconds)
+                if waiter.wait(atMost: pause, until: { Interruption.hasCome }) { return }
+            }
             // [Otherwise: the wait for one frozen node uses up the lease.]
             session.timeoutMilliseconds = timeoutMilliseconds.map { min($0, max(trigger.takeoverSeconds * 250, 2_000)) }
-            while !Interruption.hasCome {
-                if let taken = try outage.attempt(take), let taken { try lead(Locked(taken)) }
-                waiter.wait(atMost: Outage.pause) { Interruption.hasCome }
-            }
+            try supervise()
         } catch {
-            throw explained(error)
+            throw trigger.name.explained(error)
         }
     }
 
-    private func take() throws -> TriggerProgress? {
-        guard let state = try lease.take() else { return nil }
-        return TriggerProgress(try StreamPlace(state.position, in: trigger.name.table, table.sources), state)
+    private func supervise() throws {
+        while true {
+            noticeInterruption()
+            switch decide({ $0.next(at: $1) }) {
+            case .read: try attempt(read)
+            case .write(let state, let version): try attempt { try write(state, over: version) }
+            case .startLanes(let position): try attempt { try startLanes(at: position) }
+            case .wait(let milliseconds):
+                if outage.failure == nil { try attempt(countSavedBatches) }
+                waiter.wait(atMost: .milliseconds(milliseconds)) {
+                    noticeInterruption()
+                    return supervisor.withLock { $0.isWakeful }
+                }
+            case .end(let failure, let isStored): return try end(with: failure, isStored: isStored)
+            }
+        }
     }
 
-    /// Returns after a signal, or when another runner has taken over.
-    private func lead(_ progress: Locked<TriggerProgress>) throws {
-        (stored, countedAt) = (nil, nil)
-        trigger.name.log("running")
-        let threads: [WorkerThread] = (0..<StreamLimits.shards).map { startLane($0, progress) }
-        let isHolder = Result { try supervise(progress) }
-        progress.withLock {
-            $0.isStopping = true
-            $0.leaseEnd = .now
+    private func decide<Result: Sendable>(_ change: (inout TriggerSupervisor, RunnerTime) -> Result) -> Result {
+        let now: RunnerTime = table.sources.time
+        return supervisor.withLock { change(&$0, now) }
+    }
+
+    private func attempt(_ request: () throws -> Void) throws {
+        if try outage.attempt(request) == nil { decide { $0.didFail(at: $1) } }
+    }
+
+    private func noticeInterruption() {
+        guard Interruption.hasCome, !exchange(&isStopRequested, with: true) else { return }
+        supervisor.withLock { $0.requestStop() }
+        if supervisor.withLock({ $0.report }) != nil { trigger.name.log("stopping after the running invocations") }
+    }
+
+    private func read() throws {
+        guard let stored = try table.read() else {
+            throw ControlFailure.notCarriedOut("the trigger was deleted from the table \(trigger.name.stateTable)")
         }
-        for thread in threads { thread.join() }
-        guard try isHolder.get() else { return trigger.name.log("another runner has taken over") }
-        var last: TriggerProgress = progress.withLock { $0 }
-        if last.lanes.allSatisfy(\.isClosed) { last.stop(because: StreamPlace.Gone.disabled) }
-        var state: TriggerState = last.report
-        state.runner = ""
-        if let failure = last.failure { state.endedBy = "\(explained(failure))" }
+        switch decide({ $0.didRead(stored, at: $1) }) {
+        case nil: break
+        case .waiting(let holder, let seconds):
+            trigger.name.log("waiting: \(holder) holds it until it is silent for \(seconds) s")
+        case .takenOver: trigger.name.log("another runner has taken over")
+        case .rolledBack:
+            trigger.name.log(
+                "the stored state is not the last that this runner has written: it was rolled back or edited; "
+                    + "stopping the lanes, and going on from the stored position")
+        }
+    }
+
+    private func write(_ state: TriggerState, over version: String) throws {
+        let written: StoredTrigger? = try table.write(state, over: version)
+        decide { $0.didWrite(version: written?.version, at: $1) }
+    }
+
+    private func startLanes(at position: String) throws {
+        joinLanes()
+        var place: StreamPlace
         do {
-            _ = try lease.renew(state)
-        } catch {
-            trigger.name.log("the last position is not stored, so the next runner may repeat some batches")
-            throw last.failure ?? error
+            place = try StreamPlace(position, in: trigger.name.table, table.sources)
+        } catch let gone as StreamPlace.Gone {
+            let failure: any Error = trigger.name.explained(gone)
+            return supervisor.withLock { $0.stop(because: failure) }
         }
-        if let failure = last.failure { throw failure }
-    }
-
-    /// Returns true when all lanes have ended, and false if another runner has taken over.
-    private func supervise(_ progress: Locked<TriggerProgress>) throws -> Bool {
-        repeat {
-            if Interruption.hasCome, !progress.withLock({ exchange(&$0.isStopping, with: true) }) {
-                trigger.name.log("stopping after the running invocations")
-            }
-            if try outage.attempt({ try store(progress) }) == false { return false }
-        } while !waiter.wait(
-            atMost: Self.storeInterval, until: { progress.withLock { $0.lanes }.allSatisfy(\.hasEnded) })
-        return true
-    }
-
-    private func store(_ progress: Locked<TriggerProgress>) throws -> Bool {
-        let state: TriggerState = progress.withLock { $0.report }
-        if let stored, stored.state == state, .now - stored.at < .seconds(trigger.takeoverSeconds) / 8 { return true }
-        guard try lease.renew(state) else { return false }
-        stored = (state, .now)
-        progress.withLock { [end = lease.end] in $0.leaseEnd = end }
-        // Other commands delete saved batches, and an earlier runner may add one late.
-        if countedAt.map({ .now - $0 > .seconds(state.savedBatches > 0 ? 5 : 60) }) ?? true {
-            let count: Int = try SavedBatches(table: table).count()
-            countedAt = .now
-            progress.withLock { $0.state.savedBatches += count - state.savedBatches }
+        if place.numbers.contains(nil) { try place.fix(table.sources) }
+        supervisor.withLock { [place] in
+            $0.didStartLanes(label: place.label, positions: place.numbers.map { $0 ?? 0 })
         }
-        return true
+        savedCount = SavedBatchCount(table: table)
+        trigger.name.log("running")
+        threads = place.numbers.indices.map { startLane($0, of: place) }
     }
 
-    private func startLane(_ shard: Int, _ progress: Locked<TriggerProgress>) -> WorkerThread {
-        let (trigger, addresses) = (trigger, table.sources.candidates)
+    private func startLane(_ shard: Int, of place: StreamPlace) -> WorkerThread {
+        let (trigger, supervisor, addresses) = (trigger, supervisor, table.sources.candidates)
         let (authorities, timeout) = (session.authorities, timeoutMilliseconds)
         let thread = WorkerThread { @Sendable in
             do {
@@ -109,34 +137,29 @@ final class TriggerRunner {
                 defer { session.close() }
                 session.authorities = authorities
                 session.timeoutMilliseconds = timeout
-                try ShardLane(shard, of: trigger, progress, session).run()
+                try ShardLane(shard, of: place, trigger, supervisor, session).run()
             } catch {
-                progress.withLock { $0.stop(because: error) }
+                let failure: any Error = trigger.name.explained(error)
+                supervisor.withLock { $0.stop(because: failure) }
             }
-            progress.withLock { $0.lanes[shard].hasEnded = true }
+            supervisor.withLock { $0.endLane(shard) }
         }
         guard let thread else { fatalError("the system allows no further thread") }
         return thread
     }
 
-    private func explained(_ error: any Error) -> any Error {
-        var gone = error as? StreamPlace.Gone
-        if case ControlFailure.refused(let refusal) = error, refusal.code == DynamoError.Kind.resourceNotFound.rawValue
-        {
-            gone = .replaced
-        }
-        guard let gone else { return error }
-        let reason: String =
-            switch gone {
-            case .invalid: "the trigger's stored position is not valid"
-            case .replaced: "the trigger's stream is gone: it has expired, or the table was deleted or created anew"
-            case .expired:
-                "changes were missed: they are older than 24 hours, or the database may have lost writes; if the "
-                    + "cluster's clocks are ahead, correct them at once, and the records return"
-            case .disabled: "the stream was disabled, and the trigger has reached its end"
-            }
-        return ControlFailure.notCarriedOut(
-            "\(reason); to go on with the oldest records that follow, run \(trigger.name.advised("resume-trigger")); "
-                + "to remove the trigger, \(trigger.name.advised("delete-trigger"))")
+    private func joinLanes() {
+        for thread in exchange(&threads, with: []) { thread.join() }
+    }
+
+    private func countSavedBatches() throws {
+        guard let known = supervisor.withLock({ $0.report })?.savedBatches else { return }
+        guard let difference = try savedCount.advance(known: known) else { return }
+        supervisor.withLock { $0.correctSavedBatches(by: difference) }
+    }
+
+    private func end(with failure: (any Error)?, isStored: Bool) throws {
+        if !isStored { trigger.name.log("the last position is not stored, so the next runner may repeat some batches") }
+        if let error = failure ?? (isStored ? nil : outage.failure) { throw error }
     }
 }

@@ -11,7 +11,7 @@ struct TriggerStart {
 
     func prepare(since: String?) throws {
         try checkTable()
-        let stored: TriggerTable.Stored? = try table.read()
+        let stored: StoredTrigger? = try table.read()
         var place = try StreamPlace(stored?.state.position ?? since ?? "0", in: trigger.name.table, table.sources)
         try checkFilters(for: place)
         if stored != nil, since != nil { trigger.name.log("it keeps its position; --since applies to a new trigger") }

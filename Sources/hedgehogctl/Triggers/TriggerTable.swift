@@ -5,11 +5,6 @@ internal import Triggers
 
 /// Reads and writes the items of one trigger, with strong consistency.
 struct TriggerTable {
-    struct Stored {
-        var state: TriggerState
-        let version: String
-    }
-
     let name: TriggerName
     let sources: FeedSources
 
@@ -22,7 +17,7 @@ struct TriggerTable {
 
     func create() throws { _ = try sources.response(to: .createTable(name.stateTable), unless: [409]) }
 
-    func read() throws -> Stored? {
+    func read() throws -> StoredTrigger? {
         guard let found = try sources.response(to: .get(name.stateTable, key, .strong), unless: [404]) else {
             return nil
         }
@@ -34,7 +29,7 @@ struct TriggerTable {
     }
 
     /// Returns nil if the item does not have that version. An earlier attempt of this write may be the reason.
-    func write(_ state: TriggerState, over version: String?) throws -> Stored? {
+    func write(_ state: TriggerState, over version: String?) throws -> StoredTrigger? {
         let put: Call = .put(name.stateTable, key, state.json, .strong)
         let response = try sources.response(
             to: version == nil ? put.ifAbsent : put.ifMatch(version), unless: [404, 412])
@@ -47,9 +42,9 @@ struct TriggerTable {
         return try sources.response(to: call, unless: [412]) != nil || read() == nil
     }
 
-    private func stored(_ state: TriggerState, _ response: ClientResponse) throws -> Stored {
+    private func stored(_ state: TriggerState, _ response: ClientResponse) throws -> StoredTrigger {
         guard let version = response.headers["ETag"] else { throw ControlFailure.invalidAnswer("it has no ETag") }
-        return Stored(state: state, version: version)
+        return StoredTrigger(state: state, version: version)
     }
 }
 

@@ -364,6 +364,20 @@ tests:
       - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerBlocked",alertstate="firing"})
         eval_time: 250s
         exp_samples: []
+  # A trigger counts as blocked while no node can read its state.
+  - interval: 10s
+    input_series:
+      - series: 'hedgehog_trigger_unknown{job="hedgehogdb",node_id="node-1",trigger="orders/mailer"}'
+        values: '1x28'
+      - series: 'hedgehog_trigger_unknown{job="hedgehogdb",node_id="node-2",trigger="orders/mailer"}'
+        values: '1x18 0x9'
+    promql_expr_test:
+      - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerBlocked",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{trigger="orders/mailer"}', value: 1}]
+      - expr: count by (trigger) (ALERTS{alertname="HedgehogTriggerBlocked",alertstate="firing"})
+        eval_time: 250s
+        exp_samples: []
   # HedgehogTriggerGaveUp ends when the batches are resent.
   - interval: 10s
     input_series:

@@ -51,7 +51,9 @@ def test_expired_records_are_an_error(fresh_cluster, tmp_path):
         assert trigger.launch("--since", 0).says("changes were missed").ended() == 1
         assert trigger.handled() == []
         wait_for_finding(cluster, "trigger_stopped")
-        assert trigger.command("resume-trigger").code == 0
+        resumed = trigger.command("resume-trigger")
+        assert resumed.code == 0
+        assert "have expired or were lost never reach the handler" in resumed.err
         trigger.start("--max-record-age", "1h")
         trigger.wait_for(2)
 
