@@ -213,7 +213,7 @@ let package = Package(
         .target(name: "HistoryChecker", path: "Tests/Simulation/HistoryChecker", swiftSettings: pureSettings),
 
         .target(
-            name: "Simulation", dependencies: ["Backups", "Base", "Cluster", "HistoryChecker", "Items"],
+            name: "Simulation", dependencies: ["Backups", "Base", "Cluster", "HistoryChecker", "Items", "Triggers"],
             path: "Tests/Simulation/World", swiftSettings: pureSettings),
         .executableTarget(
             name: "simulate", dependencies: ["Cluster", "Simulation", argumentParser],

@@ -23,6 +23,13 @@ import Testing
     }
 
     @Test(
+        "The runners of a trigger skip nothing in their schedules",
+        arguments: Situation.allCases.filter { TriggerScript.steps(of: $0) != nil })
+    func triggers(situation: Situation) {
+        #expect(Run(seed: 1, situation: situation).execute().failure == nil)
+    }
+
+    @Test(
         "Offers keep their rules in their schedules",
         arguments: Situation.allCases.filter { OfferScript.steps(of: $0) != nil })
     func offers(situation: Situation) {

@@ -225,6 +225,15 @@ struct Mutants {
         .leapBelievedUnwitnessed: .cutOffDuringLeap, .settledBelowOwnFence: .fenceOfWrongClock,
         .silentReplicaAwaited: .editsBesideHungDisk, .ownPageAwaited: .pagesBesideSlowReads,
         .schemaNotConfirmed: .schemaOfRecreatedTable, .newLevelEndsEdit: .levelRisesAtLoneNode,
+        .takeoverWithoutSilence: .triggerTakenOver, .silenceOfAnyVersion: .triggerTakenOver,
+        .takeoverByOwnSetting: .triggerTakenOver, .leaseNeverEnds: .triggerTakenOver,
+        .leaseNotReleased: .triggerTakenOver, .leaseFromAnswer: .triggerAnswersLost,
+        .lostAnswerEndsLease: .triggerAnswersLost, .invocationUnverified: .triggerPaused,
+        .rollbackPassesVerification: .triggerRolledBack, .rolledBackStateOverwritten: .triggerRolledBack,
+        .lastWriteUnchecked: .triggerRolledBackAtStop, .positionOfLastRead: .triggerCrashes,
+        .positionBeforeSave: .triggerCrashes, .failedRecordsPassed: .triggerCrashes,
+        .futureReportTrusted: .triggerBesideWrongClocks, .reportDatedByVersion: .triggerBesideWrongClocks,
+        .silenceNotWatched: .triggerBesideWrongClocks,
     ]
     /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
     /// that the scenario itself can fail.
@@ -235,6 +244,7 @@ struct Mutants {
         (.halfIndexAnswers, .indexedItems), (.movedItemReturned, .indexedItems),
         (.readNotValidated, .transactions), (.cutIgnoresRecords, .transactions), (.wholeOutboxRemoved, .streams),
         (.tokenNotChecked, .transactions), (.segmentClosedUnwritten, .streams), (.cutKeepsTurn, .streams),
+        (.positionOfLastRead, .triggers), (.takeoverWithoutSilence, .triggers),
         (.resolvedAfterDeadline, .streamEnabledDuringPause),
         (.leapBelieved, .leapAtLoneNode), (.leapBelieved, .streamBesideLeap),
         (.ownPageAwaited, .pagesOfFiveBesideSlowReads),

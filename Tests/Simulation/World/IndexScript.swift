@@ -70,6 +70,7 @@ struct IndexScript {
         case _ where ArchiveScript.steps(of: situation) != nil: { script in { ArchiveScript(script).play(situation) } }
         case _ where LineageScript.steps(of: situation) != nil: { base in { LineageScript(base).play(situation) } }
         case _ where ClockScript.steps(of: situation) != nil: { base in { ClockScript(base).play(situation) } }
+        case _ where TriggerScript.steps(of: situation) != nil: { base in { TriggerScript(base).play(situation) } }
         case _ where SickReplicaScript.steps(of: situation) != nil:
             { base in { SickReplicaScript(base).play(situation) } }
         default: TransactionScript.steps(of: situation).map { steps in { script in { script.transact(steps) } } }

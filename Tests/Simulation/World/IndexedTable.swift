@@ -22,7 +22,7 @@ enum IndexedTable {
 extension Catalog {
     /// The tables whose items stay until a client changes them.
     var plainTables: [TableState] {
-        let others = [IndexedTable.name, StreamClient.tableName] + TransactionClient.tableNames
+        let others = [IndexedTable.name, StreamClient.tableName, TriggerLink.tableName] + TransactionClient.tableNames
         return liveTables.filter { !$0.name.isReserved && !others.contains($0.name) }
     }
 }

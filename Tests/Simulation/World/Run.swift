@@ -57,6 +57,7 @@ package final class Run {
     private let feedClient: FeedClient?
     private let transactionClient: TransactionClient?
     private let streamClient: StreamClient?
+    private let triggerClient: TriggerClient?
     private let archiveClient: ArchiveClient?
     private let memberOperator: MemberOperator
     private let replicationOperator: ReplicationOperator
@@ -97,6 +98,7 @@ package final class Run {
         feedClient = scenario.indexesItems ? FeedClient(world, nodes, scenario, checker) : nil
         transactionClient = scenario.hasTransactions ? TransactionClient(world, nodes, scenario, checker) : nil
         streamClient = scenario.hasStream ? StreamClient(world, nodes, scenario, checker) : nil
+        triggerClient = scenario.hasStream && scenario.hasTrigger ? TriggerClient(world, nodes, checker) : nil
         archiveClient = scenario.hasArchive ? ArchiveClient(world, checker) : nil
         memberOperator = MemberOperator(world, nodes, scenario)
         replicationOperator = ReplicationOperator(world, nodes, scenario)
@@ -203,6 +205,7 @@ extension Run {
         feedClient?.start()
         transactionClient?.start()
         streamClient?.start()
+        triggerClient?.start()
         memberOperator.start()
         replicationOperator.start()
         let end = world.now + UInt64(scenario.workMilliseconds) * 1000
@@ -216,6 +219,7 @@ extension Run {
         transactionClient?.stop()
         feedClient?.stopWriting()
         streamClient?.stopWriting()
+        triggerClient?.endFaults()
     }
 
     /// Undoes all injected faults and waits until the cluster has converged: all members are alive and know the same
@@ -243,6 +247,7 @@ extension Run {
             waitUntil("a change of N, R and W does not end") { $0.member?.changeStatus == nil }
         }
         waitUntil("a damaged item is not restored after all faults ended") { $0.disk.damaged.isEmpty }
+        if let triggerClient, let streamClient { finish(triggerClient, beside: streamClient) }
         waitForTransactions()
         waitUntil("hints stay pending after all faults ended") { node in
             node.member?.hints.allSatisfy { $0.totals.pending == 0 } ?? false
@@ -267,6 +272,17 @@ extension Run {
         // The operation that has settled the last fence may still be waiting for an answer.
         waitUntil("operations are left over") { $0.member?.operationsRunning == 0 }
         for node in members where checker.failure == nil { checkBounds(of: node) }
+    }
+
+    /// The runners end first, because their writes would always leave a fence. While clocks are wrong, records may seem
+    /// to have expired, and a runner then ends with an error.
+    private func finish(_ trigger: TriggerClient, beside stream: StreamClient) {
+        let logs = { [scenario] in trigger.hasReportedLoss && !scenario.keepsTime ? nil : stream.completeLogs }
+        waitUntil("the records of a stream do not lead to its items") { _ in stream.isUpToDate(with: members) }
+        waitUntil("changes neither arrive at a trigger nor are saved") { _ in logs().map(trigger.hasDone) ?? true }
+        trigger.finish(logs())
+        waitUntil("a dead runner is shown as running") { _ in trigger.isShownAsStopped }
+        trigger.stopWatching()
     }
 
     /// The table is deleted in the end, because its movers would never leave a node without operations.

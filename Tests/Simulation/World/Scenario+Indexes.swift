@@ -90,6 +90,7 @@ extension Scenario {
         case .streamOfEarlierLevel: allowedLevel = .streams
         case _ where LineageScript.steps(of: situation) != nil: configureLineageScript(situation)
         case _ where ClockScript.steps(of: situation) != nil: configureClockScript(situation)
+        case _ where TriggerScript.steps(of: situation) != nil: configureTriggerScript(situation)
         case _ where SickReplicaScript.steps(of: situation) != nil: configureSickReplicaScript(situation)
         default: break
         }

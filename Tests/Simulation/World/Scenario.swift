@@ -64,6 +64,8 @@ package struct Scenario: Sendable {
     var indexesItems = false
     var hasTransactions = false
     var hasStream = false
+    /// Whether runners of a trigger read that stream, if there is one.
+    var hasTrigger: Bool = false
     /// Each start of a node takes another of these periods; if there are none, the node keeps its setting.
     var segmentPeriods: [SegmentPeriod] = []
     var hasArchive = false
@@ -174,6 +176,7 @@ package struct Scenario: Sendable {
         indexesItems = seed % 5 == 4 && !isOverload
         hasTransactions = seed % 10 == 3 && !isOverload
         hasStream = seed % 20 == 6 && !isOverload
+        hasTrigger = seed > Self.lastSeedOfMutants
         if seed % 2 == 0 { segmentPeriods = Self.shortSegmentPeriods }
         hasArchive = seed > 200 && seed % 7 == 3 && !isOverload
         chooseOutages(seed)

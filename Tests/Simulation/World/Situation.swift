@@ -483,51 +483,38 @@ package enum Situation: String, CaseIterable, Sendable {
     case attributeOfIdleTable = "attribute-of-idle-table"
     /// All kinds of writes and a consumer of their stream run under random faults.
     case streams = "streams"
-    /// Each kind of write changes an item, and the table is then deleted.
+    /// The runners of a trigger on that stream have faults of their own.
+    case triggers = "triggers"
+    // `TriggerScript` and `StreamScript` describe the following ones.
+    case triggerTakenOver = "trigger-taken-over"
+    case triggerAnswersLost = "trigger-answers-lost"
+    case triggerPaused = "trigger-paused"
+    case triggerCrashes = "trigger-crashes"
+    case triggerRolledBack = "trigger-rolled-back"
+    case triggerRolledBackAtStop = "trigger-rolled-back-at-stop"
+    case triggerBesideWrongClocks = "trigger-beside-wrong-clocks"
     case streamOfEachWrite = "stream-of-each-write"
-    /// A node that has missed the enabling of a stream coordinates a put.
     case streamEnabledWhileAway = "stream-enabled-while-away"
-    /// The same node coordinates a transaction.
     case streamEnabledBeforePrepare = "stream-enabled-before-prepare"
-    /// A stream is enabled while the coordinator of a committed transaction is frozen.
     case streamEnabledBeforeResolution = "stream-enabled-before-resolution"
-    /// A stream is enabled while the machine of a coordinator is paused between the prepare and the commit.
     case streamEnabledDuringPause = "stream-enabled-during-pause"
-    /// The removal of an entry shares the write of a prepare.
     case streamDequeueAfterPrepare = "stream-dequeue-after-prepare"
-    /// The enabling of a stream reaches three of five members.
     case streamEnabledInPart = "stream-enabled-in-part"
-    /// Two disks are lost with the latest heads, and an operator accepts that.
     case streamHeadGoesBack = "stream-head-goes-back"
-    /// A single node loses its last writes, which one of two consumers has read.
     case streamTailLost = "stream-tail-lost"
-    /// The mover dies after each of its messages in turn.
     case streamMoverDies = "stream-mover-dies"
-    /// First the pages cannot be stored, and then the entries cannot be removed.
     case streamStepsFail = "stream-steps-fail"
-    /// The leader replaces the head only after a helper has.
     case streamMoversCompete = "stream-movers-compete"
-    /// Nothing is moved while a purge passes a delete, an outbox fills, and the stream is disabled.
     case streamHeldUp = "stream-held-up"
-    /// The outboxes of a shard reach their limit.
     case streamBacklog = "stream-backlog"
-    /// A replica misses the removal of a full shard's outboxes, and then coordinates a change.
     case streamRemovalsMissed = "stream-removals-missed"
-    /// Records expire before a consumer has read them.
     case streamExpires = "stream-expires"
-    /// A reader with a short period closes segments while the mover, which has none, adds records.
     case streamSegmentsClose = "stream-segments-close"
-    /// Segments close while a node is cut off, its clock is wrong or leaps, and then no two clocks agree.
     case streamSegmentsBesideClocks = "stream-segments-beside-clocks"
-    /// Segments are dropped, which only one of two consumers has read.
     case streamSegmentsExpire = "stream-segments-expire"
-    /// A period is set below the feature level for it, and the cluster is then upgraded.
     case streamOfEarlierLevel = "stream-of-earlier-level"
-    /// A single node loses the write that has closed a segment.
     case streamClosingLost = "stream-closing-lost"
-    /// The leader of an idle shard does not hold the item that changes.
     case streamLeaderIdle = "stream-leader-idle"
-    /// While no outbox waits, a helper stops early, a loss is marked, and the leader dies after a stream was disabled.
     case streamWithoutOutboxes = "stream-without-outboxes"
     /// Transactions, single strong operations and snapshots run under random faults.
     case transactions = "transactions"

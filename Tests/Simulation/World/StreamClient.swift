@@ -59,6 +59,9 @@ final class StreamClient {
         !keepsTime && (consumer.isTrimmed || nodes.contains { $0.member?.clusterTime.isAgreed == false })
     }
 
+    /// The changes of each shard; nil if a reader may rightly be told that records are missing.
+    var completeLogs: [[Version]]? { isExcused || !consumer.judgesOrder ? nil : consumer.logs }
+
     func expectLoss() { consumer.judgesOrder = false }
 
     func isUpToDate(with members: [SimulatedNode]) -> Bool {

@@ -61,6 +61,9 @@ final class StreamConsumer {
         }
     }
 
+    /// The changes of each shard, in the order of their numbers.
+    var logs: [[Version]] { numbered.map { $0.sorted { $0.key < $1.key }.map(\.value.entry.version) } }
+
     var isClosed: Bool { cursors.allSatisfy(\.isClosed) }
 
     private static func stream(of table: TableState) -> TableStream? {

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Items
 
-/// The scripts for streams, which `Situation` describes. The cluster has one partition, so one node leads all shards.
+/// The scripts for streams. The cluster has one partition, so one node leads all shards.
 struct StreamScript {
     let base: IndexScript
     private let writes: TransactionScript
@@ -21,28 +21,51 @@ struct StreamScript {
 
     static func steps(of situation: Situation) -> ((StreamScript) -> () -> Void)? {
         switch situation {
+        // Each kind of write changes an item, and the table is then deleted.
         case .streamOfEachWrite: writeInEachWay
+        // A node that has missed the enabling of a stream coordinates a put.
         case .streamEnabledWhileAway: enableWhileAway
+        // The same node coordinates a transaction.
         case .streamEnabledBeforePrepare: enableBeforePrepare
+        // A stream is enabled while the coordinator of a committed transaction is frozen.
         case .streamEnabledBeforeResolution: enableBeforeResolution
+        // A stream is enabled while the machine of a coordinator is paused between the prepare and the commit.
         case .streamEnabledDuringPause: enableDuringPause
+        // The removal of an entry shares the write of a prepare.
         case .streamDequeueAfterPrepare: dequeueAfterPrepare
+        // The enabling of a stream reaches three of five members.
         case .streamEnabledInPart: enableInPart
+        // Two disks are lost with the latest heads, and an operator accepts that.
         case .streamHeadGoesBack: loseHead
+        // A single node loses its last writes, which one of two consumers has read.
         case .streamTailLost: loseTail
+        // The mover dies after each of its messages in turn.
         case .streamMoverDies: killMover
+        // First the pages cannot be stored, and then the entries cannot be removed.
         case .streamStepsFail: failSteps
+        // The leader replaces the head only after a helper has.
         case .streamMoversCompete: compete
+        // Nothing is moved while a purge passes a delete, an outbox fills, and the stream is disabled.
         case .streamHeldUp: holdUp
+        // The outboxes of a shard reach their limit.
         case .streamBacklog: fillShard
+        // A replica misses the removal of a full shard's outboxes, and then coordinates a change.
         case .streamRemovalsMissed: missRemovals
+        // Records expire before a consumer has read them.
         case .streamExpires: expire
+        // The leader of an idle shard does not hold the item that changes.
         case .streamLeaderIdle: wakeLeader
+        // While no outbox waits, a helper stops early, a loss is marked, and the leader dies after a stream was disabled.
         case .streamWithoutOutboxes: finishHeads
+        // A reader with a short period closes segments while the mover, which has none, adds records.
         case .streamSegmentsClose: closeSegments
+        // Segments close while a node is cut off, its clock is wrong or leaps, and then no two clocks agree.
         case .streamSegmentsBesideClocks: closeBesideClocks
+        // Segments are dropped, which only one of two consumers has read.
         case .streamSegmentsExpire: dropSegments
+        // A period is set below the feature level for it, and the cluster is then upgraded.
         case .streamOfEarlierLevel: upgrade
+        // A single node loses the write that has closed a segment.
         case .streamClosingLost: loseClosing
         default: nil
         }
