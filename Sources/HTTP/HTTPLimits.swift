@@ -1,12 +1,13 @@
 /// The limits of the HTTP parser. Whatever a client sends, one parser holds at most one head and one line of chunk
-/// framing or trailers, and no byte of the body.
+/// framing or trailers, and no byte of the body. With `keepsTrailers`, it also holds one trailer section.
 package struct HTTPLimits: Sendable {
     /// The most bytes of a request target. A longer target is refused with 414. The longest scan request fits: 3072
     /// bytes each for `prefix`, `start` and `end` (1024 bytes, percent-encoded), 2049 for `after` (a digit, then 1024
     /// bytes in hexadecimal), and 700 for the rest.
     package var maximumTargetBytes = 12 * 1024
     /// The most bytes of a request's head: request line, field lines and their line ends together. A longer head is
-    /// refused with 431. A trailer section has the same limit of its own.
+    /// refused with 431. A trailer section has the same limit of its own. Lines that the parser has dropped do not
+    /// count (`keptFieldsBytes`).
     package var maximumHeadBytes = 16 * 1024
     /// The most field lines of a request's head; more are refused with 431. A trailer section has the same limit of its
     /// own.
@@ -22,6 +23,9 @@ package struct HTTPLimits: Sendable {
     /// The most empty lines that are ignored before a request line (RFC 9112, 2.2). A request after more of them is
     /// refused.
     package var maximumEmptyLines = 2
+    /// Whether `RequestHead.trailers(named:)` has the fields that follow a chunked body. Otherwise the parser checks
+    /// and discards them.
+    package var keepsTrailers: Bool = false
 
     /// An upper bound, in bytes, of a request line without its target: method, two spaces, version and line end. Added
     /// to the limit of the target, it gives the limit of the whole line.
@@ -32,8 +36,12 @@ package struct HTTPLimits: Sendable {
     /// The size in bytes of the portions in which the parser copies its input to look for lines. Most request heads fit
     /// into one portion, and little of the body after the head is copied with it.
     static let portionBytes = 512
-    /// The largest request head that the parser can hold, in bytes: offsets into a head are kept in 16 bits each.
+    /// The offset in a head at which the last `KnownHeader` must have ended, because such offsets have 16 bits each.
     static let largestHeadBytes = Int(UInt16.max)
+    /// A field that ends beyond this offset in a head is checked and dropped, unless it is a `KnownHeader`. So a
+    /// Content-Length after a field of a megabyte still lies within `largestHeadBytes`. Standard heads are too short
+    /// for this.
+    static let keptFieldsBytes: Int = 32 * 1024
 
     package init() {}
 
@@ -44,7 +52,6 @@ package struct HTTPLimits: Sendable {
 
     /// Traps if limits of the HTTP parser contradict each other.
     func validate() {
-        precondition(maximumHeadBytes <= Self.largestHeadBytes, "maximumHeadBytes must fit offsets of 16 bits")
         precondition(maximumRequestLineBytes < maximumHeadBytes, "maximumHeadBytes must have room for a request line")
         precondition(maximumFields > 0, "maximumFields must be positive")
         precondition(maximumBodyBytes >= 0, "maximumBodyBytes must not be negative")

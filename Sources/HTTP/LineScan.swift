@@ -37,6 +37,12 @@ struct LineScan: Sendable {
         start = 0
         scanned = 0
     }
+
+    /// Lets the next line begin at `offset`, after the buffer was cut there.
+    mutating func restart(at offset: Int) {
+        start = offset
+        scanned = offset
+    }
 }
 
 extension Array where Element == UInt8 {

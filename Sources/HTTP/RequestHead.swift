@@ -5,7 +5,7 @@
 /// empty.
 package struct RequestHead: Sendable {
     /// The received request line and header field lines, with their line ends. If the request was refused, the last
-    /// line may be the one with the fault.
+    /// line may be the one with the fault. The trailer lines follow the empty line, if the parser keeps them.
     package internal(set) var bytes: [UInt8] = []
 
     package internal(set) var method = Method.other
@@ -122,8 +122,8 @@ package struct RequestHead: Sendable {
         values[header] = field.value
     }
 
-    /// Removes the bytes from `end` on from the head of a refused request. They were received but not parsed, and the
-    /// head of a refused request keeps only the part that was parsed.
+    /// Removes the bytes from `end` on from the head. The head of a refused request keeps only the part that was
+    /// parsed.
     mutating func cut(at end: Int) {
         bytes.removeLast(bytes.count - end)
     }

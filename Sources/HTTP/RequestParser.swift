@@ -178,9 +178,25 @@ extension RequestParser {
             guard head.fieldCount < limits.maximumFields else {
                 throw .field(.tooManyFields(limit: limits.maximumFields))
             }
-            head.record(try FieldLine(parsing: head.bytes.span, in: line))
+            let field = try FieldLine(parsing: head.bytes.span, in: line)
+            if line.upperBound > HTTPLimits.keptFieldsBytes { try shortenHead(endingWith: field, in: line, &offset) }
+            head.record(field)
         }
         return collect(input, &offset, limit: limit)
+    }
+
+    /// Drops the last line of a long head, unless the server reads its field.
+    @inline(never)
+    private mutating func shortenHead(
+        endingWith field: FieldLine, in line: Range<Int>, _ offset: inout Int
+    ) throws(Refusal) {
+        guard field.header == nil else {
+            if line.upperBound <= HTTPLimits.largestHeadBytes { return }
+            throw .field(.headTooLarge(limitBytes: HTTPLimits.largestHeadBytes))
+        }
+        head.bytes.giveBack(from: lines.start, to: &offset)
+        head.cut(at: line.lowerBound)
+        lines.restart(at: line.lowerBound)
     }
 }
 
@@ -238,7 +254,7 @@ extension RequestParser {
         return nil
     }
 
-    /// Checks a trailer field like any other field and discards it: the server reads no field after the body.
+    /// Checks a trailer field like any other field. It never counts as a field of the head.
     private mutating func readTrailer(_ input: Span<UInt8>, _ offset: inout Int) throws(Refusal) -> Event? {
         let line = try chunks.nextLine(
             input, &offset, limit: limits.maximumHeadBytes - chunks.trailerBytes,
@@ -247,6 +263,7 @@ extension RequestParser {
         guard !line.isEmpty else { return complete() }
         _ = try FieldLine(parsing: chunks.line.span, in: line)
         try chunks.addTrailer(limits: limits)
+        if limits.keepsTrailers { head.bytes += chunks.line }
         return nil
     }
 
