@@ -1,6 +1,9 @@
 internal import Document
 
 /// The meaning of `batchItemFailures` in a handler's answer.
+///
+/// That name and `itemIdentifier` match in any case, because Go and .NET write them with capitals. If an answer has a
+/// name several times, all values count. [Otherwise: an empty `batchItemFailures` hides the failures beside it.]
 package enum BatchReport: Equatable, Sendable {
     case success
     /// The places of the failed records in their batch, in order. There is at least one.
@@ -14,13 +17,39 @@ package enum BatchReport: Equatable, Sendable {
             self = .noJSON
             return
         }
-        let list: ArraySlice<UInt8>? = JSONMembers(answer[...])["batchItemFailures"]
-        guard let list, JSONScalar(list) != .null, jsonElements(of: list, atMost: 1) != [] else {
+        var named: Set<String> = []
+        for list in JSONMembers(answer[...]).values(inAnyCase: "batchitemfailures") where JSONScalar(list) != .null {
+            guard let identifiers = Self.identifiers(in: list) else {
+                self = .badIdentifier
+                return
+            }
+            named.formUnion(identifiers)
+        }
+        guard !named.isEmpty else {
             self = .success
             return
         }
-        let named: Set<String> = Set((jsonElements(of: list) ?? []).map { JSONMembers($0).string("itemIdentifier") })
         let places: [Int] = batch.enumerated().filter { named.contains($1.sequenceNumber) }.map(\.offset)
-        self = places.isEmpty || places.count < named.count ? .badIdentifier : .failures(places)
+        self = places.count < named.count ? .badIdentifier : .failures(places)
+    }
+
+    /// Returns nil unless the text is a list, and each element has an identifier.
+    private static func identifiers(in list: ArraySlice<UInt8>) -> [String]? {
+        guard let elements = jsonElements(of: list) else { return nil }
+        var identifiers: [String] = []
+        for element in elements {
+            let values: [ArraySlice<UInt8>] = JSONMembers(element).values(inAnyCase: "itemidentifier")
+            let given: [String] = values.compactMap(jsonString).filter { !$0.isEmpty }
+            guard !given.isEmpty else { return nil }
+            identifiers += given
+        }
+        return identifiers
+    }
+}
+
+extension JSONMembers {
+    /// `name` is in lower case.
+    fileprivate func values(inAnyCase name: String) -> [ArraySlice<UInt8>] {
+        all.filter { jsonString($0.quotedName)?.lowercased() == name }.map(\.value)
     }
 }
