@@ -4,7 +4,7 @@ internal import Document
 /// One pattern of Lambda's event filtering. A record matches if all fields of the pattern do.
 ///
 /// Records that do not match are skipped for good. So a pattern is refused if it tests a field that no record has,
-/// although Lambda takes it.
+/// although Lambda takes it. `FilterReview` finds the faults that depend on the stream, or on several tests together.
 package struct EventFilter: Sendable {
     package struct Problem: Error, CustomStringConvertible {
         package let description: String
@@ -12,7 +12,7 @@ package struct EventFilter: Sendable {
         init(_ description: String) { self.description = description }
     }
 
-    private enum Field: Sendable {
+    enum Field: Sendable {
         case leaf(name: String, [ValueTest])
         case object(name: String, EventFilter)
         case either([EventFilter])
@@ -32,7 +32,9 @@ package struct EventFilter: Sendable {
         "type": [#""Service""#], "principalId": [#""dynamodb.amazonaws.com""#],
     ]
 
-    private var fields: [Field] = []
+    /// The pattern as it was given.
+    let text: ArraySlice<UInt8>
+    private(set) var fields: [Field] = []
 
     package init(_ text: ArraySlice<UInt8>) throws(Problem) {
         guard text.count <= TriggerLimits.filterBytes else {
@@ -44,6 +46,7 @@ package struct EventFilter: Sendable {
     }
 
     private init(_ text: ArraySlice<UInt8>, at path: [String], depth: Int) throws(Problem) {
+        self.text = text
         let members: [JSONMembers.Member] = JSONMembers(text).all
         let place: String = path.isEmpty ? "a pattern" : path.joined(separator: ".")
         guard depth < TriggerLimits.filterDepth else { throw Problem("it is nested too deeply") }
@@ -98,7 +101,7 @@ package struct EventFilter: Sendable {
     }
 
     /// Whether the pattern has tests below a path, such as `dynamodb`, `NewImage`.
-    package func tests(below path: ArraySlice<String>) -> Bool {
+    func tests(below path: ArraySlice<String>) -> Bool {
         guard let first = path.first else { return true }
         return fields.contains { field in
             switch field {

@@ -9,6 +9,18 @@ indirect enum ValueTest: Sendable {
         let takesLess: Bool
         let takesEqual: Bool
         let takesGreater: Bool
+
+        /// Whether some number passes all of one or two bounds.
+        static func leaveRoom(_ bounds: [Bound]) -> Bool {
+            guard bounds.count == 2 else { return true }
+            let isAscending: Bool = bounds[0].number.isLess(than: bounds[1].number) == true
+            let low: Bound = isAscending ? bounds[0] : bounds[1]
+            let high: Bound = isAscending ? bounds[1] : bounds[0]
+            if low.takesLess, high.takesLess { return true }
+            if low.takesGreater, high.takesGreater { return true }
+            if low.number == high.number { return low.takesEqual && high.takesEqual }
+            return (low.takesEqual || low.takesGreater) && high.takesLess || low.takesGreater && high.takesEqual
+        }
     }
 
     case equal(JSONScalar)
@@ -65,6 +77,10 @@ indirect enum ValueTest: Sendable {
 
     private static func lowercased(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
         Array(String(decoding: bytes, as: UTF8.self).lowercased().utf8)
+    }
+
+    var literal: JSONScalar? {
+        if case .equal(let value) = self { value } else { nil }
     }
 
     var needsNumber: Bool {
