@@ -10,7 +10,10 @@ internal import Darwin
 /// outlive the thread that has started it.
 package struct DependentProcess {
     package struct StartFailure: Error, CustomStringConvertible {
-        package let description: String
+        /// The `errno` of fork or exec.
+        package let code: Int32
+
+        package var description: String { String(cString: strerror(code)) }
     }
 
     private let pid: pid_t
@@ -20,7 +23,7 @@ package struct DependentProcess {
         let variables: [UnsafeMutablePointer<CChar>?] = environment.map { strdup("\($0.key)=\($0.value)") }
         defer { for text in words + variables { free(text) } }
         pid = hedgehog_spawn_dependent(words + [nil], variables + [nil])
-        guard pid > 0 else { throw StartFailure(description: String(cString: strerror(-pid))) }
+        guard pid > 0 else { throw StartFailure(code: -pid) }
     }
 
     package var hasEnded: Bool { hedgehog_has_ended(pid) != 0 }

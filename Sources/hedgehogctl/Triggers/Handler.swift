@@ -49,9 +49,10 @@ final class Handler {
         }
         let fault: String =
             hasEnded ? "ended with \(end) before it asked for an event" : "asked for no event in \(seconds) s"
-        throw StartFailure(
-            description: "the handler \(fault); it must be a client of Lambda's Runtime API, such as "
-                + "`python3 -m awslambdaric app.handler`")
+        let advice: String =
+            HandlerFile.faultOfScript(in: trigger.command)
+            ?? "it must be a client of Lambda's Runtime API, such as `python3 -m awslambdaric app.handler`"
+        throw StartFailure(description: "the handler \(fault); \(printable(advice))")
     }
 
     /// Requires: `prepare` has just returned true.
@@ -107,19 +108,25 @@ final class Handler {
         limits.maximumConnections = 16
         // The connection is idle during an invocation.
         limits.idleMilliseconds += UInt64(trigger.timeoutSeconds) * 1_000
-        // Clients send the stack of an error in a header.
+        // A streamed answer may pause for as long as its invocation lasts.
+        limits.minimumBodyBytesPerSecond = 0
         var parserLimits = HTTPLimits()
-        parserLimits.maximumHeadBytes = Int(UInt16.max)
+        parserLimits.maximumHeadBytes = TriggerLimits.fieldBytes
+        parserLimits.keepsTrailers = true
         let api = RuntimeAPI(onChange: waiter.wake)
         let server = Server(loop: waiter.loop, limits: limits, parserLimits: parserLimits, handler: api)
         do {
             var environment: [String: String] = trigger.environment
-            environment["AWS_LAMBDA_RUNTIME_API"] = try server.listen(on: SocketAddress("127.0.0.1:0")).description
+            let address: SocketAddress = try server.listen(on: SocketAddress("\(Trigger.runtimeHost):0"))
+            environment["AWS_LAMBDA_RUNTIME_API"] = address.description
             let started = (try DependentProcess(trigger.command, environment: environment), server, api)
             current = started
             return started
         } catch {
-            throw StartFailure(description: "cannot start the handler \"\(printable(trigger.command[0]))\": \(error)")
+            let program: String = trigger.command[0]
+            let code: Int32? = (error as? DependentProcess.StartFailure)?.code
+            let reason: String = code.flatMap { HandlerFile.cause(ofError: $0, starting: program) } ?? "\(error)"
+            throw StartFailure(description: printable("cannot start the handler \"\(program)\": \(reason)"))
         }
     }
 }

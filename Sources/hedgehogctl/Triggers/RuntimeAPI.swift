@@ -37,7 +37,7 @@ final class RuntimeAPI: RequestHandler {
         let lines: [String] = [
             "Content-Type: application/json", "Lambda-Runtime-Aws-Request-Id: \(id)",
             "Lambda-Runtime-Deadline-Ms: \(EventLoop.wallMilliseconds() + UInt64(timeoutSeconds) * 1_000)",
-            "Lambda-Runtime-Invoked-Function-Arn: \(functionARN)",
+            "Lambda-Runtime-Invoked-Function-Arn: \(functionARN)", "Lambda-Runtime-Trace-Id: \(Self.newTraceHeader())",
         ]
         waiting.take()?.respond(status: .ok, fields: lines.flatMap { ($0 + "\r\n").utf8 }, body: event)
     }
@@ -51,11 +51,10 @@ final class RuntimeAPI: RequestHandler {
         guard case .single(let host) = head.values(of: .host), Self.isLoopback(head.bytes[host]) else {
             return refuse(exchange, .forbidden, "Forbidden", "use the address in AWS_LAMBDA_RUNTIME_API")
         }
-        let path = String(decoding: head.bytes[head.path], as: UTF8.self)
-        let words: [Substring] = path.hasPrefix(Self.root) ? path.dropFirst(Self.root.count).split(separator: "/") : []
+        let words: [Substring] = Self.words(ofPathIn: head)
         switch (head.method, words.count, words.first, words.last) {
         case (.get, 2, "invocation", "next"): hold(exchange)
-        case (.post, 3, "invocation", "response"): take(.response(exchange.body), for: words[1], exchange)
+        case (.post, 3, "invocation", "response"): take(Self.response(in: exchange), for: words[1], exchange)
         case (.post, 3, "invocation", "error"): take(.error(Self.error(in: exchange.body)), for: words[1], exchange)
         case (.post, 2, "init", "error") where hasStarted:
             refuse(exchange, .forbidden, "InvalidStateTransition", "the handler has started already")
@@ -66,9 +65,15 @@ final class RuntimeAPI: RequestHandler {
         }
     }
 
+    /// A refused answer fails its invocation at once. Some clients ignore the refusal, and ask for the next event.
     func refuse(_ exchange: Exchange, _ rejection: Rejection) {
-        if rejection.status == .contentTooLarge, running.take() != nil {
-            answer = .error("the handler's answer or error is larger than 6 MB")
+        defer { onChange() }
+        let words: [Substring] = Self.words(ofPathIn: exchange.head)
+        if let id = running?.id, words.starts(with: ["invocation", id[...]]) {
+            running = nil
+            let fault: String =
+                rejection.status == .contentTooLarge ? "is larger than 6 MB" : "was refused: \(rejection.explanation)"
+            answer = .error("the handler's answer or error \(fault)")
         }
         refuse(exchange, rejection.status, "InvalidRequest", rejection.explanation)
     }
@@ -111,11 +116,39 @@ final class RuntimeAPI: RequestHandler {
         ["127.0.0.1", "localhost"].contains { host.prefix { $0 != UInt8(ascii: ":") }.elementsEqual($0.utf8) }
     }
 
-    private static func error(in body: [UInt8]) -> String {
+    private static func words(ofPathIn head: RequestHead) -> [Substring] {
+        let path = String(decoding: head.bytes[head.path], as: UTF8.self)
+        return path.hasPrefix(root) ? path.dropFirst(root.count).split(separator: "/") : []
+    }
+
+    /// X-Ray's SDKs need all three parts. They send nothing for a trace that is not sampled.
+    private static func newTraceHeader() -> String {
+        let seconds: UInt64 = EventLoop.wallMilliseconds() / 1_000
+        let time: Substring = String(seconds | 1 << 32, radix: 16).suffix(8)
+        let unique: String = randomHexadecimal(digits: 12) + randomHexadecimal(digits: 12)
+        return "Root=1-\(time)-\(unique);Parent=\(randomHexadecimal(digits: 16));Sampled=0"
+    }
+
+    /// A streamed answer reports an error in its trailers. Go's client sends them empty after a success.
+    private static func response(in exchange: Exchange) -> Answer {
+        let types: [ArraySlice<UInt8>] = exchange.head.trailers(named: "lambda-runtime-function-error-type")
+        guard let type = types.first(where: { !$0.isEmpty }) else { return .response(exchange.body) }
+        let encoded: ArraySlice<UInt8> = exchange.head.trailers(named: "lambda-runtime-function-error-body").last ?? []
+        let body: [UInt8] = [UInt8](base64: encoded) ?? Array(encoded)
+        return .error(error(in: body, ofType: String(decoding: type, as: UTF8.self)))
+    }
+
+    /// `givenType` counts if the body names no type.
+    private static func error(in body: [UInt8], ofType givenType: String = "") -> String {
         let members = JSONMembers(JSONObject.isValue(body[...]) ? body[...] : [])
-        let parts: [String] = [members.text("errorType"), members.text("errorMessage")].filter { !$0.isEmpty }
-        let bytes: [UInt8] = parts.isEmpty ? body : Array(parts.joined(separator: ": ").utf8)
-        let text = String(decoding: bytes.prefix(TriggerLimits.errorBytes), as: UTF8.self)
+        var type: String = members.text("errorType")
+        var message: String = members.text("errorMessage")
+        if type.isEmpty, message.isEmpty {
+            message = String(decoding: body.prefix(TriggerLimits.errorBytes), as: UTF8.self)
+        }
+        if type.isEmpty { type = givenType }
+        let whole: String = [type, message].filter { !$0.isEmpty }.joined(separator: ": ")
+        let text = String(decoding: whole.utf8.prefix(TriggerLimits.errorBytes), as: UTF8.self)
         return text.isEmpty
             ? "an error without a message" : text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }

@@ -20,7 +20,8 @@ struct TriggerCommand: ParsableCommand {
 
             Each change arrives at least once, in the order of its item. An error blocks its shard, and is retried. \
             The position lies in the table TABLE.triggers. A second runner of the same name waits, and takes over \
-            when the first dies. docs/guide/triggers.md has the rules.
+            when the first dies. docs/guide/triggers.md has the rules, and docs/guide/handlers.md a command for \
+            each language.
             """)
 
     @OptionGroup var name: TriggerName
@@ -37,8 +38,8 @@ struct TriggerCommand: ParsableCommand {
     @Option(parsing: .unconditional, help: "Save a batch and go on after so many retries (no limit).")
     var maxRetries: Int?
     @Option(
-        help: "Save older records instead of delivering them (no limit).",
-        transform: { try wholeSeconds($0, in: 1...604_800) })
+        parsing: .unconditional, help: "Save older records instead of delivering them (no limit).",
+        transform: { $0 == "-1" ? -1 : try wholeSeconds($0, in: 1...604_800) })
     var maxRecordAge: Int?
     @Flag(help: "Halve a failed batch, until one record is left.") var bisect: Bool = false
     @Flag(help: "Retry from the first record in the answer's batchItemFailures.")
@@ -68,7 +69,7 @@ struct TriggerCommand: ParsableCommand {
         guard (-1...10_000).contains(maxRetries ?? 0) else {
             throw ValidationError("--max-retries is a number from 0 to 10000, or -1 for no limit")
         }
-        guard maxRecordAge ?? .max > batchWindow ?? 0 else {
+        guard maximumAgeSeconds ?? .max > batchWindow ?? 0 else {
             throw ValidationError("--max-record-age must be longer than --batch-window")
         }
         guard TriggerState.isName(chosenRegion) else { throw ValidationError("give a --region such as us-east-1") }
@@ -108,6 +109,9 @@ struct TriggerCommand: ParsableCommand {
         return words.first.map(String.init)
     }
 
+    /// Lambda writes -1 for no limit.
+    private var maximumAgeSeconds: Int? { maxRecordAge == -1 ? nil : maxRecordAge }
+
     private var chosenRegion: String {
         let variables: [String: String] = ChildProcess.ownEnvironment.filter { !$1.isEmpty }
         return region ?? variables["AWS_REGION"] ?? variables["AWS_DEFAULT_REGION"] ?? "us-east-1"
@@ -128,7 +132,7 @@ struct TriggerCommand: ParsableCommand {
         var policy = BatchQueue.Policy()
         policy.batchRecords = batchSize
         policy.maximumRetries = maxRetries == -1 ? nil : maxRetries
-        policy.maximumAgeSeconds = maxRecordAge
+        policy.maximumAgeSeconds = maximumAgeSeconds
         policy.halvesFailedBatches = bisect
         return Trigger(
             name: name, command: command, region: chosenRegion, filters: try filters(), policy: policy,

@@ -14,7 +14,7 @@ processor = BatchProcessor(EventType.DynamoDBStreams, model=DynamoDBStreamRecord
 def take(record):
     image = record.dynamodb.NewImage or record.dynamodb.OldImage
     if "fault" in image and not is_corrected():
-        raise ValueError("no address")
+        raise ValueError(f"no address in {image}")
     note(parsed=[record.eventName, int(image["n"]), record.userIdentity and record.userIdentity.principalId])
 
 
