@@ -80,7 +80,7 @@ final class NodeServices {
         lateWrites = LateWrites(loop: loop)
         let listeners = try Self.listen(on: configuration.bind, loop)
         self.listeners = listeners
-        advertise = configuration.advertise ?? .address(listeners[0].address)
+        advertise = configuration.advertise ?? .address(listeners[0].address.dialable)
         recorder = ClusterEventRecorder(registry: registry, log: log, nodeID: configuration.nodeID)
         verifier = configuration.cluster.secret.map(MessageVerifier.init)
         access = AccessControl(

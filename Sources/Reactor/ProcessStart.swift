@@ -13,11 +13,19 @@ package enum ProcessStart {
     /// and before any thread is started.
     package static func prepare() {
         occupyStandardDescriptors()
+        // Swift computes the value at its first use, which must precede `ignoreSignals`.
+        _ = inheritsIgnoredHangUp
         ignoreSignals()
         limitNameLookups()
         setenv("UV_THREADPOOL_SIZE", "\(Machine.current.workers)", 0)
         umask(0o077)
     }
+
+    /// Whether the process was started with SIGHUP ignored, as `nohup` does it. Requires `prepare`.
+    package static let inheritsIgnoredHangUp: Bool = {
+        let inherited = signal(SIGHUP, SIG_IGN)
+        return unsafeBitCast(inherited, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self)
+    }()
 
     /// Keeps the memory of a process that holds secrets out of core dumps and away from other processes of its user.
     package static func protectMemory() { hedgehog_forbid_dumps() }

@@ -57,6 +57,15 @@ package struct SocketAddress: Hashable, Sendable {
         }
     }
 
+    /// The address at which a process of the same machine reaches a server that listens on this one.
+    package var dialable: SocketAddress {
+        guard isUnspecified else { return self }
+        switch host {
+        case .v4: return SocketAddress(host: .v4(0x7F00_0001), port: port)
+        case .v6: return SocketAddress(host: .v6(high: 0, low: 1, scope: 0), port: port)
+        }
+    }
+
     /// Whether only processes of the same machine can connect to the address: a loopback address, including an IPv4 one
     /// mapped into IPv6.
     package var isLoopback: Bool {

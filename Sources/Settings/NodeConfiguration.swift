@@ -18,7 +18,7 @@ package struct NodeConfiguration: Sendable {
     /// A program that embeds a node in a directory of its own making may turn this off.
     package var waitsForFormerPeers: Bool = true
     /// A temporary node refuses other nodes, because it deletes its data at its end.
-    package var isTemporary: Bool = false
+    package let isTemporary: Bool
     /// The addresses on which the node listens, at least one. Other nodes use the first, unless `advertise` is given.
     package var bind: [SocketAddress]
     /// The address at which other nodes reach this node; nil if it is the address on which the node listens.
@@ -85,8 +85,9 @@ package struct NodeConfiguration: Sendable {
     /// Reads and checks all settings. The default log format is text if `terminalOutput` is true. `descriptorLimit`,
     /// the process's limit on open files, bounds the number of connections.
     package init(
-        from sources: SettingSources, terminalOutput: Bool, descriptorLimit: Int
+        from sources: SettingSources, terminalOutput: Bool, descriptorLimit: Int, isTemporary: Bool = false
     ) throws(ConfigurationError) {
+        self.isTemporary = isTemporary
         nodeID = try sources.value(
             .nodeID, default: Self.standardNodeID, allowed: "1 to 64 letters, digits, underscores, dots or dashes",
             Self.nodeID)
@@ -96,7 +97,7 @@ package struct NodeConfiguration: Sendable {
         usedVariables = TelemetryVariables.usedNames(in: sources.environment)
         isNodeIDGiven = sources.isGiven(.nodeID)
         bind = try sources.addresses(.bind, default: Self.standardAddress)
-        advertise = try Self.advertised(sources, bind: bind[0])
+        advertise = try Self.advertised(sources, bind: bind[0], isAlone: isTemporary)
         dataDirectory = try sources.value(.dataDirectory, default: "./data", allowed: "the path of a directory") {
             $0.isEmpty ? nil : $0
         }
@@ -205,7 +206,7 @@ extension NodeConfiguration {
     }
 
     private static func advertised(
-        _ sources: SettingSources, bind: SocketAddress
+        _ sources: SettingSources, bind: SocketAddress, isAlone: Bool
     ) throws(ConfigurationError) -> Endpoint? {
         if let (text, origin) = sources.text(.advertise) {
             guard let given = try? Endpoint(text), given.isDialable else {
@@ -215,7 +216,7 @@ extension NodeConfiguration {
             }
             return given
         }
-        guard !bind.isUnspecified else {
+        guard isAlone || !bind.isUnspecified else {
             throw ConfigurationError(
                 "--bind: other nodes cannot connect to \(bind); "
                     + "give the address that they can connect to with --advertise HOST:PORT")

@@ -30,6 +30,9 @@ struct ServeCommand: ParsableCommand {
     @Flag(help: "For tests: serve alone on a free port, print the URL when ready, and delete all data at the end.")
     var temporary: Bool = false
 
+    @Option(help: ArgumentHelp("With --temporary: also end when this process has ended.", valueName: "pid"))
+    var parentPid: Int32?
+
     @OptionGroup(title: "Node") var node: NodeOptions
     @OptionGroup(title: "Cluster") var cluster: ClusterOptions
     @OptionGroup(title: "Access") var access: AccessOptions
@@ -38,10 +41,14 @@ struct ServeCommand: ParsableCommand {
     @OptionGroup(title: "Log") var log: LogOptions
     @OptionGroup(title: "Compatibility") var earlier: CompatibilityOptions
 
+    func validate() throws {
+        guard temporary || parentPid == nil else { throw ValidationError("--parent-pid needs --temporary") }
+    }
+
     func run() throws {
         do {
             let sources = SettingFiles(flags: flags, config: config)
-            if temporary { return try TemporaryNode(files: sources).run() }
+            if temporary { return try TemporaryNode(files: sources, parentID: parentPid).run() }
             let configuration = try sources.read()
             Self.prepareProcess(for: configuration)
             var node = try Node(configuration)
@@ -77,9 +84,10 @@ struct SettingFiles: Sendable {
     var flags: [Setting: String]
     let config: String?
 
-    func read() throws -> NodeConfiguration {
+    func read(isTemporary: Bool = false) throws -> NodeConfiguration {
         try NodeConfiguration(
-            from: sources(), terminalOutput: isatty(STDOUT_FILENO) == 1, descriptorLimit: DescriptorLimit.raise())
+            from: sources(), terminalOutput: isatty(STDOUT_FILENO) == 1, descriptorLimit: DescriptorLimit.raise(),
+            isTemporary: isTemporary)
     }
 
     func sources() throws -> SettingSources {

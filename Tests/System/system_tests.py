@@ -51,7 +51,7 @@ FEATURES = [
     rules("triggers", "api/triggers",
           "Lambda handlers get each change, while they, their runners and nodes are killed and frozen",
           tools=["faults"]),
-    rules("temporary", "operations/test_temporary.py", "a temporary node serves at once, and leaves nothing"),
+    rules("temporary", "operations/test_temporary*.py", "a temporary node serves at once, and leaves nothing"),
     rules("transaction-outages", "api/outages/test_transaction_outages.py",
           "no false denial or second effect of a token; no stuck item", tools=["faults"]),
     rules("local-answers", "api/outages/test_local_answers.py",
