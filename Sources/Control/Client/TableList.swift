@@ -8,6 +8,8 @@ package struct TableList: Decodable {
         package let createdAt: String
         package let itemCount: Int
         package let bytes: Int?
+        /// The view type of the table's stream; nil unless one is enabled.
+        package let stream: String?
     }
 
     package let tables: [Entry]

@@ -66,6 +66,9 @@ package final class RestoreRun {
         let names = Set(targets.values.map(\.name.description))
         let filled = known.filter { names.contains($0.name) && $0.itemCount != 0 }.map(\.name)
         guard scope.allowsItems || filled.isEmpty else { throw ControlFailure.tablesNotEmpty(filled) }
+        for table in known where names.contains(table.name) && table.stream != nil {
+            warnOfStream(in: table.name, writtenBy: "restore")
+        }
         // A table with a key schema is created by the page with its options.
         let plain = Set(targets.values.filter { $0.options.keySchema == nil }.map(\.name.description))
         for table in plain.subtracting(known.map(\.name)).sorted() {

@@ -44,14 +44,28 @@ struct ImportCommand: ParsableCommand {
         let options = try reading.options()
         warnIfRemote(file, isLocal: "file")
         try server.run { session in
-            // If no node describes the table, the first batch reports the reason.
-            let table = (try? session.answer(to: .describe(place.table)).body).flatMap(DynamoDefinition.init)
+            let (table, hasStream) = describe(session)
             if table == nil { try reading.requireKeyForColumns() }
+            if hasStream { warnOfStream(in: place.table, writtenBy: "import") }
             let input = try ImportInput(
                 path: file, try table.map { try typed(options, $0) } ?? options, schema: table?.schema,
                 fromLine: fromLine, maximumRefusals: maxErrors)
             try dryRun ? check(input, session) : store(input, session)
             if input.refusedCount > 0 { throw ControlFailure.linesRefused(input.refusedCount) }
+        }
+    }
+
+    /// If no node describes the table, the first batch reports the reason.
+    private func describe(_ session: Session) -> (definition: DynamoDefinition?, hasStream: Bool) {
+        do {
+            let definition = DynamoDefinition(try session.answer(to: .describe(place.table)).body)
+            return (definition, definition?.hasStream == true)
+        } catch ControlFailure.refused(let refusal) where refusal.status == 503 {
+            // A description needs a replica of each partition, but the list does not, and neither do most writes.
+            let listed = try? session.tables(secret: nil).first { $0.name == place.table }
+            return (nil, listed?.stream != nil)
+        } catch {
+            return (nil, false)
         }
     }
 

@@ -3,6 +3,8 @@ internal import Attributes
 /// The attributes that a table of the DynamoDB API defines, from its description in the native API.
 struct DynamoDefinition {
     let schema: KeySchema
+    /// Whether a stream is enabled.
+    let hasStream: Bool
     /// `S`, `N` or `B` for each attribute of the key and of the indexes, and for the TTL attribute.
     private(set) var types: [String: String] = [:]
 
@@ -12,6 +14,7 @@ struct DynamoDefinition {
         let key = Self.attributes(of: table)
         guard !key.isEmpty else { return nil }
         schema = KeySchema(key)
+        hasStream = table["stream"] != nil
         if let name = table["ttl_attribute"].flatMap(jsonString) { types[name] = KeyAttribute.Kind.number.rawValue }
         for attribute in table.objects("indexes").flatMap(Self.attributes) + key {
             types[attribute.name.shown] = attribute.kind.rawValue

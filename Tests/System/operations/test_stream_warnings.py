@@ -1,0 +1,162 @@
+"""`import` and `restore` warn before they write into a table with a stream, and the guide's order fires no handler."""
+
+import json
+import os
+import select
+import subprocess
+
+import pytest
+from harness.checks import wait_until
+from harness.control import CONTROL
+from harness.dynamo_values import item
+from harness.streams import Consumer, create_stream, stream
+from harness.triggers import Trigger
+
+
+def warnings(text):
+    return [line.partition(", so")[0] for line in text.splitlines() if "has a stream" in line]
+
+
+def warning_of(table):
+    return f"hedgehogctl: warning: the table {table} has a stream"
+
+
+def orders(folder, *numbers):
+    path = folder / "orders.json"
+    path.write_text("".join(json.dumps({"Item": item(id=f"k{number}", n=number)}) + "\n" for number in numbers))
+    return path
+
+
+def wait_for_stream(cluster, table, is_enabled):
+    def is_known(node):
+        return ("stream" in json.loads(cluster.command("describe-table", table, "--json", node=node).out)) == is_enabled
+
+    wait_until(lambda: all(map(is_known, cluster.nodes)), "each node knows the state of the stream")
+
+
+def create_streamed(cluster, table):
+    consumer = create_stream(cluster, table)
+    wait_for_stream(cluster, table, True)
+    return consumer
+
+
+@pytest.mark.parametrize("flags", [[], ["--json"], ["--dry-run"]], ids=["text", "json", "dry_run"])
+def test_an_import_warns_of_a_stream_and_prints_the_same(cluster, name, tmp_path, flags):
+    create_streamed(cluster, name)
+    cluster.create(f"{name}-plain", id="S")
+    plain = cluster.command("import", f"{name}-plain", orders(tmp_path, 1, 2), *flags)
+    streamed = cluster.command("import", name, orders(tmp_path, 1, 2), *flags)
+    assert (streamed.code, streamed.out) == (0, plain.out)
+    assert warnings(streamed.err) == [warning_of(name)]
+    assert warnings(plain.err) == []
+
+
+def test_an_import_warns_while_its_input_is_still_open(cluster, name):
+    consumer = create_streamed(cluster, name)
+    command = [CONTROL, "import", name, "--url", cluster.url, *cluster.access_options]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        assert select.select([process.stderr], [], [], 60)[0]
+        assert warnings(process.stderr.readline()) == [warning_of(name)]
+        process.communicate(json.dumps({"Item": item(id="elm")}))
+    assert process.returncode == 0
+    assert len(consumer.read(1)) == 1
+
+
+def test_an_import_warns_while_no_node_can_describe_the_table(fresh_cluster):
+    cluster = fresh_cluster(flags=["--replication-n", "1", "--read-quorum", "1", "--write-quorum", "1"])
+    create_streamed(cluster, "orders")
+    cluster.nodes[-1].kill()
+    assert cluster.command("describe-table", "orders", node=cluster.first).code == 1
+    done = cluster.command("import", "orders", os.devnull, node=cluster.first)
+    assert warnings(done.err) == [warning_of("orders")]
+
+
+def test_a_disabled_stream_gives_no_warning(cluster, name, tmp_path):
+    create_streamed(cluster, name)
+    assert cluster.command("backup", tmp_path / "saved", "--table", name).code == 0
+    cluster.call("UpdateTable", name, **stream(None))
+    wait_for_stream(cluster, name, False)
+    for words in ["restore", tmp_path / "saved"], ["import", name, orders(tmp_path, 1)]:
+        done = cluster.command(*words)
+        assert (done.code, warnings(done.err)) == (0, [])
+
+
+@pytest.fixture(scope="module")
+def shop(module_cluster, tmp_path_factory):
+    """Returns a node, and a folder with a backup and an archive of its tables. Two of the three have a stream."""
+    cluster, folder = module_cluster(count=1), tmp_path_factory.mktemp("saved")
+    create_streamed(cluster, "orders")
+    create_streamed(cluster, "refunds")
+    cluster.create("totals", id="S")
+    for table in "orders", "refunds", "totals":
+        cluster.call("PutItem", table, Item=item(id="elm"))
+    assert cluster.command("backup", folder / "backup").code == 0
+    assert cluster.command("archive", folder / "archive", "--once").code == 0
+    return cluster, folder
+
+
+@pytest.mark.parametrize("source", ["backup", "archive"])
+@pytest.mark.parametrize(("flags", "tables"), [
+    ("--missing", ["orders", "refunds"]),
+    ("--overwrite --json", ["orders", "refunds"]),
+    ("--continue --table refunds", ["refunds"]),
+    ("--overwrite --table orders --prefix e", ["orders"]),
+    ("--overwrite --table totals --as orders", ["orders"]),
+    ("--overwrite --table totals", []),
+    ("--overwrite --table orders --as copy", []),
+])
+def test_a_restore_warns_of_each_target_with_a_stream(shop, source, flags, tables):
+    cluster, folder = shop
+    done = cluster.command("restore", folder / source, *flags.split())
+    assert done.code == 0
+    assert sorted(warnings(done.err)) == [warning_of(table) for table in tables]
+    assert warnings(done.out) == []
+
+
+def test_a_restore_into_an_empty_table_warns_and_is_recorded(shop):
+    cluster, folder = shop
+    consumer = create_streamed(cluster, "empty")
+    done = cluster.command("restore", folder / "backup", "--table", "orders", "--as", "empty")
+    assert (done.code, warnings(done.err)) == (0, [warning_of("empty")])
+    assert [record["eventName"] for record in consumer.read(1)] == ["INSERT"]
+
+
+@pytest.fixture
+def trigger(fresh_cluster, tmp_path):
+    """Its node has the default timeouts, because a new stream is ENABLING until earlier writes have timed out."""
+    trigger = Trigger(fresh_cluster(count=1, base_flags=()), "orders", tmp_path)
+    yield trigger
+    trigger.end()
+
+
+def handled_until(trigger, number):
+    """Changes each imported item. Its record follows that of the import, so the handler then has got both."""
+    for key in "k1", "k2":
+        trigger.cluster.call("PutItem", trigger.table, Item=item(id=key, n=number))
+    wait_until(lambda: trigger.handled().count(number) >= 2, "the handler gets the later changes")
+    return set(trigger.handled())
+
+
+def test_a_stream_that_is_enabled_after_an_import_lacks_its_items(trigger, tmp_path):
+    cluster, name = trigger.cluster, trigger.table
+    cluster.create(name, id="S")
+    assert cluster.command("import", name, orders(tmp_path, 1, 2)).code == 0
+    arn = cluster.call("UpdateTable", name, **stream())["TableDescription"]["LatestStreamArn"]
+    consumer = Consumer(cluster.caller, arn)
+    wait_until(lambda: consumer.describe()["StreamStatus"] == "ENABLED", "the stream is enabled")
+    trigger.start()
+    assert handled_until(trigger, 10) == {10}
+
+
+def test_since_now_passes_over_an_import_only_for_a_new_trigger(trigger, tmp_path):
+    cluster, name = trigger.cluster, trigger.table
+    consumer = create_streamed(cluster, name)
+    assert cluster.command("import", name, orders(tmp_path, 1, 2)).code == 0
+    consumer.read(2)
+    runner = trigger.launch("--since", "now").says(": running")
+    assert handled_until(trigger, 10) == {10}
+
+    assert runner.stop() == 0
+    assert cluster.command("import", name, orders(tmp_path, 1, 2)).code == 0
+    trigger.launch("--since", "now").says(": running")
+    assert handled_until(trigger, 20) == {1, 2, 10, 20}
