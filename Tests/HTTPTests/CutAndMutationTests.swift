@@ -2,7 +2,7 @@ import HTTP
 import Testing
 
 /// The random generator SplitMix64, which gives the same inputs in every run, so that a failure can be reproduced.
-private struct SeededRandom: RandomNumberGenerator {
+struct SeededRandom: RandomNumberGenerator {
     var state: UInt64
 
     mutating func next() -> UInt64 {

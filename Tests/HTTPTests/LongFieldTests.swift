@@ -35,6 +35,16 @@ struct LongFieldTests {
         #expect(transcript(of: input, cutAt: Array(input.indices.suffix(100)), limits: generous) == expected)
     }
 
+    @Test(arguments: 1...20 as ClosedRange<UInt64>)
+    func unknownFieldsOfAnySizeAndAnyCutsChangeNoRequest(seed: UInt64) {
+        var random = SeededRandom(state: seed)
+        var lines: [String] = ["Host: h↵", "Content-Length: 2↵"]
+        for _ in 0..<4 { lines.append(field("Cause", bytes: Int.random(in: 0...20_000, using: &random))) }
+        let input: [UInt8] = bytes("POST /p HTTP/1.1↵\(lines.shuffled(using: &random).joined())↵ok")
+        let cuts: [Int] = Set((0..<30).map { _ in Int.random(in: 1..<input.count, using: &random) }).sorted()
+        #expect(transcript(of: input, cutAt: cuts, limits: generous) == ["POST /p keep-alive", "body: ok", "complete"])
+    }
+
     @Test(arguments: [field("Cause", bytes: 200_000), field("User-Agent", bytes: 70_000)])
     func aFieldThatCannotBeHeldIsRefused(line: String) throws {
         let events: [String] = transcript(of: bytes("GET /a HTTP/1.1↵Host: h↵\(line)↵"), limits: generous)

@@ -16,9 +16,9 @@ struct Transcript: Equatable {
     private var input: RequestParser
     private let bodyLimit: Int
 
-    init(bodyLimit: Int) {
+    init(bodyLimit: Int, limits: HTTPLimits) {
         self.bodyLimit = bodyLimit
-        input = RequestParser(limits: .standard)
+        input = RequestParser(limits: limits)
     }
 
     static func == (one: Transcript, other: Transcript) -> Bool { one.entries == other.entries }

@@ -7,6 +7,11 @@ import Triggers
 func checkTrigger(_ bytes: Span<UInt8>) {
     let lines = Array(copying: bytes).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     let filter = try? EventFilter(lines[0])
+    if let filter {
+        let shape = RecordShape(viewType: "NEW_IMAGE", key: [], region: "r", streamARN: "a")
+        let review = FilterReview([filter], for: shape)
+        require(!review.passesNothing || !review.findings.isEmpty, "a filter is refused without a reason")
+    }
     guard lines.count >= 3, JSONObject.isValue(lines[1]) else { return }
     let twice: [UInt8] = Array(#"{"$or":["#.utf8) + [lines[0], lines[0]].joined(separator: ",".utf8) + "]}".utf8
     if let filter, let either = try? EventFilter(twice[...]) {

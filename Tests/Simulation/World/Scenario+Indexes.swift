@@ -51,6 +51,12 @@ extension Scenario {
         return scenario
     }
 
+    static func triggers(seed: UInt64) -> Scenario {
+        var scenario: Scenario = streams(seed: seed)
+        scenario.hasTrigger = true
+        return scenario
+    }
+
     /// Nothing repairs a replica, and no member is suspected, while such a script runs.
     mutating func configureIndexScript(_ situation: Situation) {
         (hintBudgetBytes, antiEntropyIntervalMilliseconds) = (0, 60_000)

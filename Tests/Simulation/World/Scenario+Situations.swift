@@ -44,9 +44,7 @@ extension Scenario {
         case .twoMembersFail?: self = .twoMembersFail(seed: seed)
         case .zoneFails?: self = .zoneFails(seed: seed)
         case .streams?: self = .streams(seed: seed)
-        case .triggers?:
-            self = .streams(seed: seed)
-            hasTrigger = true
+        case .triggers?: self = .triggers(seed: seed)
         case .offers?: self = .offers(seed: seed)
         case .hotKey?:
             var random = SeededRandom(seed: seed)

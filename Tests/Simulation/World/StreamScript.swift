@@ -55,7 +55,7 @@ struct StreamScript {
         case .streamExpires: expire
         // The leader of an idle shard does not hold the item that changes.
         case .streamLeaderIdle: wakeLeader
-        // While no outbox waits, a helper stops early, a loss is marked, and the leader dies after a stream was disabled.
+        // While no outbox waits, a helper stops early, a loss is marked, and the leader dies after a disabling.
         case .streamWithoutOutboxes: finishHeads
         // A reader with a short period closes segments while the mover, which has none, adds records.
         case .streamSegmentsClose: closeSegments

@@ -116,7 +116,7 @@ final class TriggerScript {
         waitUntilDone()
     }
 
-    /// A machine is paused with its clocks while its runner has a backlog. It wakes cut off, after its successor's work.
+    /// A machine is paused with its clocks while its runner has a backlog. It wakes cut off and replaced.
     private func pauseRunner() {
         put(20)
         let first: SimulatedRunner = startRunner(batchRecords: 1)
