@@ -8,7 +8,7 @@ struct BulkJobs<Job> {
     private var yieldsUntilNanoseconds: UInt64 = 0
     private let maximumComputing: Int
     private let maximumRunning: Int
-    private var waiting: [Job] = []
+    private var waiting: [(job: Job, needsDisk: Bool)] = []
     /// The start of each running job, by its number.
     private var running: [Int: UInt64] = [:]
     private var startedCount: Int = 0
@@ -20,17 +20,24 @@ struct BulkJobs<Job> {
 
     var waitingCount: Int { waiting.count }
 
-    mutating func add(_ job: Job) { waiting.append(job) }
+    mutating func add(_ job: Job, needsDisk: Bool = true) { waiting.append((job, needsDisk)) }
 
     /// Returns the next job if it may begin. It runs until `end` is called with its number.
     mutating func takeNext(nowNanoseconds now: UInt64) -> (number: Int, job: Job)? {
         if exchange(&hasNewSmallRequest, with: false) {
             yieldsUntilNanoseconds = now + ReactorLimits.yieldingNanoseconds
         }
-        guard !waiting.isEmpty, hasRoom(nowNanoseconds: now) else { return nil }
+        guard !waiting.isEmpty, let place = placeOfNext(nowNanoseconds: now) else { return nil }
         startedCount += 1
         running[startedCount] = now
-        return (startedCount, waiting.removeFirst())
+        return (startedCount, waiting.remove(at: place).job)
+    }
+
+    /// A job without disk does not wait for those that hang. [Otherwise: it is added a moment before they count as
+    /// hanging, and a page that the other replicas have delivered is never answered.]
+    private func placeOfNext(nowNanoseconds now: UInt64) -> Int? {
+        if hasRoom(nowNanoseconds: now) { return 0 }
+        return hangs(nowNanoseconds: now) ? waiting.firstIndex { !$0.needsDisk } : nil
     }
 
     mutating func end(_ number: Int) { running[number] = nil }

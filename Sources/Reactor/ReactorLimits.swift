@@ -2,6 +2,8 @@
 package enum ReactorLimits {
     /// How many urgent jobs may be pending, even if other jobs have filled the queue of the worker threads.
     static let reservedUrgentJobs: Int = 64
+    /// The same for computations.
+    static let reservedComputations: Int = 64
     /// How long an urgent job waits for a worker thread before the event loop runs it.
     static let urgentWaitNanoseconds: UInt64 = 500_000_000
     /// How many computations the event loop takes over in one tick, while all worker threads hang.

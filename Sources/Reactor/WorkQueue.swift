@@ -16,12 +16,14 @@ package final class WorkQueue {
     private var urgentJobs: [Int: (job: Job, dueNanoseconds: UInt64)] = [:]
     /// The pending computations, by their numbers.
     private var computations: [Int: Job] = [:]
+    /// Also counts the computations that wait among the bulk jobs, or that the loop has taken back.
+    private var computationCount: Int = 0
     /// The number of jobs that threads had begun when they last made progress, and that time.
     private var progress: (count: Int, atNanoseconds: UInt64) = (0, 0)
     private var reclaimedCount: Int = 0
     private var bulk: BulkJobs<(_ number: Int) -> Void>
 
-    /// `maximumPending` bounds `pendingCount`, apart from a few urgent jobs.
+    /// `maximumPending` bounds `pendingCount`, apart from a few urgent jobs and computations.
     package init(loop: EventLoop, maximumPending: Int = ReactorLimits.pendingJobs) {
         self.loop = loop
         bulk = BulkJobs(on: Machine.current)
@@ -43,7 +45,9 @@ package final class WorkQueue {
     package func offloadBulk<Value: Sendable>(
         _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
     ) throws(ReactorError) {
-        try addBulkJob(then: complete) { [self] in _ = start(work, then: $0) }
+        loop.assertOnLoop()
+        guard pendingCount + bulk.waitingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
+        addBulkJob(needsDisk: true, then: complete) { [self] in _ = start(work, then: $0) }
     }
 
     /// Like `offload` or `offloadBulk`, for work that needs no disk. The loop runs it while all threads hang in other
@@ -52,25 +56,32 @@ package final class WorkQueue {
         isBulk: Bool = false, _ work: @escaping @Sendable () -> Value, then complete: @escaping (Value) -> Void
     ) throws(ReactorError) {
         loop.assertOnLoop()
-        if isBulk, !bulk.hangs(nowNanoseconds: EventLoop.monotonicNanoseconds()) {
-            return try addBulkJob(then: complete) { [self] in startComputation(work, then: $0) }
+        let others: Int = pendingCount + (isBulk ? bulk.waitingCount : 0)
+        // Reads from a broken disk can fill the queue, so computations have some places of their own.
+        guard others < maximumPending || computationCount < ReactorLimits.reservedComputations else {
+            throw .workQueueFull(limit: maximumPending)
         }
-        guard pendingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
-        startComputation(work, then: complete)
+        computationCount += 1
+        let counted = { [self] (value: Value) in
+            computationCount -= 1
+            complete(value)
+        }
+        guard isBulk else { return startComputation(work, then: counted) }
+        addBulkJob(needsDisk: false, then: counted) { [self] in startComputation(work, then: $0) }
     }
 
     private func addBulkJob<Value>(
-        then complete: @escaping (Value) -> Void, start: @escaping (@escaping (Value) -> Void) -> Void
-    ) throws(ReactorError) {
-        loop.assertOnLoop()
-        guard pendingCount + bulk.waitingCount < maximumPending else { throw .workQueueFull(limit: maximumPending) }
-        bulk.add { [self] number in
+        needsDisk: Bool, then complete: @escaping (Value) -> Void,
+        start: @escaping (@escaping (Value) -> Void) -> Void
+    ) {
+        let job = { [self] (number: Int) in
             start { value in
                 self.bulk.end(number)
                 self.startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
                 complete(value)
             }
         }
+        bulk.add(job, needsDisk: needsDisk)
         startBulkJobs(nowNanoseconds: EventLoop.monotonicNanoseconds())
     }
 

@@ -33,6 +33,16 @@ import Testing
         #expect(begin(&jobs, after: ReactorLimits.yieldingNanoseconds).count == 5 - first.count)
     }
 
+    @Test("A job without disk passes those that wait behind hanging ones")
+    func hungDisk() {
+        var jobs = jobs(cores: 2, isServing: true)
+        jobs.add("x", needsDisk: false)
+        let begun: [String] = (0..<4).map { begin(&jobs, after: $0 * ReactorLimits.bulkComputingNanoseconds) }
+        #expect(begun == ["a", "b", "c", ""])
+        jobs.hasNewSmallRequest = true
+        #expect(begin(&jobs, after: 2 * ReactorLimits.urgentWaitNanoseconds) == "x")
+    }
+
     @Test("Jobs that wait for the disk let others begin, but never take the last thread")
     func slowDisk() {
         var jobs = jobs(cores: 2, isServing: true)

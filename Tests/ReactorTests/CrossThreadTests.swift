@@ -105,11 +105,11 @@ import Testing
         #expect(queue.pendingCount == 0 && queue.waitingCount == 0)
     }
 
-    @Test("A computation completes although all threads hang", arguments: [false, true])
+    @Test("A computation completes although all threads hang, and the queue is full", arguments: [false, true])
     func computation(isBulk: Bool) throws {
         let loop = try EventLoop()
         let hanging = 128
-        let queue = WorkQueue(loop: loop)
+        let queue = WorkQueue(loop: loop, maximumPending: hanging)
         let disk = DispatchSemaphore(value: 0)
         var results: [Int] = []
         for _ in 0..<hanging { try queue.offload({ disk.wait() }, then: {}) }

@@ -13,6 +13,7 @@ from harness.dynamo import Caller, definition, result_of
 from harness.dynamo_values import item, values
 from harness.node import PATIENT
 from harness.node_queries import ask_json
+from harness.repetition import repeated
 from harness.tables import attempt, call
 
 
@@ -64,6 +65,31 @@ def test_queries_and_scans_ask_the_others_while_the_own_disk_is_slow(fresh_clust
             assert found("Scan", FilterExpression="attribute_exists(id)", ConsistentRead=consistent) == 20
         for level in "eventual", "strong":
             assert call(sick, "GET", f"orders/items?consistency={level}").json()["count"] == 20
+
+
+def test_scans_and_queries_end_beside_small_requests_while_the_own_disk_is_slow(fresh_cluster):
+    """Small requests let the jobs of scans wait for each other. The disk recovers only after all answers."""
+    def send(operation, **body):
+        return result_of(cluster.caller(sick).attempt(operation, {"TableName": "orders", **body}))
+
+    def send_ten(operation, body):
+        return {send(operation, **body(f"u{turn}")) for turn in range(10)}
+
+    timeouts = ["--operation-timeout-ms", "7000", "--replica-timeout-ms", "7000"]
+    cluster = fresh_cluster(flags=timeouts, prepare=prepare_disk)
+    sick = cluster.first
+    cluster.create("orders", id="S", number="N")
+    for user in range(10):
+        for number in range(10):
+            cluster.call("PutItem", "orders", Item=item(id=f"u{user}", number=number, text="x" * 30_000))
+    sick.kill()
+    sick.start_and_wait()
+    cluster.settle()
+    clients = {"Query": lambda user: {"KeyConditionExpression": "id = :id"} | values(id=user),
+               "Scan": lambda _: {"FilterExpression": "attribute_exists(id)"}}
+    with (disk_fault("slow-reads", sick), repeated(lambda: send("GetItem", Key=item(id="u0", number=0)), 0.05),
+          ThreadPoolExecutor(2) as pool):
+        assert list(pool.map(send_ten, clients, clients.values())) == [{"ok"}] * 2
 
 
 def test_a_cut_off_node_rejects_no_request_by_an_outdated_key(network, fresh_cluster):
