@@ -77,6 +77,11 @@ package struct TriggerState: Equatable, Sendable {
         return same == other
     }
 
+    /// Guesses whether this state was written after another, for the runner's log. Release 0.5.0 stores no renewal.
+    func mayFollow(_ other: TriggerState) -> Bool {
+        renewal > 0 ? renewal >= other.renewal : !runner.isEmpty || records > other.records
+    }
+
     /// Lambda's rule for the names of functions.
     package static func isName(_ name: String) -> Bool {
         (1...TriggerLimits.nameBytes).contains(name.utf8.count)

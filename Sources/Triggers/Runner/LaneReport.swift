@@ -2,6 +2,8 @@
 package struct LaneReport: Equatable, Sendable {
     /// The number of the first record of the log that is neither handled, nor saved, nor filtered out.
     package internal(set) var position: UInt64
+    /// How many pages with records the lane has read.
+    var pages: Int = 0
     /// The time from which the oldest waiting record could have been delivered.
     var dueSeconds: Int?
     var failuresInRow: Int = 0

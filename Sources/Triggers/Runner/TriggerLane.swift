@@ -111,6 +111,7 @@ package struct TriggerLane: Sendable {
             if isWanted(record) { queue.append(record) }
         }
         unread = last.number + 1
+        report.pages += 1
         latest = (last.createdSeconds, now.steadyMilliseconds)
     }
 

@@ -45,6 +45,10 @@ package struct TriggerSupervisor: Sendable {
     private var phase: Phase = .standby
     /// Whether the item may differ from the known one, so that it must be read before the next write.
     private var mustRead: Bool = true
+    /// Whether a lane has read records since the last new write. The next one is then due, even with the same content.
+    /// [Otherwise: records wait in a batch window, and the node returns to a copy from before them. The copy has the
+    /// runner's last state, so the rollback goes unnoticed.]
+    private var hasUnstoredReads: Bool = false
     private var pauseEndMilliseconds: UInt64 = 0
     private var announcedHolder: String = ""
     private var isStopRequested: Bool = false
@@ -115,9 +119,7 @@ package struct TriggerSupervisor: Sendable {
         case .releasing: phase = .dismissing(TriggerProgress(stored.state))
         case .dismissing, .ended: preconditionFailure("a runner has read its item without a reason")
         }
-        // Runners of release 0.5.0 store no renewal.
-        let isLater: Bool =
-            stored.state.renewal == 0 ? !stored.state.runner.isEmpty : stored.state.renewal >= previous?.renewal ?? 0
+        let isLater: Bool = previous.map(stored.state.mayFollow) ?? true
         return isLater && stored.state.runner != lease.runner ? .takenOver : .rolledBack
     }
 
@@ -149,6 +151,7 @@ package struct TriggerSupervisor: Sendable {
         var previous: LaneReport = report
         changeProgress { previous = $0.take(report, ofShard: shard) }
         if report.doubts > previous.doubts { mustRead = true }
+        if report.pages > previous.pages, !PlantedFault.readsNotStored.isPlanted { hasUnstoredReads = true }
     }
 
     package mutating func endLane(_ shard: Int) { changeProgress { $0.endLane(shard) } }
@@ -214,9 +217,9 @@ package struct TriggerSupervisor: Sendable {
     }
 
     private func isDue(_ wanted: TriggerState, at now: RunnerTime) -> Bool {
-        guard lease.unanswered == nil, let renewedAt = lease.renewedAt, let known = lease.known?.state else {
-            return true
-        }
+        guard lease.unanswered == nil, !hasUnstoredReads, let renewedAt = lease.renewedAt,
+            let known = lease.known?.state
+        else { return true }
         let age: UInt64 = now.steadyMilliseconds - renewedAt.steadyMilliseconds
         if age >= UInt64(lease.takeoverSeconds) * 1_000 / Self.renewalsPerTakeover { return true }
         // After a skip of cluster time, the stored date makes the runner look stopped.
@@ -225,6 +228,7 @@ package struct TriggerSupervisor: Sendable {
     }
 
     private mutating func write(_ state: TriggerState, at now: RunnerTime) -> Step {
+        if lease.unanswered == nil { hasUnstoredReads = false }
         let write: TriggerLease.Write = lease.send(state, at: now)
         return .write(write.state, over: write.version)
     }

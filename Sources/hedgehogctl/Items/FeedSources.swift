@@ -5,6 +5,8 @@ internal import HTTPClient
 /// The nodes that `watch` and `trigger` use: those that the user named, then the members. They stay with one until that
 /// fails. `Failover` does not fit, because it would send every long poll to all nodes.
 final class FeedSources {
+    /// Whether the last request that has failed at all nodes did so because of their certificates.
+    private(set) var trustsNoNode: Bool = false
     private let session: Session
     /// Whether to go on while all nodes fail. Before the first answer it never does, as the address may be wrong.
     private let keepsTrying: Bool
@@ -39,6 +41,9 @@ final class FeedSources {
                     failures.append(failure)
                 }
             }
+            trustsNoNode = failures.allSatisfy {
+                if case .noAnswer(.untrustedCertificate, _, _, _) = $0 { true } else { false }
+            }
             guard keepsTrying, listedAt != nil else {
                 throw failures.count == 1 ? failures[0] : ControlFailure.noNodeAnswers(failures.map { $0.description })
             }
@@ -47,6 +52,11 @@ final class FeedSources {
             if session.output.isClosed { throw ControlFailure.outputClosed }
             Terminal.wait(seconds: 1)
         }
+    }
+
+    /// Asks only the node that has answered last, for a request that must not take the time to try them all.
+    func answerOfCurrentNode(to call: Call) throws -> [UInt8] {
+        try answer(to: call, at: current, announces: false).body
     }
 
     private func answer(to call: Call, at node: ServerAddress, announces: Bool) throws -> ClientResponse {

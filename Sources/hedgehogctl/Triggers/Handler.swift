@@ -55,7 +55,10 @@ final class Handler {
         throw StartFailure(description: "the handler \(fault); \(printable(advice))")
     }
 
-    /// Requires: `prepare` has just returned true.
+    /// Whether the process still waits for an event.
+    var isReady: Bool { current.map { $0.api.isReady && !$0.process.hasEnded } ?? false }
+
+    /// Requires: `prepare` has just returned true, or `isReady`.
     func handle(_ batch: ArraySlice<LambdaRecord>, while mayRun: () -> Bool) -> Outcome {
         guard let (process, _, api) = current else { preconditionFailure("no handler was prepared") }
         let seconds: Int = trigger.timeoutSeconds

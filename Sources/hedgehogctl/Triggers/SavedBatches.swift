@@ -56,19 +56,19 @@ struct SavedBatches {
     func count() throws -> Int { try Self.count(of: table.name.name, in: stateTable, table.sources) }
 
     static func count(of name: String, in stateTable: String, _ sources: FeedSources) throws -> Int {
-        var page: CountedPage = try count(of: name, in: stateTable, after: nil, sources)
-        while page.next != nil { page = try count(of: name, in: stateTable, after: page, sources) }
+        var page: CountedPage = try count(of: name, in: stateTable, after: nil, asking: sources.answer)
+        while page.next != nil { page = try count(of: name, in: stateTable, after: page, asking: sources.answer) }
         return page.total
     }
 
     static func count(
-        of name: String, in stateTable: String, after earlier: CountedPage?, _ sources: FeedSources
+        of name: String, in stateTable: String, after earlier: CountedPage?, asking answer: (Call) throws -> [UInt8]
     ) throws -> CountedPage {
         var range = ScanRange(prefix: "saved/\(name)/", consistency: .strong)
         range.keysOnly = true
         range.limit = 1_000
         if let next = earlier?.next { try range.advance(to: next) }
-        let page = JSONMembers(try sources.answer(to: .scan(stateTable, range))[...])
+        let page = JSONMembers(try answer(.scan(stateTable, range))[...])
         let total: Int = (earlier?.total ?? 0) + (page.count("count") ?? 0)
         return CountedPage(total: total, next: page["next"].flatMap(jsonString))
     }

@@ -83,6 +83,13 @@ final class ShardLane {
     }
 
     private func deliver(_ batch: ArraySlice<LambdaRecord>) throws {
+        // The process may have ended during the verification. It has not got the batch, so that uses no retry.
+        guard handler.isReady else {
+            let error: String = "the handler ended with \(handler.stop()) while it waited for an event"
+            lane.didAbandonDelivery()
+            lane.didFailToPrepareHandler(error, at: now)
+            return logFailure(error)
+        }
         switch handler.handle(batch, while: { permit.allowsHandlers(atMilliseconds: RunnerTime.steadyNow) }) {
         case .handled(let ignored): lane.didDeliver(ignored: ignored.count, at: now)
         case .abandoned:

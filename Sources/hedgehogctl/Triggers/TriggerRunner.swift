@@ -10,6 +10,11 @@ internal import Foundation
 
 /// Carries out the steps of a `TriggerSupervisor`, which it shares with the threads of its lanes.
 final class TriggerRunner {
+    /// Carries a failure past `Outage`, which would take it for a passing one.
+    private struct LastingFailure: Error {
+        let failure: ControlFailure
+    }
+
     private let trigger: Trigger
     private let session: Session
     private let table: TriggerTable
@@ -43,8 +48,7 @@ final class TriggerRunner {
             joinLanes()
         }
         do {
-            let start = TriggerStart(trigger: trigger, table: table, waiter: waiter)
-            while try outage.attempt({ try start.prepare(since: since) }) == nil {
+            while try outage.attempt({ try prepare(since: since) }) == nil {
                 let pause: Duration = .milliseconds(TriggerSupervisor.outagePauseMilliseconds)
                 if waiter.wait(atMost: pause, until: { Interruption.hasCome }) { return }
             }
@@ -52,7 +56,20 @@ final class TriggerRunner {
             session.timeoutMilliseconds = timeoutMilliseconds.map { min($0, max(trigger.takeoverSeconds * 250, 2_000)) }
             try supervise()
         } catch {
-            throw trigger.name.explained(error)
+            throw (error as? LastingFailure)?.failure ?? trigger.name.explained(error)
+        }
+    }
+
+    /// A fault of the runner's own settings for TLS is no outage. [Otherwise: its unit is active for ever, and no alert
+    /// knows of a trigger that was never created.]
+    private func prepare(since: String?) throws {
+        do {
+            try TriggerStart(trigger: trigger, table: table, waiter: waiter).prepare(since: since)
+        } catch let failure as ControlFailure where FeedSources.isTransient(failure) {
+            let lacksFile: Bool = session.authorities.map { !FileManager.default.isReadableFile(atPath: $0) } ?? false
+            let usesTLS: Bool = session.addresses.allSatisfy { $0.scheme.lowercased() == "https" }
+            guard table.sources.trustsNoNode || (usesTLS && lacksFile) else { throw failure }
+            throw LastingFailure(failure: failure)
         }
     }
 
@@ -64,7 +81,7 @@ final class TriggerRunner {
             case .write(let state, let version): try attempt { try write(state, over: version) }
             case .startLanes(let position): try attempt { try startLanes(at: position) }
             case .wait(let milliseconds):
-                if outage.failure == nil { try attempt(countSavedBatches) }
+                if outage.failure == nil { try countSavedBatches() }
                 waiter.wait(atMost: .milliseconds(milliseconds)) {
                     noticeInterruption()
                     return supervisor.withLock { $0.isWakeful }

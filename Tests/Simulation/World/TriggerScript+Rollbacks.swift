@@ -27,15 +27,34 @@ extension TriggerScript {
         expect(runner.events == [.rolledBack], otherwise: "a runner reports \(runner.events)")
     }
 
+    /// The lost records only wait in a batch window, so they move no position.
+    func rollBackInWindow() {
+        let runner: SimulatedRunner = startRunner(takeoverSeconds: 600)
+        runner.settings.windowSeconds = 15
+        put(1)
+        run.run(milliseconds: 3_000)
+        run.nodes[0].copyDisk()
+        put(4)
+        run.run(milliseconds: 1_500)
+        returnToCopy(beside: runner, thenPutting: 8)
+        waitUntilDone()
+        runner.supervisor.requestStop()
+        run.wait(until: "the runner ends") { runner.hasEnded }
+    }
+
     private func loseDeliveredChanges(of runner: SimulatedRunner, thenPutting count: Int) {
-        let node: SimulatedNode = run.nodes[0]
         put(2)
         waitUntilDone()
         run.run(milliseconds: 1_000)
-        node.copyDisk()
+        run.nodes[0].copyDisk()
         put(4)
         waitUntilDone()
         run.run(milliseconds: 1_500)
+        returnToCopy(beside: runner, thenPutting: count)
+    }
+
+    private func returnToCopy(beside runner: SimulatedRunner, thenPutting count: Int) {
+        let node: SimulatedNode = run.nodes[0]
         runner.link.isCutOff = true
         node.kill()
         node.rollBackDisk()

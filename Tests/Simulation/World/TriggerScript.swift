@@ -24,6 +24,7 @@ final class TriggerScript {
         case .triggerCrashes: crashRunners
         case .triggerRolledBack: rollBack
         case .triggerRolledBackAtStop: rollBackAtStop
+        case .triggerRolledBackInWindow: rollBackInWindow
         case .triggerBesideWrongClocks: watchBesideWrongClocks
         default: nil
         }
@@ -152,7 +153,9 @@ extension Scenario {
     mutating func configureTriggerScript(_ situation: Situation) {
         antiEntropyIntervalMilliseconds = 1_000
         leapHoldMilliseconds = ClockScript.holdMilliseconds
-        guard situation == .triggerRolledBack || situation == .triggerRolledBackAtStop else { return }
+        guard [.triggerRolledBack, .triggerRolledBackAtStop, .triggerRolledBackInWindow].contains(situation) else {
+            return
+        }
         members = 1
         replicas = 1
         readQuorum = 1

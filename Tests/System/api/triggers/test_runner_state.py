@@ -1,6 +1,7 @@
 """A runner beside rollbacks, outages and wrong clocks, and the state that commands and nodes show of it."""
 
 import json
+import os
 import shutil
 import signal
 import time
@@ -114,6 +115,32 @@ def test_a_runner_that_starts_during_an_outage_waits(fresh_cluster, tmp_path):
         trigger.launch("--since", 0).says("trying all nodes")
         cluster.start()
         trigger.wait_for(1)
+
+
+@pytest.mark.parametrize("authority", ["", "missing.pem"])
+def test_a_runner_that_cannot_verify_the_certificates_ends(fresh_cluster, tmp_path, authority):
+    with trigger_on(fresh_cluster(count=1, has_tls=True), tmp_path) as trigger:
+        assert trigger.launch("--since", 0, HEDGEHOG_CA_FILE=authority).ended() != 0
+
+
+def test_a_handler_that_dies_while_it_waits_for_its_event_uses_no_retry(fresh_cluster, tmp_path):
+    cluster = fresh_cluster(count=1)
+    with trigger_on(cluster, tmp_path) as trigger:
+        put(trigger, 0, fault="wait")
+        put(trigger, 1)
+        wait_for_stream(trigger, 2)
+        trigger.start("--batch-size", 1, "--max-retries", 0, "--takeover", "1h", "--handler-timeout", 900)
+        wait_until(lambda: trigger.noted("batch"), "an invocation begins")
+        cluster.first.pause()
+        trigger.correct_handler()
+        trigger.wait_for(0)
+        # The lane then waits for the frozen node to confirm the lease.
+        time.sleep(2)
+        os.kill(trigger.noted("pid")[0], signal.SIGKILL)
+        time.sleep(1)
+        cluster.first.resume()
+        wait_until(lambda: 1 in trigger.handled() or trigger.saved(), "the next record is handled or saved")
+        assert trigger.saved() == []
 
 
 @pytest.mark.parametrize("death", ["after_the_leap", "during_the_leap"])
