@@ -9,7 +9,7 @@ struct LeapWatchTests {
     /// Each reading has the minute of the steady clock, and the minutes by which cluster time is wrong. `stoppedFor` is
     /// the number of minutes since the time that an earlier process has stored.
     private func beliefs(_ readings: [(minute: Int, error: Int)], stoppedFor: Int? = nil) -> [Bool] {
-        var watch = LeapWatch(holdMilliseconds: 600_000, marginMilliseconds: 30_000)
+        var watch = LeapWatch(holdMilliseconds: 600_000, marginMilliseconds: 30_000, longestGapMilliseconds: 600_000)
         if let stoppedFor { watch.resume(from: UInt64(Self.firstMinute - stoppedFor) * 60_000, steady: 0) }
         return readings.map { minute, error in
             let time = UInt64(Self.firstMinute + minute + error) * 60_000

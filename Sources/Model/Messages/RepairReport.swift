@@ -19,7 +19,7 @@ package struct RepairReport: Equatable, Sendable {
     package var isInDoubt: Bool = false
     /// Whether the sender holds expiry, because cluster time has leapt.
     package var holdsExpiry: Bool = false
-    /// Whether the sender guards retries, because the clocks have made its cluster time skip.
+    /// Whether the sender guards retries, because it has just started, or the clocks have made its time skip.
     package var hasSkipped: Bool = false
     /// The mean number of clients' requests that have lately waited in queues.
     package var queuedRequests: UInt16 = 0

@@ -239,7 +239,8 @@ final class StrongRead: Operation {
             switch outcome {
             case .unchanged(let item, _):
                 context.observer.noted(.fencing(.settled(.read)))
-                if !expireIfLate() { deliver(item) }
+                guard !expireIfLate() else { return }
+                if needsHeldItem { restart() } else { deliver(item) }
             case .noTable: answer(.noTable)
             default:
                 attempts = 0
@@ -249,6 +250,17 @@ final class StrongRead: Operation {
         write.mayUseReserve = !PlantedFault.settlingWithoutReserve.isPlanted
         settling = write
         write.start()
+    }
+
+    /// Settling keeps a hidden item, but reports none. So a read that must erase or show it begins again. [Otherwise: a
+    /// delete ends there, and its item returns when the clocks are corrected.]
+    private var needsHeldItem: Bool {
+        heldItems != .hidden && context.services.time.isHolding && !PlantedFault.heldItemOutlivesSettling.isPlanted
+    }
+
+    private func restart() {
+        attempts = 0
+        start()
     }
 
     /// Requires: W replicas hold the row.

@@ -19,14 +19,25 @@ extension ClusterTime {
     func observe() {
         // Before the bootstrap, a node has no other clocks that could disagree with its own.
         guard isAlone || members > 1, let now = confirmedMilliseconds else { return }
-        if !leaps.hasObserved, !PlantedFault.retriesUnguardedAtStart.isPlanted { guardRetries() }
         let steady: UInt64 = steadyClock.monotonicMilliseconds
+        if !leaps.hasObserved { beginGuards(steady: steady) }
         leaps.observe(now, steady: steady, witnessedAt: witnessedAt(steady: steady))
         let isLeap: Bool = leaps.hasLeapt(to: now, steady: steady)
+        // [Otherwise: this node reports none of its own later holds, and the next new disk gets none.]
+        if !isLeap, !PlantedFault.holdOfPeerNeverEnds.isPlanted { hasHoldOfPeer = false }
         guard !exchange(&wasHolding, with: isLeap), isLeap else { return }
         // This node was there before the leap. [Otherwise: it is corrected a moment before a peer, and takes its hold.]
         takesHoldOfPeerUntil = nil
-        observer.noted(.clocksLeapt(holdMilliseconds: leaps.millisecondsLeft(steady: steady)))
+        observer.noted(.clocksLeapt(holdMilliseconds: leaps.millisecondsLeft))
+    }
+
+    /// The periods that follow a start count from the first confirmed time, because a node may wait long for its peers.
+    private func beginGuards(steady: UInt64) {
+        takesHoldOfPeerUntil = takesHoldOfPeerUntil.map { min($0, steady + holdMilliseconds) }
+        guard !PlantedFault.retriesUnguardedAtStart.isPlanted else { return }
+        guardRetries()
+        // The earlier process may have seen a skip that a peer has missed.
+        if !PlantedFault.startUnreported.isPlanted { reportSkip() }
     }
 
     private func witnessedAt(steady: UInt64) -> UInt64 {
@@ -46,10 +57,10 @@ extension ClusterTime {
             && !PlantedFault.leapBelieved.isPlanted
     }
 
-    /// How long the hold lasts unless the clocks are corrected; 0 if there is none. Its last second waits until most
+    /// How long the hold lasts unless the clocks are corrected; 0 if there is none. It stands still unless most
     /// members answer.
     package var holdMillisecondsLeft: UInt64 {
-        isHolding ? max(leaps.millisecondsLeft(steady: steadyClock.monotonicMilliseconds), 1_000) : 0
+        isHolding ? max(leaps.millisecondsLeft, 1_000) : 0
     }
 
     /// The time as it would be without the skips that have not lasted for a whole hold; nil before the first time.

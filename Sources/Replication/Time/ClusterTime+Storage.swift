@@ -7,7 +7,7 @@ extension ClusterTime {
         let last: UInt64 = stored?.clusterMilliseconds ?? store.highestClock.milliseconds
         let steady: UInt64 = steadyClock.monotonicMilliseconds
         if last == 0 {
-            takesHoldOfPeerUntil = steady + holdMilliseconds
+            takesHoldOfPeerUntil = PlantedFault.holdOfPeerFromStart.isPlanted ? steady + holdMilliseconds : .max
         } else if !PlantedFault.holdForgottenAtStart.isPlanted {
             leaps.resume(from: last, steady: steady)
         }

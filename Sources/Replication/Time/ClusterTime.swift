@@ -41,6 +41,7 @@ package final class ClusterTime {
     /// Whether the last confirmed time had leapt, so that each hold is logged once.
     var wasHolding: Bool = false
     /// Until this time of the steady clock, a peer's report begins a hold. Nil unless the store was empty at the start.
+    /// The period has no end until the time is first confirmed.
     var takesHoldOfPeerUntil: UInt64?
     var hasHoldOfPeer: Bool = false
     let retryGuardMilliseconds: UInt64
@@ -77,10 +78,12 @@ package final class ClusterTime {
         tokenLimits = settings.tokenLimits
         holdMilliseconds = settings.leapHoldMilliseconds
         retryGuardMilliseconds = settings.retryGuardMilliseconds
-        leaps = LeapWatch(holdMilliseconds: holdMilliseconds, marginMilliseconds: tokenLimits.marginMilliseconds)
         witnesses = ClockWitnesses(
             heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds,
             marginMilliseconds: tokenLimits.marginMilliseconds)
+        leaps = LeapWatch(
+            holdMilliseconds: holdMilliseconds, marginMilliseconds: tokenLimits.marginMilliseconds,
+            longestGapMilliseconds: witnesses.recentMilliseconds)
         steadyClock = SteadyClock(clock, heartbeatIntervalMilliseconds: settings.heartbeatIntervalMilliseconds)
         steadyClock.onGap = { [weak self] in self?.open($0) }
     }

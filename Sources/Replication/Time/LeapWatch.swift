@@ -10,20 +10,27 @@ struct LeapWatch {
     /// A skip that is not believed yet.
     private struct Skip {
         let offset: Int64
-        let seenAt: UInt64
+        /// The time up to which `lastedMilliseconds` counts.
+        var witnessedAt: UInt64
+        var lastedMilliseconds: UInt64 = 0
     }
 
     private let holdMilliseconds: UInt64
     /// A smaller difference is no skip.
     private let marginMilliseconds: UInt64
+    /// A longer time between two witnesses of a skip counts only so much.
+    private let longestGapMilliseconds: UInt64
     /// The believed time less the steady clock; nil until there is a first time.
     private var believedOffset: Int64?
     private var skip: Skip?
     /// The first time of this process less the steady clock, until a time is believed.
     private var startOffset: Int64?
+    /// Whether the believed time was only made up to begin a hold.
+    private var isMadeUp: Bool = false
     private(set) var hasObserved: Bool = false
 
-    init(holdMilliseconds: UInt64, marginMilliseconds: UInt64) {
+    init(holdMilliseconds: UInt64, marginMilliseconds: UInt64, longestGapMilliseconds: UInt64) {
+        self.longestGapMilliseconds = longestGapMilliseconds
         self.holdMilliseconds = holdMilliseconds
         self.marginMilliseconds = marginMilliseconds
     }
@@ -44,21 +51,37 @@ struct LeapWatch {
         // Each restart takes time, so only a long one counts as a skip.
         let isUsualStart: Bool = isFirst && (0...Self.leapMilliseconds).contains(lead)
         if lead.magnitude < marginMilliseconds || isUsualStart { return believe(offset) }
+        // [Otherwise: the made-up time lies 40 days ahead after the correction, and hides a second leap of 35 days.]
+        if isMadeUp, lead <= Self.leapMilliseconds, !PlantedFault.doubtOutlivesCorrection.isPlanted {
+            return believe(offset)
+        }
         if isFirst { startOffset = offset }
         if skip.map({ (offset - $0.offset).magnitude >= marginMilliseconds }) ?? true {
-            skip = Skip(offset: offset, seenAt: steady)
+            skip = Skip(offset: offset, witnessedAt: steady)
         }
-        if millisecondsLeft(steady: witnessedAt) == 0 { believe(offset) }
+        countWitnesses(at: witnessedAt)
+        if millisecondsLeft == 0 { believe(offset) }
+    }
+
+    /// [If a gap counted whole: the other nodes are stopped for ten minutes, to gain time for the correction. The first
+    /// that returns ends the hold.]
+    private mutating func countWitnesses(at witnessedAt: UInt64) {
+        guard let last = skip?.witnessedAt, witnessedAt > last else { return }
+        let longest: UInt64 = PlantedFault.holdCountsOutage.isPlanted ? .max : longestGapMilliseconds
+        skip?.lastedMilliseconds += min(witnessedAt - last, longest)
+        skip?.witnessedAt = witnessedAt
     }
 
     /// Takes `time` for the result of a leap. It is believed after the hold, or once it has been set back by a leap.
     mutating func doubt(_ time: UInt64, steady: UInt64) {
         believedOffset = Int64(time) - Int64(steady) - 2 * Self.leapMilliseconds
+        isMadeUp = true
         skip = nil
     }
 
     private mutating func believe(_ offset: Int64) {
         believedOffset = offset
+        isMadeUp = false
         skip = nil
         startOffset = nil
     }
@@ -80,7 +103,5 @@ struct LeapWatch {
     }
 
     /// How much longer the present skip must last to be believed.
-    func millisecondsLeft(steady: UInt64) -> UInt64 {
-        holdMilliseconds.subtractingToZero(steady.subtractingToZero(skip?.seenAt ?? steady))
-    }
+    var millisecondsLeft: UInt64 { holdMilliseconds.subtractingToZero(skip?.lastedMilliseconds ?? 0) }
 }

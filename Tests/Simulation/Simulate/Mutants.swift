@@ -225,6 +225,9 @@ struct Mutants {
         .leapBelievedUnwitnessed: .cutOffDuringLeap, .settledBelowOwnFence: .fenceOfWrongClock,
         .silentReplicaAwaited: .editsBesideHungDisk, .ownPageAwaited: .pagesBesideSlowReads,
         .schemaNotConfirmed: .schemaOfRecreatedTable, .newLevelEndsEdit: .levelRisesAtLoneNode,
+        .startUnreported: .retryAfterForgottenSkip, .heldItemOutlivesSettling: .deleteBehindFenceInHold,
+        .holdOfPeerFromStart: .emptyDiskWaitsInLeap, .holdCountsOutage: .outageDuringHold,
+        .holdOfPeerNeverEnds: .disksReplacedInTwoLeaps, .doubtOutlivesCorrection: .secondLeapAfterNewDisk,
         .takeoverWithoutSilence: .triggerTakenOver, .silenceOfAnyVersion: .triggerTakenOver,
         .takeoverByOwnSetting: .triggerTakenOver, .leaseNeverEnds: .triggerTakenOver,
         .leaseNotReleased: .triggerTakenOver, .leaseFromAnswer: .triggerAnswersLost,
@@ -233,7 +236,7 @@ struct Mutants {
         .lastWriteUnchecked: .triggerRolledBackAtStop, .positionOfLastRead: .triggerCrashes,
         .positionBeforeSave: .triggerCrashes, .failedRecordsPassed: .triggerCrashes,
         .futureReportTrusted: .triggerBesideWrongClocks, .reportDatedByVersion: .triggerBesideWrongClocks,
-        .silenceNotWatched: .triggerBesideWrongClocks,
+        .silenceNotWatched: .triggerBesideWrongClocks, .readsNotStored: .triggerRolledBackInWindow,
     ]
     /// Scenarios that must expose a deliberately planted bug although other runs detect that bug already. This shows
     /// that the scenario itself can fail.

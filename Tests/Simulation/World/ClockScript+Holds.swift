@@ -5,11 +5,11 @@ internal import Transactions
 // The scripts in which items seem expired for a while.
 extension ClockScript {
     private static let month: Lifetime = .seconds(30 * 86_400)
-    private static let leap: Int64 = 40 * day
+    static let leap: Int64 = 40 * day
 
-    private func putItems(_ keys: Range<Int>) { for key in keys { base.put(key, city: key, Self.month) } }
+    func putItems(_ keys: Range<Int>) { for key in keys { base.put(key, city: key, Self.month) } }
 
-    private func expectItems(_ cities: [Int], after event: String) {
+    func expectItems(_ cities: [Int], after event: String) {
         let found = base.scan(at: b)?.cities.sorted()
         expect(found == cities, otherwise: "after \(event), the table has \(found ?? []) in place of \(cities)")
     }
@@ -123,20 +123,34 @@ extension ClockScript {
         expectItems([0, 1], after: "a cut during a leap")
     }
 
-    /// A node starts on an empty disk while the clocks are ahead, and recovers.
-    func replaceDiskDuringHold() {
+    /// Two nodes are down for longer than a hold while the clocks are ahead. One of them returns before the correction.
+    func loseMembersDuringHold() {
         base.create()
         putItems(0..<2)
         moveClocks(by: Self.leap)
-        run.replaceDisk(of: c)
-        run.wait(until: "the disk is recovered") { c.member.map { !$0.isRecovering && $0.record != nil } ?? false }
-        run.run(milliseconds: 1_500)
-        let wasHolding = run.nodes.allSatisfy { counters.time(at: $0)?.isHolding == true }
-        moveClocks(by: -Self.leap)
+        for node in [a, b] { node.kill() }
+        waitOutGuards()
+        a.start()
+        run.run(milliseconds: 4_000)
+        for node in run.nodes { node.clock.jump(byMilliseconds: -Self.leap) }
+        b.start()
+        moveClocks(by: 0)
         run.run(milliseconds: 2_000)
-        expectItems([0, 1], after: "a recovery beside wrong clocks")
-        expect(wasHolding, otherwise: "a hold has ended before the correction")
-        expect(counters.time(at: c)?.isHolding == false, otherwise: "a hold outlasts the correction")
+        expectItems([0, 1], after: "an outage during a leap")
+    }
+
+    /// Fences refuse the tombstone of a hidden item, so its delete must settle the key first.
+    func deleteBehindFence() {
+        base.create()
+        putItems(0..<2)
+        moveClocks(by: Self.leap)
+        let fence = Version(clock: HybridTimestamp(milliseconds: a.clock.wallMilliseconds), writeID: 1)
+        let place = RowPlace(table: base.table(at: a).id, key: IndexedTable.key(0))
+        for node in run.nodes { node.store?.submit(fence: fence, at: place) { _ in } }
+        run.run(milliseconds: 30)
+        expect(base.delete(0) == .noItem, otherwise: "a delete has found a hidden item")
+        moveClocks(by: -Self.leap)
+        expectItems([1], after: "a delete behind a fence")
     }
 }
 

@@ -58,6 +58,31 @@ extension ClockScript {
         }
     }
 
+    /// Node c is cut off while the others are two hours behind. They restart with correct clocks, and so remember no
+    /// skip when c returns.
+    func retryAfterForgottenSkip() {
+        base.create()
+        waitOutGuards()
+        run.cut(c, from: a, b)
+        for node in [a, b] { node.clock.jump(byMilliseconds: -2 * Self.hour) }
+        run.run(milliseconds: 1_000)
+        counters.increment(at: a)
+        let request = counters.makeIncrement(by: .sdk)
+        counters.write(request, at: a)
+        counters.increment(at: a)
+        for node in [a, b] {
+            node.kill()
+            node.clock.jump(byMilliseconds: 2 * Self.hour)
+        }
+        for node in [a, b] { node.start() }
+        run.network.reconnectAll()
+        run.waitForConditionalWrites()
+        run.run(milliseconds: 3_000)
+        counters.increment(at: c)
+        _ = counters.send(request, to: a)
+        counters.expectCount(4)
+    }
+
     /// A coordinator with a clock that was 40 days ahead has left a fence on one replica, and is gone.
     func settleFenceOfWrongClock() {
         base.create()

@@ -34,6 +34,12 @@ struct ClockScript {
         case .leapAhead, .leapAtLoneNode: readDuringHold
         case .startFarAhead: startFarAhead
         case .diskReplacedDuringHold: replaceDiskDuringHold
+        case .retryAfterForgottenSkip: retryAfterForgottenSkip
+        case .deleteBehindFenceInHold: deleteBehindFence
+        case .emptyDiskWaitsInLeap: waitWithEmptyDisk
+        case .outageDuringHold: loseMembersDuringHold
+        case .disksReplacedInTwoLeaps: replaceDisksInTwoLeaps
+        case .secondLeapAfterNewDisk: leapAgainAfterNewDisk
         case .streamBesideLeap: readStreamDuringHold
         case .streamAfterFutureTag: enableStreamsAfterFutureTag
         default: nil
@@ -89,7 +95,7 @@ extension Scenario {
             replicas = 1
             readQuorum = 1
             writeQuorum = 1
-        case .diskReplacedDuringHold:
+        case .diskReplacedDuringHold, .emptyDiskWaitsInLeap, .disksReplacedInTwoLeaps, .secondLeapAfterNewDisk:
             faults.losesDisks = true
             timing = Timing()
         case .retryAfterMissedSkip: timing.failureMilliseconds = 10_000

@@ -47,6 +47,26 @@ def test_a_retry_after_a_start_ahead_counts_once(fresh_cluster, count, ahead):
     assert cluster.call("GetItem", "dynamodb", Key=item(id="token"))["Item"] == item(id="token", n=1)
 
 
+def test_no_purge_dates_later_writes_while_leapt_clocks_disagree(fresh_cluster):
+    cluster = fresh_cluster(clocks=True, flags=["--gc-grace", "20s", "--hint-window", "5s"])
+    call(cluster.first, "POST", "", {"name": "plain", "consistency": "strong"})
+    for number in range(30):
+        call(cluster.first, "PUT", f"plain/items/old-{number}", {})
+        call(cluster.first, "DELETE", f"plain/items/old-{number}")
+    for number in cluster.processes.numbers:
+        cluster.processes.kill(number)
+        cluster.processes.clock(number).set(40 * DAY + 5 * number)
+    for node in cluster.nodes:
+        node.start()
+    for node in cluster.nodes:
+        node.wait_until_ready()
+    # Each node tries to purge twice in this time.
+    time.sleep(10)
+    set_clocks(cluster, 0)
+    tags = [call(cluster.first, "PUT", f"plain/items/new-{number}", {}).header("ETag") for number in range(20)]
+    assert {round((int(tag.strip('"')[:12], 16) / 1000 - time.time()) / DAY) for tag in tags} == {0}
+
+
 def test_a_retry_counts_once_at_a_node_that_has_missed_a_set_back(fresh_cluster):
     hold_seconds = 20
     cluster = fresh_cluster(clocks=True, prepare=lambda node: set_hold(node, f"{hold_seconds}s"))
