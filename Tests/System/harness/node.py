@@ -124,6 +124,11 @@ class Node(Endpoint):
     def pause(self):
         self.process.send_signal(signal.SIGSTOP)
 
+    def wait_until_stopped(self):
+        """On a busy machine, some threads run on for a while after `pause`. A test that takes the pause out of the
+        node's monotonic clock must count from here, or that clock goes back, which no real one does."""
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def resume(self):
         self.process.send_signal(signal.SIGCONT)
 

@@ -209,6 +209,7 @@ def test_a_paused_machine_neither_denies_nor_repeats_a_transfer(request, fresh_c
     with contextlib.ExitStack() as stack:
         connections = [stack.enter_context(contextlib.closing(first.connect(120))) for _ in transfers]
         with frozen(first):
+            first.wait_until_stopped()
             began = time.monotonic()
             for connection, parameters in zip(connections, transfers, strict=True):
                 connection.send(transfer(first, *parameters))

@@ -31,6 +31,7 @@ def test_a_paused_machine_renews_a_lease_in_full_or_not_at_all(start, place):
     if place == "beside_a_dead_one":
         third.kill()
     with frozen(first):
+        first.wait_until_stopped()
         time.sleep(PAUSE_SECONDS + 0.1)
         cluster.clock.set(-PAUSE_SECONDS)
     # A renewal that the other replicas have declined as an offer has an unknown outcome.
