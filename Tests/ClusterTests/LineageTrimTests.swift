@@ -59,8 +59,11 @@ import Testing
         _ = group.append("a", id: 32, fingerprint: 0)
         #expect(group.values == [String(repeating: "a", count: 32) + "b"])
         node.dependencies.time.observe()
-        group.advance(node.settings.retryGuardMilliseconds)
-        node.dependencies.time.observe()
+        // A hold counts only the time in which the node looks at its clock, as it does at each tick.
+        for _ in 0..<node.settings.retryGuardMilliseconds / 1_000 {
+            group.advance(1_000)
+            node.dependencies.time.observe()
+        }
         _ = group.append("c", id: 101)
         #expect(try row(of: group).lineage?.steps.count == 3)
     }
