@@ -281,7 +281,7 @@ extension Run {
         waitUntil("the records of a stream do not lead to its items") { _ in stream.isUpToDate(with: members) }
         waitUntil("changes neither arrive at a trigger nor are saved") { _ in logs().map(trigger.hasDone) ?? true }
         trigger.finish(logs())
-        waitUntil("a dead runner is shown as running") { _ in trigger.isShownAsStopped }
+        waitUntil("a dead runner is shown as running") { _ in !trigger.isShownAsRunning }
         trigger.stopWatching()
     }
 

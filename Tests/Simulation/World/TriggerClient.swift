@@ -45,7 +45,8 @@ final class TriggerClient {
         for runner in runners { runner.kill() }
     }
 
-    var isShownAsStopped: Bool { watcher?.watch?.isStopped ?? false }
+    /// False also if the trigger was never created, because the cluster's level has no streams.
+    var isShownAsRunning: Bool { watcher?.watch?.isStopped == false }
 
     func stopWatching() { watcher?.stop() }
 
