@@ -25,12 +25,18 @@ extension IndexScript {
         expect(wait(for: late)?.isDone == true && city(at: b) == 2, otherwise: "a put was lost behind an expiry")
     }
 
+    /// The first error is too small for a hold, so only the other clocks protect the item.
     func expiryWithWrongClock() {
         create()
         put(city: 1, .seconds(60))
+        startWithClock(aheadByMilliseconds: 1_200_000)
+        startWithClock(aheadByMilliseconds: 31_536_000_000)
+    }
+
+    private func startWithClock(aheadByMilliseconds milliseconds: Int64) {
         withoutC {
             c.kill()
-            c.clock.jump(byMilliseconds: 31_536_000_000)
+            c.clock.jump(byMilliseconds: milliseconds)
             c.start()
             run.run(milliseconds: 1_000)
             expect(get(0, .eventual, at: c) != .noItem, otherwise: "an item has expired by one wrong clock")

@@ -8,6 +8,8 @@ extension LineageScript {
         let request = makeIncrement(by: .withIdempotencyKey)
         let first = write(request, at: a)
         a.clock.jump(byMilliseconds: Int64(Self.twoHoursMilliseconds))
+        // Until the next tick, even a hold without length keeps the steps.
+        run.run(milliseconds: 2 * ClusterNode.tickMilliseconds)
         increment(at: a)
         let answer = send(request, to: a)
         expectCount(3)
