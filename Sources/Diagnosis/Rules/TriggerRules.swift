@@ -35,7 +35,8 @@ struct TriggerRules {
     private func unknown(_ trigger: String) -> Finding {
         Finding(
             .warning, .triggerUnknown, at: nil, "the state of the trigger \(trigger) is unknown",
-            impact: "No member can read it, and a runner delivers nothing while it cannot either. " + Self.loss,
+            impact: "No member that has reported can read it. A runner that cannot either delivers nothing. "
+                + Self.loss,
             advice: "Strong reads fail. Cure the findings on members and their disks first.")
     }
 
