@@ -1,0 +1,39 @@
+"""The targets that stage a fault, and ask doctor, the console, the alerts and the dashboards about it."""
+
+from harness.areas import Area
+from harness.arguments import Parameter, flag, text
+from harness.rows import NEVER, Lane, Run, Test
+from make_targets.parameters import SEED, STRICT, count, rules
+
+DRILLS = [
+    Test("drills", "campaigns.drills", "doctor, the console, an alert and a panel name what is slow, hung or refusing",
+         (STRICT, Parameter("PATIENT", flag, False, "1: the nodes have long timeouts, for a busy machine")),
+         setup=("faults", "load", "monitoring", "pictures"), cuts_links=True, needs_packages=True,
+         ci=[Run(Lane.WAITING, "PATIENT=1 CASE=other_secret,other_setting,old_authority", Area.TELEMETRY)],
+         is_alone=True),
+    Test("further-drills", "campaigns.further_drills",
+         "doctor calls none of ten faults from public post-mortems healthy",
+         (count("SECONDS", 60, "how long each fault lasts at most"), STRICT),
+         setup=("faults", "load"), cuts_links=True, needs_packages=True, ci=NEVER, is_alone=True),
+    rules("doctor", "operations/telemetry/test_doctor.py",
+          "hedgehogctl doctor and Prometheus name each failure of the manual's table",
+          tools=["faults", "monitoring", "pictures"], cuts_links=True),
+    Test("check-monitoring", "operations.check_monitoring",
+         "every panel, rule and alert against a real Prometheus and faults",
+         (count("QUIET", 30, "seconds without a fault at the start, in which no alert may fire", minimum=10),
+          Parameter("PICTURES", text, "", "folder in which every dashboard is drawn from the data of this run"),
+          SEED),
+         setup=("faults", "monitoring"), needs_packages=True, cuts_links=True,
+         ci=[Run(Lane.QUIET)], is_alone=True),
+    Test("charts", "campaigns.charts",
+         "under wrk, with a slow disk and a killed node, the console shows both faults, and agrees with Prometheus",
+         (Parameter("PICTURES", text, "", "folder for pictures of the dashboards"),),
+         setup=("pictures", "faults", "load", "monitoring"), needs_packages=True, ci=NEVER, is_alone=True),
+    rules("application-drills", "campaigns/application_drills.py",
+          "doctor and history name a new scan, clients that are shut out, an emptied table and a filling disk",
+          workers=3, tools=["faults"], ci=[Run(Lane.WAITING, "", Area.TELEMETRY)], full=[""]),
+    Test("healthy-use", "campaigns.healthy_use",
+         "doctor gives no warning about a healthy cluster, whether busy or idle",
+         (count("MINUTES", 30, "how long the cluster is used"), STRICT._replace(default=True)),
+         setup=("faults", "load"), cuts_links=True, needs_packages=True, ci=NEVER, is_alone=True),
+]
