@@ -13,8 +13,6 @@ class ChangeGroup {
     let settles: Bool
     /// Rises when the running calls are given up, so that their answers are ignored.
     private(set) var turn: Int = 0
-    /// Whether the changes are being decided on a row that only this node's replica has reported.
-    var hasUnconfirmedBase: Bool = false
     private var endedEdits: Int = 0
 
     init(_ first: PendingChange) {
@@ -28,6 +26,9 @@ class ChangeGroup {
     }
 
     var acks: Int { 0 }
+
+    /// Whether the changes are being decided on a row that only this node's replica has reported.
+    var hasUnconfirmedBase: Bool { false }
 
     /// Begins an attempt for the changes that have no answer.
     func begin() { preconditionFailure("a group of changes has no protocol") }

@@ -168,7 +168,7 @@ final class FenceRound {
         return grants.compactMap(\.item).max { HeldVersion($1).replaces(HeldVersion($0)) }
     }
 
-    private var isFinished: Bool { completion == nil }
+    var isFinished: Bool { completion == nil }
 
     private func hasGranted(_ member: MemberIndex) -> Bool { grants.contains { $0.holder.member == member } }
 

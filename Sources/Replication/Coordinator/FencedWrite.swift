@@ -14,18 +14,11 @@
 /// the prepare, because it depends on no earlier value. The same three rounds also decide the outcome of an
 /// unconditional write that replicas refused for a newer one, and of a write that reached only some replicas.
 final class FencedWrite: ChangeGroup {
-    private typealias BaseReceiver = (StoredItem?) -> Void
-
+    /// Only `enter` changes it.
+    private var phase = Phase.idle
     /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version = .zero
     private var startsOver = 0
-    private var hasLooked: Bool = false
-    /// Whether the next fence belongs to a first attempt that has skipped the read.
-    private var mayOffer: Bool = false
-    private var read: StrongRead?
-    private var fenceRound: FenceRound?
-    private var offerRound: OfferRound?
-    private var round: WriteRound?
     /// The approximate size of the value to be written, in bytes, which counts against each replica's limit for
     /// unanswered writes.
     private var valueBytes = 0
@@ -33,10 +26,13 @@ final class FencedWrite: ChangeGroup {
     /// before the reservation is requested, and after it is handed to the `WriteRound` that sends the write.
     private var room: WriteRoom?
 
-    override var acks: Int { round?.acks ?? 0 }
+    override var acks: Int { if case .writing(let round) = phase { round.acks } else { 0 } }
+
+    override var hasUnconfirmedBase: Bool { if case .deciding(let grant) = phase { grant.isOwnOnly } else { false } }
 
     override func begin() {
-        if settles { return fence(knowing: nil) }
+        guard case .idle = phase else { preconditionFailure("a conditional write began during its own attempt") }
+        if settles { return fence(knowing: nil, for: .settle) }
         guard highest == .zero, changes.first?.goal.start != .read else { return look() }
         // The changes that arrive in the same iteration of the loop share the write.
         context.enqueue { [self, turn] in
@@ -46,12 +42,14 @@ final class FencedWrite: ChangeGroup {
 
     override func cancelRounds() {
         super.cancelRounds()
-        read.take()?.cancel()
-        fenceRound.take()?.cancel()
-        offerRound.take()?.cancel()
-        mayOffer = false
-        round?.cancel()
+        phase.cancel()
+        enter(.idle)
         room.take()?.leaveAll()
+    }
+
+    private func enter(_ next: Phase) {
+        precondition(!phase.isRunning, "a conditional write went on before its round had ended")
+        phase = next
     }
 
     private func countRound() { for change in changes { change.rounds += 1 } }
@@ -75,8 +73,7 @@ extension FencedWrite {
         else { return look() }
         valueBytes = edit.valueBytes
         highest = own?.version ?? .zero
-        mayOffer = true
-        fence(knowing: own)
+        fence(knowing: own, for: .guess)
     }
 
     /// A fence would queue behind an offered row. [With the stored one: a client's next edit names the version that it
@@ -88,24 +85,23 @@ extension FencedWrite {
     }
 
     private func look() {
-        hasLooked = true
         for change in changes { change.endKeyWait() }
         admit()
         let deadline = changes.lazy.map(\.limits.deadline).max()
         let read = StrongRead(replicas, context, settles: false, deadline: deadline) { [self] in looked($0) }
-        self.read = read
+        enter(.reading(read))
         countRound()
         read.start()
     }
 
     private func looked(_ outcome: StrongRead.Outcome) {
+        guard case .reading = phase else { preconditionFailure("a conditional write got a read that it had given up") }
         guard hasTimeLeft() else { return }
-        read = nil
         switch outcome {
         case .item(let item): consider(item)
         case .undecided(let version):
             highest = max(highest, version)
-            fence(knowing: nil)
+            fence(knowing: nil, for: .read)
         case .noTable: finish(.noTable)
         case .unavailable(let unavailable): fail(unavailable.reason)
         }
@@ -118,7 +114,7 @@ extension FencedWrite {
         for change in changes { change.conclusion(from: item, isFenced: false).map(change.finish) }
         prepare(on: item) { [self] in
             if let edit = $0?.edit { valueBytes = edit.valueBytes }
-            fence(knowing: item)
+            fence(knowing: item, for: .read)
         }
     }
 }
@@ -129,23 +125,26 @@ extension FencedWrite {
     /// Waits until admission control admits this write. Then asks the replicas to refuse older writes of the key from
     /// now on, as in the prepare phase of Paxos. `item` is the key's current item; nil if there is none or it was not
     /// read.
-    private func fence(knowing item: StoredItem?) {
+    private func fence(knowing item: StoredItem?, for cause: FenceCause) {
         // The next step asks replicas to refuse older writes of the key. It is part of the protocol for conditional
         // writes, so the operation fails here unless all members support that protocol.
         if let problem = context.services.fenceSupport.problem { return fail(.notReady(problem.text)) }
         // A `.settle` operation only rewrites the current item under a new version, so that an interrupted write cannot
         // take effect later. This is a repair, and admission control applies only to client writes.
-        guard !settles else { return sendFence(knowing: item) }
+        guard !settles else { return sendFence(knowing: item, for: cause) }
         let rowBytes = changes.first?.goal.rule.rowBytes(withValueOf: valueBytes, replacing: item, in: replicas.table)
         let bytes = CoordinatorLimits.writeOverheadBytes + replicas.key.bytes.count + (rowBytes ?? valueBytes)
         let room = WriteRoom(bytes, replicas, quorum: .write, context.services.admission)
+        precondition(self.room == nil, "a conditional write has kept the room of an earlier attempt")
         self.room = room
+        enter(.awaitingRoom)
         room.request(for: context.trace.ticket) { [self] isGranted in
-            if isGranted { sendFence(knowing: item) } else { fail(.overloaded) }
+            guard case .awaitingRoom = phase else { preconditionFailure("a write was admitted that did not wait") }
+            if isGranted { sendFence(knowing: item, for: cause) } else { fail(.overloaded) }
         }
     }
 
-    private func sendFence(knowing item: StoredItem?) {
+    private func sendFence(knowing item: StoredItem?, for cause: FenceCause) {
         admit()
         highest = changes.reduce(highest) { max($0, $1.limits.floor) }
         let version =
@@ -153,23 +152,34 @@ extension FencedWrite {
             ? Version(clock: HybridTimestamp(rawValue: highest.clock.rawValue + 1), writeID: 1)
             : context.services.stamper.stampShared(above: highest.clock)
         highest = version
-        sendFence(version, knowing: item)
+        sendFence(version, knowing: item, for: cause)
     }
 
-    private func sendFence(_ version: Version, knowing item: StoredItem?) {
+    private func sendFence(_ version: Version, knowing item: StoredItem?, for cause: FenceCause) {
+        // A lower fence would not keep an earlier attempt from taking effect later.
+        precondition(
+            changes.allSatisfy { $0.sent.allSatisfy { $0.version.clock <= version.clock } },
+            "a fence is below an earlier attempt of its write")
         let request = FenceRequest(version, known: item?.version, settles: settles)
-        let round = FenceRound(replicas, context, request, known: item) { [self] in fenced($0, under: version) }
-        fenceRound = round
+        let round = FenceRound(replicas, context, request, known: item) { [self] in
+            fenced($0, under: version, for: cause)
+        }
+        enter(.fencing(round))
         countRound()
-        guard let own = offeringMember() else { return round.start() }
+        guard cause == .guess, let own = offeringMember() else { return round.start() }
         round.start(atOwn: own) { self.note($0) }
     }
 
-    private func fenced(_ outcome: FenceRound.Outcome, under version: Version) {
+    private func fenced(_ outcome: FenceRound.Outcome, under version: Version, for cause: FenceCause) {
+        guard case .fencing(let round) = phase else { preconditionFailure("a fence ended that was given up") }
         guard hasTimeLeft() else { return }
+        let table = round.newerTable ?? replicas.table
         switch outcome {
-        case .granted(let found): prepareBase(found, under: version) { self.write(version, replacing: $0) }
-        case .grantedByOwn(let found): prepareBase(found, under: version) { self.offer(version, replacing: $0) }
+        case .granted(let found):
+            prepareBase(found, under: Grant(version: version, table: table, isOwnOnly: false), for: cause)
+        case .grantedByOwn(let found):
+            precondition(cause == .guess, "a fence other than the first has asked only this node's replica")
+            prepareBase(found, under: Grant(version: version, table: table, isOwnOnly: true), for: cause)
         case .fenced(let other):
             highest = max(highest, other)
             startOver(after: version)
@@ -178,22 +188,26 @@ extension FencedWrite {
         }
     }
 
-    /// Calls `proceed` with the row to replace, once the changes can be decided on it at once.
-    private func prepareBase(_ found: StoredItem?, under version: Version, then proceed: @escaping BaseReceiver) {
+    /// Writes or offers a row in place of `found`, once the changes can be decided on it at once.
+    private func prepareBase(_ found: StoredItem?, under grant: Grant, for cause: FenceCause) {
         // Receipts may be stored only for an item that a strong read has found.
-        guard hasLooked || settles || receipts.due(in: found).isEmpty, !isStale(version) else {
+        guard cause == .read || cause == .settle || receipts.due(in: found).isEmpty, !isStale(grant.version) else {
             room.take()?.leaveAll()
             return look()
         }
+        enter(.deciding(grant))
         // An item that has become due counts as absent. What is written in its place reaches W replicas first.
         let base = found.map { context.services.time.current($0, in: replicas.tableID) ?? $0 }
-        searchReceipts(before: base) { self.awaitDecision(on: base, then: proceed) }
+        searchReceipts(before: base) { self.awaitDecision(on: base) }
     }
 
-    private func awaitDecision(on base: StoredItem?, then proceed: @escaping BaseReceiver) {
+    private func awaitDecision(on base: StoredItem?) {
+        guard case .deciding(let grant) = phase else { preconditionFailure("a row was computed without a fence") }
         let shown: StoredItem? = context.services.time.shown(base, in: replicas.tableID)
-        if changes.first?.isReady(for: shown) ?? true { return proceed(base) }
-        prepareFirst(for: shown) { self.awaitDecision(on: base, then: proceed) }
+        guard changes.first?.isReady(for: shown) ?? true else {
+            return prepareFirst(for: shown) { self.awaitDecision(on: base) }
+        }
+        if grant.isOwnOnly { offer(under: grant, replacing: base) } else { write(under: grant, replacing: base) }
     }
 
     /// Whether cluster time has turned out to be far ahead of the version, which dates the step of each change.
@@ -210,6 +224,7 @@ extension FencedWrite {
     /// unknown outcome. The retry learns that outcome from the list of the last 32 conditional writes stored with the
     /// item, so it must read the list before newer writes push the attempt out.
     private func startOver(after version: Version) {
+        enter(.idle)
         room.take()?.leaveAll()
         guard !settles else { return settleAgainOrFail() }
         startsOver += 1
@@ -238,7 +253,7 @@ extension FencedWrite {
         guard startsOver == 1, highest.clock.milliseconds > context.services.time.milliseconds else {
             return fail(.contended)
         }
-        fence(knowing: nil)
+        fence(knowing: nil, for: .settle)
     }
 }
 
@@ -246,40 +261,46 @@ extension FencedWrite {
 extension FencedWrite {
     /// Computes the item that the conditional write stores, and sends it to the replicas. `base` is the key's current
     /// item; nil if there is none.
-    private func write(_ version: Version, replacing base: StoredItem?) {
-        var write = decide(on: base, from: version)
-        let item = write.beginAttempt()
+    private func write(under grant: Grant, replacing base: StoredItem?) {
+        let (write, item) = beginAttempt(under: grant, replacing: base)
         countRound()
-        makeRound(for: write, item).start()
+        enterRound(for: write, item).start()
     }
 
-    /// The table with the newest options that the replicas have reported.
-    private var table: TableState { fenceRound?.newerTable ?? replicas.table }
-
-    private func decide(on base: StoredItem?, from version: Version) -> SharedWrite {
+    private func beginAttempt(under grant: Grant, replacing base: StoredItem?) -> (SharedWrite, StoredItem) {
         for change in changes { change.context.note(.base(base?.version)) }
-        return SharedWrite(of: self, on: base, from: version, in: table, nil)
+        var write = SharedWrite(of: self, on: base, from: grant.version, in: grant.table, nil)
+        let item = write.beginAttempt()
+        precondition(item.version.clock == grant.version.clock, "a row has another timestamp than its fence")
+        return (write, item)
     }
 
-    private func makeRound(for write: SharedWrite, _ item: StoredItem) -> WriteRound {
+    /// Returns the round that writes `item`, for the caller to start.
+    private func enterRound(for write: SharedWrite, _ item: StoredItem) -> WriteRound {
         var options = WriteRound.Options(quorum: .write, room: room.take())
         options.mayUseReserve = changes.first?.mayUseReserve ?? false
-        let round = WriteRound(replicas, context, item: item, options) { [self] outcome in
-            guard hasTimeLeft() else { return }
-            switch outcome {
-            case .acknowledged:
-                write.passOnBlock()
-                finish(write)
-            case .overtaken(let version):
-                if self.round?.mayTakeEffect == false { forgetAttempt(item.version) }
-                highest = max(highest, version)
-                startOver(after: item.version)
-            case .tableDeleted: finish(.noTable)
-            case .short(let last): fail(replicas.tooFewReplicas(last))
-            }
+        let round = WriteRound(replicas, context, item: item, options) { [self] in
+            written($0, write, under: item.version)
         }
-        self.round = round
+        enter(.writing(round))
         return round
+    }
+
+    private func written(_ outcome: WriteRound.Outcome, _ write: SharedWrite, under version: Version) {
+        guard case .writing(let round) = phase else { preconditionFailure("a write ended that was given up") }
+        guard hasTimeLeft() else { return }
+        switch outcome {
+        case .acknowledged:
+            enter(.idle)
+            write.passOnBlock()
+            finish(write)
+        case .overtaken(let other):
+            if !round.mayTakeEffect { forgetAttempt(version) }
+            highest = max(highest, other)
+            startOver(after: version)
+        case .tableDeleted: finish(.noTable)
+        case .short(let last): fail(replicas.tooFewReplicas(last))
+        }
     }
 
     private func forgetAttempt(_ version: Version) {
@@ -292,7 +313,7 @@ extension FencedWrite {
 extension FencedWrite {
     /// Returns this node if its replica alone is to be asked for the fence.
     private func offeringMember() -> MemberIndex? {
-        guard exchange(&mayOffer, with: false), OfferPolicy.isSafe(for: replicas, context) else { return nil }
+        guard OfferPolicy.isSafe(for: replicas, context) else { return nil }
         guard let obstacle = context.services.offerPolicy.obstacle(for: replicas, context.services) else {
             return context.roster.selfIndex
         }
@@ -301,42 +322,42 @@ extension FencedWrite {
     }
 
     /// `base` is the row of this node's replica, or its tombstone if it is due.
-    private func offer(_ version: Version, replacing base: StoredItem?) {
+    private func offer(under grant: Grant, replacing base: StoredItem?) {
         guard let now = context.services.time.confirmedMilliseconds, context.ownReplicaVotes(in: replicas) else {
             return fallBack(because: .degraded)
         }
-        hasUnconfirmedBase = true
-        var write = decide(on: base, from: version)
-        hasUnconfirmedBase = false
-        let item = write.beginAttempt()
-        let round = OfferRound(item, replicas, context) { [self, write] outcome in
-            guard let round = offerRound.take(), hasTimeLeft() else { return }
-            switch outcome {
-            case .accepted:
-                note(.accepted)
-                round.proceed(with: makeRound(for: write, item))
-            case .refused(let result, let newest):
-                // The offer remains an attempt. [Otherwise: B refuses, C accepts, and the next fence fails. The client
-                // is told that a stored write was not applied.]
-                if PlantedFault.failedOfferForgotten.isPlanted { forgetAttempt(item.version) }
-                highest = max(highest, newest)
-                if PlantedFault.offeredVersionReused.isPlanted { return sendFence(version, knowing: nil) }
-                fallBack(because: result)
-            case .unanswered(let last, let mayHaveArrived):
-                if !mayHaveArrived { forgetAttempt(item.version) }
-                note(.noAnswer)
-                fail(replicas.tooFewReplicas(last))
-            case .tableDeleted: finish(.noTable)
-            }
+        let (write, item) = beginAttempt(under: grant, replacing: base)
+        let round = OfferRound(item, replicas, context) { [self] in offered($0, write, item, under: grant.version) }
+        enter(.offering(round))
+        round.start(base: base?.version ?? .zero, table: grant.table, clusterMilliseconds: now)
+    }
+
+    private func offered(_ outcome: OfferRound.Outcome, _ write: SharedWrite, _ row: StoredItem, under fence: Version) {
+        guard case .offering(let round) = phase else { preconditionFailure("an offer ended that was given up") }
+        guard hasTimeLeft() else { return }
+        switch outcome {
+        case .accepted:
+            note(.accepted)
+            round.proceed(with: enterRound(for: write, row))
+        case .refused(let result, let newest):
+            // The offer remains an attempt. [Otherwise: B refuses, C accepts, and the next fence fails. The client is
+            // told that a stored write was not applied.]
+            if PlantedFault.failedOfferForgotten.isPlanted { forgetAttempt(row.version) }
+            highest = max(highest, newest)
+            if PlantedFault.offeredVersionReused.isPlanted { return sendFence(fence, knowing: nil, for: .failedOffer) }
+            fallBack(because: result)
+        case .unanswered(let last, let mayHaveArrived):
+            if !mayHaveArrived { forgetAttempt(row.version) }
+            note(.noAnswer)
+            fail(replicas.tooFewReplicas(last))
+        case .tableDeleted: finish(.noTable)
         }
-        offerRound = round
-        round.start(base: base?.version ?? .zero, table: table, clusterMilliseconds: now)
     }
 
     /// The next fence replaces that of the offer, and its grants show whether the offer has taken effect.
     private func fallBack(because result: OfferResult) {
         note(result)
-        sendFence(knowing: nil)
+        sendFence(knowing: nil, for: .failedOffer)
     }
 
     private func note(_ result: OfferResult) {

@@ -229,7 +229,7 @@ final class WriteRound {
         missed = []
     }
 
-    private var isFinished: Bool { completion == nil }
+    var isFinished: Bool { completion == nil }
 
     /// Whether enough replicas have answered, but some of them with a refusal.
     private var isSplit: Bool {

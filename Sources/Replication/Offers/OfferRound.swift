@@ -53,6 +53,8 @@ final class OfferRound {
         }
     }
 
+    var isFinished: Bool { completion == nil }
+
     func cancel() { completion = nil }
 
     /// Lets `write` store the accepted row on this node, and count the answers to the offer as its own.
@@ -64,7 +66,7 @@ final class OfferRound {
 
     private func answered(_ answer: Answer, by member: MemberIndex) {
         if let write { return write.offerAnswered(answer, by: member) }
-        guard completion != nil else { return }
+        guard !isFinished else { return }
         answers.append((member, answer))
         switch answer {
         case .success(.stored):
