@@ -3,6 +3,10 @@
 /// that these replicas hold is then the one to compute the new value from.
 ///
 /// For an offer, it asks only this node's replica, unless that fails or is slow.
+///
+/// Invariants, which hold whatever the replicas answer:
+/// - Each replica is asked once, or again with a newer table, and so grants or refuses the fence once.
+/// - A grant of this node's replica alone is reported only while no other replica has been asked.
 final class FenceRound {
     enum Outcome {
         /// A quorum of replicas has promised to refuse writes of the key that are older than this conditional write.
@@ -77,16 +81,16 @@ final class FenceRound {
             guard self.onWidened != nil else { return }
             // A disk that hangs gives no answer by which it could be timed.
             self.timeOwnReplica()
-            self.widen(because: .slowDisk)
+            self.widen(beyond: own, because: .slowDisk)
         }
     }
 
     /// From now on, the version makes no offer. [Otherwise: B's grant is taken for that of this node, and B also
     /// accepts the offer. One replica has then promised in place of two.]
-    private func widen(because reason: OfferResult) {
+    private func widen(beyond own: MemberIndex, because reason: OfferResult) {
         onWidened?(reason)
         if !PlantedFault.offerAfterAskingOthers.isPlanted || reason != .slowDisk { onWidened = nil }
-        ask(liveOf: replicas.members.filter { $0 != context.roster.selfIndex })
+        ask(liveOf: replicas.members.filter { $0 != own })
     }
 
     private func ask(liveOf members: [MemberIndex]) {
@@ -95,6 +99,9 @@ final class FenceRound {
             failures.add(silence: context.explain(MemberState.dead.rawValue, of: dead))
         }
         peersAskedAtNanoseconds = context.services.nowNanoseconds
+        precondition(
+            !live.contains { pending.contains($0) || hasGranted($0) || refusers.contains($0) },
+            "a replica was asked for one fence twice")
         pending += live
         for member in live { ask(member) }
         failIfQuorumImpossible()
@@ -114,6 +121,7 @@ final class FenceRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        precondition(pending.contains(member), "a replica has answered a fence that was not pending there")
         if case .success(.table(let newer?)) = answer, !isFinished {
             newerTable = newer.merged(with: newerTable)
             context.services.tables.adopt(newer) { _ in }
@@ -126,7 +134,10 @@ final class FenceRound {
             let item = if case .item(let item) = grant.held { item } else { known }
             grants.append(Grant(holder: context.holder(member), item: item, isRecovering: grant.isRecovering))
             if member == context.roster.selfIndex { timeOwnReplica() } else { timeFastestPeer() }
-            if onWidened != nil, !grant.isRecovering { return finish(.grantedByOwn(item)) }
+            if onWidened != nil, !grant.isRecovering {
+                precondition(pending.isEmpty && grants.count == 1, "a fence for an offer has asked another replica")
+                return finish(.grantedByOwn(item))
+            }
         case .success(.fenced(let version)):
             refusedBy = max(refusedBy ?? .zero, version)
             refusers.insert(member)
@@ -134,8 +145,10 @@ final class FenceRound {
         default: failures.add(answer) { context.explain($0, of: member) }
         }
         guard !isFinished else { return }
-        if onWidened != nil { return widen(because: .ownFence) }
-        if isGranted { finish(.granted(newest)) } else { failIfQuorumImpossible() }
+        if onWidened != nil { return widen(beyond: member, because: .ownFence) }
+        guard isGranted else { return failIfQuorumImpossible() }
+        precondition(grants.count >= replicas.size(of: .fence), "a fence was granted by fewer replicas than its quorum")
+        finish(.granted(newest))
     }
 
     private func timeOwnReplica() {

@@ -159,6 +159,7 @@ final class VersionRound {
     private func askNext() {
         let member = members[askedCount]
         askedCount += 1
+        precondition(!pending.contains(member), "a replica was asked for its version twice")
         pending.insert(member)
         ask(member)
     }
@@ -175,6 +176,7 @@ final class VersionRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        precondition(pending.contains(member), "a replica has reported a version that was not pending there")
         if case .success(.table(let newer?)) = answer, !isFinished {
             newerTable = newer.merged(with: newerTable)
             hasFoundStream = newerTable?.options.streams != nil
@@ -193,6 +195,7 @@ final class VersionRound {
         if case .success(.tableDeleted) = answer { return finish(.tableDeleted) }
         if isQuorum(quorum) {
             let required = replicas.size(of: quorum) - (exempt == nil ? 0 : 1)
+            precondition(held.count >= required, "fewer replicas than a quorum have reported their versions")
             context.note(.versionsKnown(answers: held.count, required: required))
             if !late.isEmpty { noteOutrun() }
             return finish(.answered)

@@ -1,6 +1,11 @@
 /// Sends an item or tombstone to its replicas and counts their acknowledgements toward a quorum. Client writes use it,
 /// and so do reads that copy the newest version to stale replicas. Answers that arrive after the result was reported
 /// are still processed.
+///
+/// Invariants, which hold whatever the replicas answer:
+/// - A replica is pending from the call until its answer, and answers each call once.
+/// - Each pending replica, and each that has acknowledged the write, counts as undecided.
+/// - The write is acknowledged only when the holders are a quorum, none of which is pending.
 final class WriteRound {
     enum Outcome: Equatable {
         case acknowledged
@@ -37,6 +42,8 @@ final class WriteRound {
     /// Replicas that hold the version that is being written or a newer one: those that held it before the round began,
     /// and those that have acknowledged it.
     private(set) var holders: [Holder]
+    /// How many of `holders` held the version before the round began.
+    private let knownHolderCount: Int
     /// The number of replicas that have stored this write or still may. At zero, the write can never take effect. A
     /// remote replica is counted even after it has rejected the write, because the network may deliver the request
     /// twice, and the duplicate may be accepted.
@@ -84,12 +91,14 @@ final class WriteRound {
         self.item = item
         self.quorum = PlantedFault.ackBeforeW.isPlanted ? .eventual : options.quorum
         holders = options.knownHolders
+        knownHolderCount = options.knownHolders.count
         self.awaited = PlantedFault.ackBeforeReader.isPlanted ? nil : options.awaited
         self.completion = completion
     }
 
     /// Sends the item to all replicas of its key, except those that are known to hold it.
     func start() {
+        precondition(pending.isEmpty && undecided == 0, "a write round was started twice")
         let members = replicas.members(except: holders.map(\.member))
         let operation: PeerCall.Operation =
             isRepair ? .repair(replicas.table, replicas.key, item) : .put(replicas.table, replicas.key, item)
@@ -110,6 +119,7 @@ final class WriteRound {
             }
         }
         undecided = pending.count
+        precondition(undecided + missed.count == members.count, "a write has left out one of its replicas")
         if pending.isEmpty { dropHints() }
         failIfQuorumImpossible()
     }
@@ -137,7 +147,16 @@ final class WriteRound {
     private func hasHeldItem(_ member: MemberIndex) -> Bool { holders.contains { $0.member == member } }
 
     /// Whether the write can still take effect, because a replica holds it or may store it later.
-    var mayTakeEffect: Bool { undecided > 0 }
+    var mayTakeEffect: Bool {
+        checkUndecided()
+        return undecided > 0
+    }
+
+    /// [With too low a count: a stored write is reported as not applied, and its retry takes effect a second time.]
+    private func checkUndecided() {
+        let acknowledged = holders.count - knownHolderCount
+        precondition(undecided >= pending.count + acknowledged, "a write has lost count of a replica that may store it")
+    }
 
     /// Lets the write succeed as soon as any sufficient set of replicas has acknowledged it. Until this call, an
     /// eventually consistent write also waits for the replica that this node reads from first, so that clients read
@@ -148,6 +167,7 @@ final class WriteRound {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        precondition(pending.contains(member), "a replica has answered a write that was not pending there")
         pending.remove(member)
         if member == awaited { awaited = nil }
         room?.leave(member, isAnswered: answer.isAnswer)
@@ -187,6 +207,7 @@ final class WriteRound {
             if !failure.mayHaveArrived { undecided -= 1 }
             result = .failure
         }
+        checkUndecided()
         context.count(item, of: replicas.table, to: member, result, sentAt: sentAt)
         if result != .success, !isOwn { missed.append((member, result)) }
         if !missed.isEmpty { decideHints() }
@@ -198,6 +219,9 @@ final class WriteRound {
 
     private func finishIfAcknowledged() {
         guard replicas.isQuorum(quorum, where: holdsItem), awaited == nil else { return }
+        precondition(
+            holders.count(where: { !pending.contains($0.member) }) >= replicas.size(of: quorum),
+            "a write was acknowledged by fewer replicas than its quorum")
         context.note(.quorumReached(acks: acks, required: replicas.size(of: quorum)))
         if !isRepair, !replicas.learners.isEmpty { context.forward(item, toLearnersOf: replicas) }
         finish(.acknowledged)
@@ -274,6 +298,7 @@ final class WriteRound {
         mayUseReserve = false
         let operation = PeerCall.Operation.reserveWrite(replicas.table, replicas.key, item, isRepair: isRepair)
         for member in replicas.members where full.contains(member) {
+            precondition(!pending.contains(member), "a write was sent to a full disk again before its answer")
             pending.insert(member)
             undecided += 1
             context.call(member, operation, over: .writes, completion: receiver(for: member))
@@ -292,11 +317,13 @@ extension WriteRound {
     /// Sends the item only to this node's replica. The caller passes on the answers of the `offered` ones.
     func start(afterOfferTo offered: MemberMask, sentAtNanoseconds: UInt64) {
         guard let own = context.roster.selfIndex else { preconditionFailure("a node without a replica has offered") }
+        precondition(pending.isEmpty && undecided == 0, "a write round was started twice")
         sentAt = sentAtNanoseconds
         pending = offered
         pending.insert(own)
         // [Without this node: it and C refuse the row for a higher fence, and the attempt that B holds is forgotten.]
         undecided = PlantedFault.acceptedOfferForgotten.isPlanted ? offered.count : pending.count
+        precondition(undecided == replicas.members.count, "a write after an offer has not counted every replica")
         holders.reserveCapacity(undecided)
         context.services.offeredRows.insert(item, at: replicas.place)
         context.call(own, .put(replicas.table, replicas.key, item), over: .writes) { [self] in
@@ -307,6 +334,7 @@ extension WriteRound {
 
     /// The fence has its quorum by now. So a replica that has only refused to grant it gets the item as a put.
     func offerAnswered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        precondition(pending.contains(member), "a replica has answered an offer twice")
         let takesPut =
             switch answer {
             case .success(.declined), .success(.recovering): true

@@ -40,6 +40,9 @@ final class OfferRound {
     /// Requires: this node's replica has synced the fence of the row's version, and then reported `base`. The row was
     /// computed from that, with the options of `table`, and no earlier than `clusterMilliseconds`.
     func start(base: Version, table: TableState, clusterMilliseconds: UInt64) {
+        precondition(offered.isEmpty, "a row was offered twice")
+        // One acceptance completes the fence, together with the grant of this node's replica.
+        precondition(replicas.size(of: .fence) == 2, "a row was offered although two replicas are no quorum")
         sentAtNanoseconds = context.services.nowNanoseconds
         let own = context.roster.selfIndex
         for member in replicas.members where member != own {
@@ -48,6 +51,7 @@ final class OfferRound {
             offered.insert(member)
             context.call(member, .offer(table, replicas.key, offer), over: .writes) { self.answered($0, by: member) }
         }
+        precondition(offered.count == replicas.members.count - 1, "a node has offered a row of which it is no replica")
         if PlantedFault.offerStoredAtOnce.isPlanted, let own {
             context.call(own, .put(table, replicas.key, row), over: .writes) { _ in }
         }
@@ -59,14 +63,19 @@ final class OfferRound {
 
     /// Lets `write` store the accepted row on this node, and count the answers to the offer as its own.
     func proceed(with write: WriteRound) {
+        guard self.write == nil, case .success(.stored)? = answers.last?.answer else {
+            preconditionFailure("an offered row was to be stored without an acceptance, or twice")
+        }
         self.write = write
         write.start(afterOfferTo: offered, sentAtNanoseconds: sentAtNanoseconds)
         for (member, answer) in answers { write.offerAnswered(answer, by: member) }
     }
 
     private func answered(_ answer: Answer, by member: MemberIndex) {
+        precondition(offered.contains(member), "a replica has answered an offer that it had not received")
         if let write { return write.offerAnswered(answer, by: member) }
         guard !isFinished else { return }
+        precondition(!answers.contains { $0.member == member }, "a replica has answered an offer twice")
         answers.append((member, answer))
         switch answer {
         case .success(.stored):
