@@ -44,6 +44,9 @@ package struct MemberSettings: Sendable {
     package var recentWriteSlots = 1 << 17
     /// Nil leaves the choice to the cluster record.
     package var segmentPeriod: SegmentPeriod?
+    /// Whether offers pause while they would probably fail or be slow. Only the simulation turns that off, to show that
+    /// no guarantee rests on the pauses.
+    package var pausesOffers = true
     /// Only tests change these limits of streams.
     package var outboxesPerShard: Int = StreamLimits.outboxesPerShard
     package var streamRetentionMilliseconds: UInt64 = StreamLimits.retentionMilliseconds

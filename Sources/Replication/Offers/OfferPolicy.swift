@@ -47,6 +47,7 @@ final class OfferPolicy {
 
     /// Returns why a safe offer should not be made now; nil if it should.
     func obstacle(for replicas: ReplicaSet, _ services: OperationServices) -> OfferResult? {
+        guard services.settings.pausesOffers else { return nil }
         let roster = services.roster
         guard replicas.members.allSatisfy({ roster.liveness(of: $0) == .alive && roster.bootNonce(of: $0) != nil }),
             !services.arrears.isOwnBehind, services.store.refusal == nil, services.time.confirmedMilliseconds != nil,

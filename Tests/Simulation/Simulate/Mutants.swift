@@ -311,7 +311,8 @@ struct Mutants {
     }
 
     private func pool(from first: UInt64 = 1, seeds: Int, fault: String?, situation: Situation?) -> WorkerPool {
-        WorkerPool(first: first, seeds: seeds, jobs: jobs, fault: fault, situation: situation, stopsAtFailure: true)
+        let variant = Variant(fault: fault, situation: situation)
+        return WorkerPool(first: first, seeds: seeds, jobs: jobs, variant: variant, stopsAtFailure: true)
     }
 
     private static func row(_ fault: String, _ allowed: String, _ caught: String, _ violation: String) -> String {

@@ -38,6 +38,9 @@ struct SimulateCommand: ParsableCommand {
     @Flag(help: "Run the seeds once for each situation.")
     var situations = false
 
+    @Flag(help: "Offer every edit for which an offer is safe, also while faults would make offers pause.")
+    var withoutPauses = false
+
     @Option(help: "Directory for the transcripts of failed seeds.")
     var transcripts = ".build/simulation"
 
@@ -60,6 +63,9 @@ struct SimulateCommand: ParsableCommand {
         guard seeds > 0, jobs > 0 else { throw ValidationError("--seeds and --jobs must be at least 1") }
         if situations, seed != nil || situation != nil {
             throw ValidationError("--situations excludes --seed and --situation")
+        }
+        if withoutPauses, situations || mutants {
+            throw ValidationError("--without-pauses excludes --situations and --mutants")
         }
         if transcript, seed == nil { throw ValidationError("--transcript requires --seed") }
         guard countMessages.allSatisfy((3...MembershipLimits.nodes).contains) else {
@@ -86,10 +92,10 @@ struct SimulateCommand: ParsableCommand {
     }
 
     private func runSeeds(of situation: Situation?) throws {
-        let pool = WorkerPool(
-            first: first, seeds: seeds, jobs: jobs, fault: fault, situation: situation, stopsAtFailure: !keepGoing)
+        let variant = Variant(fault: fault, situation: situation, pausesOffers: !withoutPauses)
+        let pool = WorkerPool(first: first, seeds: seeds, jobs: jobs, variant: variant, stopsAtFailure: !keepGoing)
         let totals = try pool.run()
-        for failure in totals.failures { try report(failure, of: situation) }
+        for failure in totals.failures { try report(failure, of: variant) }
         print(totals.line)
         if !totals.failures.isEmpty { throw ExitCode(1) }
     }
@@ -116,8 +122,12 @@ struct SimulateCommand: ParsableCommand {
         #endif
     }
 
+    private func execute(_ seed: UInt64) -> Run.Outcome {
+        Run(seed: seed, situation: situation, pausesOffers: !withoutPauses, keepsTranscript: transcript).execute()
+    }
+
     private func replay(_ seed: UInt64) throws {
-        let outcome = Run(seed: seed, situation: situation, keepsTranscript: transcript).execute()
+        let outcome = execute(seed)
         for line in outcome.transcript { print(line) }
         if let failure = outcome.failure { print("seed \(seed): \(failure)") }
         var totals = Totals()
@@ -133,14 +143,14 @@ struct SimulateCommand: ParsableCommand {
             print(WorkerMessage.begun(seed).text)
             // Writes the printed line to standard output at once, because a crash in the following run would lose it.
             fflush(nil)
-            let outcome = Run(seed: seed, situation: situation).execute()
+            let outcome = execute(seed)
             print(WorkerMessage.ended(outcome).text)
             if outcome.failure != nil, !keepGoing { return }
         }
     }
 
-    private func report(_ failure: Totals.Failure, of situation: Situation?) throws {
-        let command = WorkerPool.replay(failure.seed, fault: fault, situation: situation)
+    private func report(_ failure: Totals.Failure, of variant: Variant) throws {
+        let command = ["--seed", "\(failure.seed)", "--transcript"] + variant.arguments
         try FileManager.default.createDirectory(atPath: transcripts, withIntermediateDirectories: true)
         let file = "\(transcripts)/seed-\(failure.seed).txt"
         guard FileManager.default.createFile(atPath: file, contents: nil) else {

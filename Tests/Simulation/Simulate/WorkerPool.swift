@@ -11,20 +11,11 @@ struct WorkerPool {
     let first: UInt64
     let seeds: Int
     let jobs: Int
-    let fault: String?
-    let situation: Situation?
+    let variant: Variant
     let stopsAtFailure: Bool
 
     static var executable: URL {
         URL(fileURLWithPath: CommandLine.arguments[0]).resolvingSymlinksInPath()
-    }
-
-    static func replay(_ seed: UInt64, fault: String?, situation: Situation?) -> [String] {
-        ["--seed", "\(seed)", "--transcript"] + options(fault: fault, situation: situation)
-    }
-
-    private static func options(fault: String?, situation: Situation?) -> [String] {
-        (fault.map { ["--fault", $0] } ?? []) + (situation.map { ["--situation", $0.rawValue] } ?? [])
     }
 
     private struct Progress {
@@ -87,7 +78,7 @@ struct WorkerPool {
         process.arguments =
             ["--worker", "--first", "\(range.lowerBound)", "--seeds", "\(range.count)"]
             + (stopsAtFailure ? [] : ["--keep-going"])
-            + Self.options(fault: fault, situation: situation)
+            + variant.arguments
         process.standardOutput = output
         process.standardError = errors
         process.environment = ProcessInfo.processInfo.environment.merging(["SWIFT_BACKTRACE": "enable=no"]) { $1 }

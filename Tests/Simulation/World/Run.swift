@@ -63,8 +63,10 @@ package final class Run {
     private let replicationOperator: ReplicationOperator
     private let nemesis: Nemesis
 
-    package convenience init(seed: UInt64, situation: Situation?, keepsTranscript: Bool = false) {
-        let scenario = Scenario(seed: seed, situation: situation)
+    package convenience init(
+        seed: UInt64, situation: Situation?, pausesOffers: Bool = true, keepsTranscript: Bool = false
+    ) {
+        let scenario = Scenario(seed: seed, situation: situation, pausesOffers: pausesOffers)
         self.init(seed: seed, scenario: scenario, keepsTranscript: keepsTranscript)
     }
 

@@ -14,8 +14,8 @@ extension Scenario {
         spreadEdits(&random)
     }
 
-    /// Takes a random run with the quorums for offers. Its faults are brief, because offers pause during most of them.
-    static func offers(seed: UInt64) -> Scenario {
+    /// Takes a random run with the quorums for offers. Offers pause during most faults that are not brief.
+    static func offers(seed: UInt64, hasBriefFaults: Bool) -> Scenario {
         let kinds: [(UInt64) -> Scenario] = [Scenario.init(seed:), transactions, streams, indexedItems, restorePoints]
         let make = kinds[Int(seed % UInt64(kinds.count))]
         var random = SeededRandom(seed: seed)
@@ -26,6 +26,7 @@ extension Scenario {
         scenario.spreadEdits(&random)
         scenario.clients = max(scenario.clients, 3)
         scenario.workload.thinkMicroseconds = 20_000...200_000
+        guard hasBriefFaults else { return scenario }
         scenario.clockErrorMilliseconds = min(scenario.clockErrorMilliseconds, 100)
         scenario.faults.intervalMilliseconds = 500...4_000
         scenario.faults.durationMilliseconds = 50...800

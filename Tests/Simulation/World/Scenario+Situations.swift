@@ -3,7 +3,12 @@ internal import Cluster
 extension Scenario {
     /// Configures a simulated run that produces `situation`. If that is nil, the run is random, and `seed` alone
     /// determines its configuration.
-    package init(seed: UInt64, situation: Situation?) {
+    package init(seed: UInt64, situation: Situation?, pausesOffers: Bool = true) {
+        self.init(seed: seed, situation: situation, offersNeedBriefFaults: pausesOffers)
+        self.pausesOffers = pausesOffers
+    }
+
+    private init(seed: UInt64, situation: Situation?, offersNeedBriefFaults: Bool) {
         switch situation {
         case nil: self.init(seed: seed)
         case .overload?:
@@ -45,7 +50,7 @@ extension Scenario {
         case .zoneFails?: self = .zoneFails(seed: seed)
         case .streams?: self = .streams(seed: seed)
         case .triggers?: self = .triggers(seed: seed)
-        case .offers?: self = .offers(seed: seed)
+        case .offers?: self = .offers(seed: seed, hasBriefFaults: offersNeedBriefFaults)
         case .hotKey?:
             var random = SeededRandom(seed: seed)
             self.init()

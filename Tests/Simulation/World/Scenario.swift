@@ -69,6 +69,8 @@ package struct Scenario: Sendable {
     /// Each start of a node takes another of these periods; if there are none, the node keeps its setting.
     var segmentPeriods: [SegmentPeriod] = []
     var hasArchive = false
+    /// If false, a coordinator offers every edit for which an offer is safe, also in the middle of a fault.
+    var pausesOffers = true
     var outboxesPerShard = StreamLimits.outboxesPerShard
     var streamRetentionMilliseconds = StreamLimits.retentionMilliseconds
     var catalogLimits = CatalogLimits()

@@ -239,6 +239,7 @@ extension Scenario {
         settings.allowedLevel = index == nodeBeforeUpgrade ? .first : allowedLevel
         settings.streamRetentionMilliseconds = streamRetentionMilliseconds
         settings.outboxesPerShard = outboxesPerShard
+        settings.pausesOffers = pausesOffers
         settings.catalogLimits = catalogLimits
         settings.writeLimits = writeLimits
         settings.tokenLimits = tokenLimits
