@@ -5,6 +5,10 @@ import Glibc
 #endif
 
 // A target depends only on those above it in the list. docs/internals/architecture.md says what each is for.
+//
+// A target names every Swift module below it, also those that it reaches only through others, because SwiftPM compiles
+// a module again only when one that it names has changed. Lint checks that. [Otherwise: a type changes its layout, and
+// the next build mixes old and new.]
 
 /// `make fuzz` sets FUZZ=1: the modules that judge foreign bytes are then instrumented for libFuzzer.
 let isFuzzing = Context.environment["FUZZ"] == "1"
@@ -70,9 +74,13 @@ let revision: [CSetting] = Context.environment["HEDGEHOG_REVISION"].map {
     [.define("HEDGEHOG_REVISION", to: "\"\($0)\"")]
 } ?? []
 
+/// A program with `notOptimized` modules links a static library with some specialized functions of Array, and Model
+/// exports the same functions.
+let sharedFunctionsFlags: [String] = ["-Xlinker", "-zmuldefs"]
+
 /// With the layout of lld, which comes with Swift, an idle node has 0.7 MiB less resident. Packed relocations save 1.2
 /// MiB more, and need glibc 2.36. A table of all public symbols, which no library needs, would take another 1.2 MiB.
-var serverLinkerFlags: [String] = ["-use-ld=lld", "-Xlinker", "--no-export-dynamic"]
+var serverLinkerFlags: [String] = sharedFunctionsFlags + ["-use-ld=lld", "-Xlinker", "--no-export-dynamic"]
 #if canImport(Glibc)
 if __GLIBC_MINOR__ >= 36 { serverLinkerFlags += ["-Xlinker", "-zpack-relative-relocs"] }
 #endif
@@ -99,13 +107,13 @@ let fuzzers: [Target] = isFuzzing ? [
         swiftSettings: compositionSettings),
     fuzzer("Parser", checks: ["Base", "HTTP"]),
     fuzzer("Percent", checks: ["Base", "HTTP"]),
-    fuzzer("Records", checks: ["Base", "Model", "Storage"]),
-    fuzzer("Import", checks: ["Base", "Document", "Importing"]),
-    fuzzer("Filter", checks: ["Base", "Items"]),
-    fuzzer("Attributes", checks: ["Attributes"]),
-    fuzzer("Wire", checks: ["Base", "Model"]),
-    fuzzer("History", checks: ["Base", "Diagnosis", "Recording"]),
-    fuzzer("Triggers", checks: ["Triggers"]),
+    fuzzer("Records", checks: ["Base", "Document", "Model", "Storage"]),
+    fuzzer("Import", checks: ["Base", "Document", "Compression", "Importing"]),
+    fuzzer("Filter", checks: ["Base", "Document", "Model", "Replication", "Transactions", "Items"]),
+    fuzzer("Attributes", checks: ["Base", "Document", "Model", "Attributes"]),
+    fuzzer("Wire", checks: ["Base", "Document", "Model"]),
+    fuzzer("History", checks: ["Base", "Observability", "Diagnosis", "Compression", "Recording"]),
+    fuzzer("Triggers", checks: ["Base", "Document", "Model", "Attributes", "Triggers"]),
 ] : []
 
 let package = Package(
@@ -145,78 +153,151 @@ let package = Package(
         .target(
             name: "Model", dependencies: ["Base", "Document"],
             swiftSettings: pureSettings + inlinedElsewhere + plantedFaults),
-        .target(name: "Attributes", dependencies: ["Model"], swiftSettings: pureSettings),
-        .target(name: "Triggers", dependencies: ["Attributes"], swiftSettings: pureSettings),
-        .target(name: "Replication", dependencies: ["Base", "Model", collections], swiftSettings: pureSettings),
-        .target(name: "Maintenance", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
-        .target(name: "Transactions", dependencies: ["Base", "Replication"], swiftSettings: pureSettings),
-        .target(name: "Cluster", dependencies: ["Base", "Maintenance", "Transactions"], swiftSettings: pureSettings),
+        .target(name: "Attributes", dependencies: ["Base", "Document", "Model"], swiftSettings: pureSettings),
+        .target(
+            name: "Triggers", dependencies: ["Base", "Document", "Model", "Attributes"], swiftSettings: pureSettings),
+        .target(
+            name: "Replication", dependencies: ["Base", "Document", "Model", collections], swiftSettings: pureSettings),
+        .target(
+            name: "Maintenance", dependencies: ["Base", "Document", "Model", "Replication"],
+            swiftSettings: pureSettings),
+        .target(
+            name: "Transactions", dependencies: ["Base", "Document", "Model", "Replication"],
+            swiftSettings: pureSettings),
+        .target(
+            name: "Cluster", dependencies: ["Base", "Document", "Model", "Replication", "Maintenance", "Transactions"],
+            swiftSettings: pureSettings),
         .target(name: "Observability", dependencies: ["Base"], swiftSettings: pureSettings),
         .target(name: "Diagnosis", dependencies: ["Base", "Observability"], swiftSettings: pureSettings + notOptimized),
-        .target(name: "Workload", dependencies: ["Diagnosis", "Document"], swiftSettings: pureSettings),
+        .target(
+            name: "Workload", dependencies: ["Base", "Document", "Observability", "Diagnosis"],
+            swiftSettings: pureSettings),
         .target(name: "Compression", dependencies: ["CZlib", "CChecksum"], swiftSettings: edgeSettings),
-        .target(name: "Recording", dependencies: ["Compression", "Diagnosis"], swiftSettings: pureSettings),
+        .target(
+            name: "Recording", dependencies: ["Base", "Observability", "Diagnosis", "Compression"],
+            swiftSettings: pureSettings),
         .target(name: "Importing", dependencies: ["Base", "Compression", "Document"], swiftSettings: pureSettings),
-        .target(name: "Backups", dependencies: ["Base", "Compression", "Model"], swiftSettings: compositionSettings),
+        .target(
+            name: "Backups", dependencies: ["Base", "Document", "Model", "Compression"],
+            swiftSettings: compositionSettings),
         .target(name: "Reactor", dependencies: ["Base", "CLibuv", "CProcess"], swiftSettings: edgeSettings),
         .target(
             name: "Storage",
-            dependencies: ["Base", "Model", "CRocksDB", "CTableFile", "CMemtable", "CRecovery", collections],
+            dependencies: [
+                "Base", "Document", "Model", "CRocksDB", "CTableFile", "CMemtable", "CRecovery", collections,
+            ],
             swiftSettings: edgeSettings),
-        .target(name: "Authentication", dependencies: ["Base", "Model", "CCrypto"], swiftSettings: edgeSettings),
+        .target(
+            name: "Authentication", dependencies: ["Base", "Document", "Model", "CCrypto"],
+            swiftSettings: edgeSettings),
         .target(
             name: "HTTPServer", dependencies: ["Base", "HTTP", "Reactor"], swiftSettings: edgeSettings),
         .target(name: "HTTPClient", dependencies: ["Base", "Reactor", "CCurl"], swiftSettings: edgeSettings),
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
         // A node and its APIs
-        .target(name: "Items", dependencies: ["Document", "Replication", "Transactions"], swiftSettings: pureSettings),
+        .target(
+            name: "Items", dependencies: ["Base", "Document", "Model", "Replication", "Transactions"],
+            swiftSettings: pureSettings),
         .target(
             name: "Telemetry",
-            dependencies: ["Attributes", "Compression", "HTTP", "HTTPClient", "Observability", "Replication", "CBuild"],
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Observability", "Compression",
+                "Reactor", "HTTPClient", "CBuild",
+            ],
             swiftSettings: compositionSettings),
         .target(
             name: "Gateway",
-            dependencies: ["Authentication", "HTTPServer", "Items", "Recording", "Telemetry", "Workload"],
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
+                "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
+                "HTTPClient", "Items", "Telemetry",
+            ],
             swiftSettings: compositionSettings),
         .target(
-            name: "RESTAPI", dependencies: ["Attributes", "Gateway", "Importing"], swiftSettings: compositionSettings),
-        .target(name: "DynamoAPI", dependencies: ["Attributes", "Gateway"], swiftSettings: compositionSettings),
+            name: "RESTAPI",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
+                "Diagnosis", "Workload", "Compression", "Recording", "Importing", "Reactor", "Authentication",
+                "HTTPServer", "HTTPClient", "Items", "Telemetry", "Gateway",
+            ],
+            swiftSettings: compositionSettings),
         .target(
-            name: "Settings", dependencies: ["Gateway", "Storage", "TLS"],
+            name: "DynamoAPI",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
+                "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
+                "HTTPClient", "Items", "Telemetry", "Gateway",
+            ],
+            swiftSettings: compositionSettings),
+        .target(
+            name: "Settings",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
+                "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Storage", "Authentication",
+                "HTTPServer", "HTTPClient", "TLS", "Items", "Telemetry", "Gateway",
+            ],
             swiftSettings: compositionSettings + notOptimized),
         .target(
             name: "HedgehogNode",
-            dependencies: ["Cluster", "DynamoAPI", "RESTAPI", "Settings", "Triggers", "CConsole"],
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
+                "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
+                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS", "Items",
+                "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "CConsole",
+            ],
             swiftSettings: compositionSettings),
         .executableTarget(
-            name: "hedgehogdb", dependencies: ["HedgehogNode", "Reactor", argumentParser],
+            name: "hedgehogdb",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
+                "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
+                "Importing", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS", "Items",
+                "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "HedgehogNode", argumentParser,
+            ],
             swiftSettings: compositionSettings + notOptimized,
             linkerSettings: [.unsafeFlags(serverLinkerFlags, .when(platforms: [.linux], configuration: .release))]),
 
         // The command line client
         .target(
             name: "Control",
-            dependencies: ["Attributes", "Authentication", "Backups", "HTTP", "HTTPClient", "Importing"],
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Compression", "Importing", "Backups", "Reactor",
+                "Authentication", "HTTPClient",
+            ],
             swiftSettings: compositionSettings),
         .executableTarget(
-            name: "hedgehogctl", dependencies: ["Control", "HTTPServer", "Recording", "Triggers", argumentParser],
-            swiftSettings: compositionSettings + notOptimized),
+            name: "hedgehogctl",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
+                "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
+                "HTTPClient", "Control", argumentParser,
+            ],
+            swiftSettings: compositionSettings + notOptimized,
+            linkerSettings: [.unsafeFlags(sharedFunctionsFlags, .when(platforms: [.linux], configuration: .release))]),
 
         // The benchmark of `make bench-metrics`: the cost of counting a request
         .target(name: "AllocationCount", path: "Tests/Benchmarks/AllocationCount"),
         .executableTarget(
-            name: "bench-metrics", dependencies: ["AllocationCount", "Observability"], path: "Tests/Benchmarks/Metrics",
-            swiftSettings: compositionSettings),
+            name: "bench-metrics", dependencies: ["Base", "Observability", "AllocationCount"],
+            path: "Tests/Benchmarks/Metrics", swiftSettings: compositionSettings),
 
         // The cluster's code under simulated faults, and the judge of what clients saw
         .target(name: "HistoryChecker", path: "Tests/Simulation/HistoryChecker", swiftSettings: pureSettings),
 
         .target(
-            name: "Simulation", dependencies: ["Backups", "Base", "Cluster", "HistoryChecker", "Items", "Triggers"],
+            name: "Simulation",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker",
+            ],
             path: "Tests/Simulation/World", swiftSettings: pureSettings),
         .executableTarget(
-            name: "simulate", dependencies: ["Cluster", "Simulation", argumentParser],
+            name: "simulate",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker", "Simulation", argumentParser,
+            ],
             path: "Tests/Simulation/Simulate", swiftSettings: compositionSettings + plantedFaults),
         .executableTarget(
             name: "check-history", dependencies: ["HistoryChecker", argumentParser],
@@ -225,72 +306,113 @@ let package = Package(
         // Unit tests. Some targets cover several modules: ClusterTests, for example, also tests Replication.
         .target(name: "TestRounds", path: "Tests/TestRounds", swiftSettings: compositionSettings),
         .testTarget(name: "BaseTests", dependencies: ["Base"], swiftSettings: compositionSettings),
-        .testTarget(name: "DocumentTests", dependencies: ["Document"], swiftSettings: compositionSettings),
+        .testTarget(name: "DocumentTests", dependencies: ["Base", "Document"], swiftSettings: compositionSettings),
         .testTarget(
-            name: "ImportingTests", dependencies: ["Importing", "Simulation"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "DynamoAPITests", dependencies: ["DynamoAPI", "Simulation"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "BackupsTests", dependencies: ["Backups", "Simulation", "TestRounds"],
-            swiftSettings: compositionSettings),
-        .testTarget(name: "HTTPTests", dependencies: ["HTTP"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "ClusterTests", dependencies: ["Simulation", "TestRounds"], exclude: ["wire-examples.txt"],
-            swiftSettings: compositionSettings),
-        .testTarget(name: "ObservabilityTests", dependencies: ["Observability"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "DiagnosisTests", dependencies: ["Diagnosis", "TestRounds"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "RecordingTests", dependencies: ["Recording"], exclude: ["Version1", "Version1WithPatterns"],
+            name: "ImportingTests",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Importing", "Backups", "Items", "HistoryChecker", "Simulation",
+            ],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "WorkloadTests", dependencies: ["TestRounds", "Workload"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "TriggersTests", dependencies: ["Simulation", "Triggers"], swiftSettings: compositionSettings),
-        .testTarget(name: "ReactorTests", dependencies: ["Reactor"], swiftSettings: compositionSettings),
-        .testTarget(name: "StorageTests", dependencies: ["Storage", "TestRounds"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "AuthenticationTests", dependencies: ["Authentication"], swiftSettings: compositionSettings),
-        .testTarget(name: "GatewayTests", dependencies: ["Gateway"], swiftSettings: compositionSettings),
-        .testTarget(name: "HTTPServerTests", dependencies: ["HTTPServer"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "TLSTests", dependencies: ["HTTPClient", "HTTPServer", "TLS"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "HTTPClientTests", dependencies: ["HTTPClient", "Reactor"], swiftSettings: compositionSettings),
-        .testTarget(
-            name: "HedgehogctlTests", dependencies: ["Model", "hedgehogctl", argumentParser],
+            name: "DynamoAPITests",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
+                "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
+                "Backups", "Reactor", "Authentication", "HTTPServer", "HTTPClient", "Items", "Telemetry", "Gateway",
+                "DynamoAPI", "HistoryChecker", "Simulation",
+            ],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "HedgehogNodeTests", dependencies: ["HedgehogNode", "Simulation", "CZlib", "TestRounds"],
+            name: "BackupsTests",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker", "Simulation", "TestRounds",
+            ],
+            swiftSettings: compositionSettings),
+        .testTarget(name: "HTTPTests", dependencies: ["Base", "HTTP"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "ClusterTests",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker", "Simulation", "TestRounds",
+            ],
+            exclude: ["wire-examples.txt"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "ObservabilityTests", dependencies: ["Base", "Observability"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "DiagnosisTests", dependencies: ["Base", "Observability", "Diagnosis", "TestRounds"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "RecordingTests", dependencies: ["Base", "Observability", "Diagnosis", "Compression", "Recording"],
+            exclude: ["Version1", "Version1WithPatterns"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "WorkloadTests",
+            dependencies: ["Base", "Document", "Observability", "Diagnosis", "Workload", "TestRounds"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "TriggersTests",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker", "Simulation",
+            ],
+            swiftSettings: compositionSettings),
+        .testTarget(name: "ReactorTests", dependencies: ["Base", "Reactor"], swiftSettings: compositionSettings),
+        .testTarget(
+            name: "StorageTests", dependencies: ["Base", "Document", "Model", "Storage", "TestRounds"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "AuthenticationTests", dependencies: ["Base", "Document", "Model", "Authentication"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "GatewayTests",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Replication", "Transactions", "Observability",
+                "Diagnosis", "Workload", "Compression", "Recording", "Reactor", "Authentication", "HTTPServer",
+                "HTTPClient", "Items", "Telemetry", "Gateway",
+            ],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "HTTPServerTests", dependencies: ["Base", "HTTP", "Reactor", "HTTPServer"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "TLSTests", dependencies: ["Base", "HTTP", "Reactor", "HTTPServer", "HTTPClient", "TLS"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "HTTPClientTests", dependencies: ["Base", "Reactor", "HTTPClient"],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "HedgehogctlTests",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Observability", "Diagnosis",
+                "Compression", "Recording", "Importing", "Backups", "Reactor", "Authentication", "HTTPServer",
+                "HTTPClient", "Control", "hedgehogctl", argumentParser,
+            ],
+            swiftSettings: compositionSettings),
+        .testTarget(
+            name: "HedgehogNodeTests",
+            dependencies: [
+                "Base", "HTTP", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance",
+                "Transactions", "Cluster", "Observability", "Diagnosis", "Workload", "Compression", "Recording",
+                "Importing", "Backups", "Reactor", "Storage", "Authentication", "HTTPServer", "HTTPClient", "TLS",
+                "Items", "Telemetry", "Gateway", "RESTAPI", "DynamoAPI", "Settings", "HedgehogNode", "HistoryChecker",
+                "Simulation", "TestRounds", "CZlib",
+            ],
             swiftSettings: compositionSettings),
         .testTarget(
             name: "HistoryCheckerTests", dependencies: ["HistoryChecker", "check-history", "TestRounds"],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "SimulationTests", dependencies: ["Cluster", "Simulation", "TestRounds"],
+            name: "SimulationTests",
+            dependencies: [
+                "Base", "Document", "Model", "Attributes", "Triggers", "Replication", "Maintenance", "Transactions",
+                "Cluster", "Compression", "Backups", "Items", "HistoryChecker", "Simulation", "TestRounds",
+            ],
             swiftSettings: compositionSettings),
     ] + fuzzers,
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx20
 )
-
-// Unoptimized code needs a static library with some specialized functions of Array, and Model exports them, too.
-for target in package.targets where target.type == .executable {
-    let sharesFunctions: LinkerSetting =
-        .unsafeFlags(["-Xlinker", "-zmuldefs"], .when(platforms: [.linux], configuration: .release))
-    target.linkerSettings = (target.linkerSettings ?? []) + [sharesFunctions]
-}
-
-// A module is compiled again only when one that it names has changed, but it also uses the types that those export.
-// So each names all modules below it. [Otherwise: a type changes its layout, and the next build mixes old and new.]
-var modulesBelow: [String: [String]] = [:]
-for target in package.targets where target.swiftSettings != nil {
-    var named: [String] = []
-    for case .byNameItem(let name, _) in target.dependencies where modulesBelow[name] != nil { named.append(name) }
-    let further = Set(named.flatMap { modulesBelow[$0] ?? [] }).subtracting(named).sorted()
-    target.dependencies += further.map { .byName(name: $0) }
-    modulesBelow[target.name] = named + further
-}
 
 // `swift build` takes only one product. ONLY_TARGETS names several targets, so that they and what they need are
 // compiled side by side, and nothing else is. A target must stand below its dependencies in the list above.

@@ -12,6 +12,7 @@ sys.path.insert(0, os.path.join(ROOT, "scripts"))
 
 from linting.banned_words import check_banned, read_table  # noqa: E402
 from linting.lengths import check_lengths  # noqa: E402
+from linting.modules import check_named_modules  # noqa: E402
 from linting.naming import TopLevelNames, check_names, types_in  # noqa: E402
 from linting.pages import check_pages  # noqa: E402
 from linting.prose import blocks_of  # noqa: E402
@@ -179,6 +180,15 @@ class LengthTests(unittest.TestCase):
 
 
 class SwiftTests(unittest.TestCase):
+    def test_a_target_names_every_swift_module_below_it(self):
+        manifest = """.target(name: "CHash"),
+            .target(name: "Low", dependencies: ["CHash"], swiftSettings: pure),
+            .target(name: "Middle", dependencies: ["Low"], swiftSettings: pure),
+            .testTarget(name: "High", dependencies: [%s], swiftSettings: pure),"""
+        self.assertEqual(faults_of(check_named_modules, manifest % '"Low", "Middle"'), [])
+        self.assertEqual(faults_of(check_named_modules, manifest % '"Middle"'),
+                         ["Package.swift:4: High must also name Low"])
+
     def test_unsafe_code_needs_a_reason(self):
         text = "final class A: @unchecked Sendable {}\n"
         self.assertEqual(len(faults_of(check_unsafe, "Sources/A/A.swift", text, text)), 1)
