@@ -72,7 +72,7 @@ package struct SharedChange: Sendable {
         let place = "at " + (byNode.count > 5 ? "\(byNode.count) members" : nodes.listed)
         let verb = first.isRise ? "rose" : "fell"
         let step = "\(verb) from \(before.grouped) to \(after.grouped)"
-        let pattern = first.subject + (origin.map { ", from \($0)" } ?? "")
+        let pattern = origin.map { PatternWording.pattern(first.subject, from: $0) } ?? first.subject
         let opener = origin.map { "; the most were opened by \($0)" } ?? ""
         switch measure {
         case .requests where first.subject.isEmpty:

@@ -110,6 +110,23 @@ struct ChangeWatchTests {
         #expect(node.sentences == (periodsBefore > 0 ? [sentence] : []))
     }
 
+    @Test("A new pattern or client is not told beside the rise that names it", arguments: ["GetItem", "Scan"])
+    func newLeader(operation: String) {
+        var node = WatchedNode()
+        node.pass(6, reads: 20)
+        node.pass(6, reads: 20) { $0.send(500, operation, client: "reports") }
+        #expect(node.told.map(\.measure) == ["requests"])
+        #expect(node.told.map(\.origin) == ["\(operation) carts, from reports"])
+    }
+
+    @Test("A new pattern is told beside a rise that another pattern leads")
+    func newcomerBesideRise() {
+        var node = WatchedNode()
+        node.pass(6, reads: 20)
+        node.pass(6, reads: 500) { $0.send(1, "Scan", work: 24_000, client: "reports") }
+        #expect(node.told.map(\.measure) == ["requests", "new_pattern"])
+    }
+
     @Test(
         "Requests that gather on one key, or in one moment, are told at a steady rate", arguments: ["one_key", "burst"])
     func concentration(measure: String) {

@@ -90,7 +90,8 @@ extension TrafficTally {
         for share in work ?? [] { byPattern[share.pattern, default: 0] &+= share.work }
         guard let (pattern, amount) = byPattern.filter({ !$0.key.isEmpty }).leading else { return nil }
         let client = work?.filter { $0.pattern == pattern }.max { $0.work < $1.work }?.client ?? ""
-        return "\(amount.share(of: byPattern.values.reduce(0, &+)).percent) of the work was \(pattern), from \(client)"
+        let share = amount.share(of: byPattern.values.reduce(0, &+))
+        return "\(share.percent) of the work was \(PatternWording.pattern(pattern, from: client))"
     }
 
     var leadingCause: Cause? {

@@ -18,7 +18,9 @@ extension PatternReport {
 
 extension WatchedPeriod {
     package mutating func add(_ samples: [TrafficSample]) {
-        func origin(_ index: Int) -> String { "\(samples[index].pattern.text), from \(samples[index].client)" }
+        func origin(_ index: Int) -> String {
+            RequestSource(pattern: samples[index].pattern, client: samples[index].client).text
+        }
         let requests = samples.map {
             Concentration.Request(
                 arrivalNanoseconds: $0.takenAt - ($0.nanoseconds ?? 0), keyHash: $0.keyHash, load: $0.sums)

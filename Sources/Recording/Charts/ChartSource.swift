@@ -33,8 +33,9 @@ struct ChartSource: Sendable {
 
     /// Its lines tell which tables have names.
     static let tableRequests: ChartSource = ChartSource(.httpRequests, by: .table, of: .clients)
-    /// No table can have this name.
+    /// No table can have these names. Members exchange them, so they never change.
     static let otherTables: String = "(others)"
+    static let noTable: String = "(no table)"
 
     let family: MetricFamily
     let grouping: Grouping
@@ -66,7 +67,7 @@ struct ChartSource: Sendable {
         guard case .labels(let names) = grouping else { return grouping == .node ? node : "" }
         let name = names.map(label).joined(separator: " ")
         guard grouping == .table else { return name }
-        if name.isEmpty { return "(no table)" }
+        if name.isEmpty { return Self.noTable }
         return name == HTTPMetrics.otherLabel ? Self.otherTables : name
     }
 }

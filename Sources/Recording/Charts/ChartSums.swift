@@ -81,7 +81,8 @@ struct ChartSums {
     /// sum, so all its numbers move there. [Otherwise: its line drops by a third, although its traffic is steady.]
     mutating func moveUnnamedTables() {
         for source in sources where source.grouping == .table {
-            for (name, table) in lines[source.key] ?? [:] where !name.hasPrefix("(") {
+            for (name, table) in lines[source.key] ?? [:] {
+                guard name != ChartSource.otherTables, name != ChartSource.noTable else { continue }
                 for slot in 0..<grid.slots where namedTables[slot]?.contains(name) == false {
                     table.move(at: slot, to: line(ChartSource.otherTables, of: source))
                 }

@@ -27,7 +27,8 @@ extension TimelineEvent {
         return SharedChange.all(in: changes).map { shared in
             var event = TimelineEvent(shared)
             // Only the member that has served the deletion knows its origin.
-            let mayBeByPrefix = shared.origin?.hasPrefix(RequestOperation.deleteItems.rawValue + " ") ?? true
+            let operation = shared.origin.map(PatternWording.operation(in:))
+            let mayBeByPrefix = operation == nil || operation == RequestOperation.deleteItems.rawValue
             let start = event.milliseconds...event.milliseconds.addingSaturated(TimelineLimits.noticingMilliseconds)
             let hasOwnLine = deletions.contains { $0.table == event.table && start.contains($0.milliseconds) }
             if shared.measure == .items, mayBeByPrefix, hasOwnLine { event.isFolded = true }

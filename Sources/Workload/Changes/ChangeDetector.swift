@@ -2,6 +2,13 @@ package import Observability
 
 /// Compares each period of a node with its last hours. Its baselines begin anew when the node starts.
 package struct ChangeDetector {
+    private struct Notice {
+        let change: WorkloadChange
+        let period: Int
+        /// The source that a step in the node's requests names.
+        var leader: RequestSource?
+    }
+
     package private(set) var newcomers: Newcomers = Newcomers()
     private var traffic: TrafficLevels = TrafficLevels()
     private var losses: TableLosses = TableLosses()
@@ -9,7 +16,7 @@ package struct ChangeDetector {
     private var memory: SpaceForecast = SpaceForecast()
     private var periods: Int = 0
     /// The changes that still hold, the oldest first.
-    private var notices: [(change: WorkloadChange, period: Int)] = []
+    private var notices: [Notice] = []
 
     package init() {}
 
@@ -18,14 +25,19 @@ package struct ChangeDetector {
         periods += 1
         notices.removeAll { periods - $0.period > WorkloadLimits.noticePeriods }
         var told: [WorkloadChange] = []
-        for (change, isTold) in traffic.add(period, growth: losses.largestGrowth(in: period)) {
-            let earlier = endNotice(like: change)
-            if isTold { told.append(change) }
-            if isTold, earlier.map(change.undoes) != true { notices.append((change, periods)) }
+        for step in traffic.add(period, growth: losses.largestGrowth(in: period)) {
+            let earlier = endNotice(like: step.change)
+            guard step.isTold else { continue }
+            told.append(step.change)
+            if earlier.map(step.change.undoes) == true { continue }
+            notices.append(Notice(change: step.change, period: periods, leader: step.leader))
         }
-        for change in newcomers.add(period).filter(isUntold) + losses.add(period) + followSpace(period) {
+        // A step in the traffic names its leading pattern and client already.
+        let leaders = notices.compactMap(\.leader)
+        let untold = newcomers.add(period).filter { !leaders.contains($0.source) }.map { $0.change }
+        for change in untold + losses.add(period) + followSpace(period) {
             _ = endNotice(like: change)
-            notices.append((change, periods))
+            notices.append(Notice(change: change, period: periods))
             told.append(change)
         }
         while notices.count > WorkloadLimits.notices {
@@ -41,19 +53,13 @@ package struct ChangeDetector {
     }
 
     private mutating func endNotice(like change: WorkloadChange) -> WorkloadChange? {
-        let index = notices.firstIndex { earlier, _ in
+        let index = notices.firstIndex { notice in
+            let earlier = notice.change
             // An earlier loss keeps its own time to restore.
-            earlier.measure == change.measure && earlier.subject == change.subject
+            return earlier.measure == change.measure && earlier.subject == change.subject
                 && (change.kind != .items || earlier.sinceMilliseconds == change.sinceMilliseconds)
         }
         return index.map { notices.remove(at: $0).change }
-    }
-
-    /// A rise of the traffic names its leading pattern and client already.
-    private func isUntold(_ newcomer: WorkloadChange) -> Bool {
-        let other = newcomer.origin ?? ""
-        let names = ["\(newcomer.subject), from \(other)", "\(other), from \(newcomer.subject)"]
-        return !notices.contains { $0.change.kind == .requests && names.contains($0.change.origin ?? "") }
     }
 
     private mutating func followSpace(_ period: WatchedPeriod) -> [WorkloadChange] {

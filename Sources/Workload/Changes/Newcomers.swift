@@ -4,6 +4,9 @@ internal import Observability
 ///
 /// Those of a node's first periods are not new. [Otherwise: each restart announces all of them.]
 package struct Newcomers: Sendable {
+    /// The source is a new pattern with its busiest client, or a new client with its leading pattern.
+    typealias Found = (change: WorkloadChange, source: RequestSource)
+
     private enum Name: Hashable {
         case pattern(RequestPattern)
         case client(String)
@@ -32,7 +35,7 @@ package struct Newcomers: Sendable {
             && periods - entry.firstPeriod < WorkloadLimits.periodsPerHour
     }
 
-    mutating func add(_ period: WatchedPeriod) -> [WorkloadChange] {
+    mutating func add(_ period: WatchedPeriod) -> [Found] {
         periods += 1
         recent = recent.suffix(WorkloadLimits.settlingPeriods - 1) + [period.patterns]
         for row in period.patterns.rows {
@@ -42,7 +45,7 @@ package struct Newcomers: Sendable {
         if known.count > WorkloadLimits.knownNames { dropShortLived() }
         let report = recent.reduce(into: PatternReport()) { $0.add($1) }
         let total = report.total.work
-        var changes: [WorkloadChange] = []
+        var found: [Found] = []
         var clients: [String: (work: Double, pattern: RequestPattern)] = [:]
         for row in report.rows.sorted(by: { $0.load.work > $1.load.work }) {
             for client in row.clients { clients[client.name, default: (0, row.pattern)].work += client.work }
@@ -51,15 +54,15 @@ package struct Newcomers: Sendable {
             change.table = row.pattern.table.isEmpty ? nil : row.pattern.table
             change.origin = row.busiestClient
             known[.client(row.busiestClient)]?.isTold = true
-            changes.append(change)
+            found.append((change, row.busiestSource))
         }
         for (name, client) in clients {
             guard var change = tell(.client(name), as: .newClient, client.work, of: total) else { continue }
             change.subject = name
             change.origin = client.pattern.text
-            changes.append(change)
+            found.append((change, RequestSource(pattern: client.pattern, client: name)))
         }
-        return changes
+        return found
     }
 
     private mutating func note(_ name: Name, in period: WatchedPeriod) {

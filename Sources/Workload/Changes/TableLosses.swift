@@ -14,7 +14,7 @@ struct TableLosses {
         let sinceMilliseconds: UInt64
         let items: UInt64
         var periods: Int = 0
-        var deleters: [String: Double] = [:]
+        var deleters: [RequestSource: Double] = [:]
         /// The remaining items when it was last told.
         var toldItems: UInt64?
     }
@@ -30,7 +30,7 @@ struct TableLosses {
         var deletingSinceMilliseconds: UInt64?
         var decline: Decline?
         /// The latest loss, and how many like it have each come within a day of the one before.
-        var lastLoss: (period: Int, items: UInt64, origin: String?, count: Int)?
+        var lastLoss: (period: Int, items: UInt64, origin: RequestSource?, count: Int)?
 
         mutating func count(_ table: WatchedPeriod.Table, in period: WatchedPeriod) {
             let deletions = Double(table.tombstones.subtractingToZero(tombstones))
@@ -91,7 +91,7 @@ struct TableLosses {
         guard var decline = state.decline else { return }
         decline.periods += 1
         for row in period.patterns.rows where row.load.deleted > 0 && row.pattern.table == table.name {
-            decline.deleters[row.textWithClient, default: 0] += row.load.deleted
+            decline.deleters[row.busiestSource, default: 0] += row.load.deleted
             guard decline.deleters.count > WorkloadLimits.clientsOfPattern else { continue }
             if let least = decline.deleters.min(by: { $0.value < $1.value }) { decline.deleters[least.key] = nil }
         }
@@ -123,7 +123,7 @@ struct TableLosses {
         var change = WorkloadChange(.items, from: Double(decline.items), to: Double(table.items), since: since)
         change.subject = table.name
         change.table = table.name
-        change.origin = origin
+        change.origin = origin?.text
         change.mayBeOlder = decline.sinceMilliseconds == state.firstMilliseconds
         if let archive = period.archive, archive.sinceMilliseconds <= since {
             change.archive = archive.location

@@ -2,8 +2,13 @@ internal import Observability
 
 /// Finds the steps in a node's traffic, and in that of its leading patterns.
 struct TrafficLevels {
-    /// A step that is not told still ends the notice about the step before it.
-    typealias Found = (change: WorkloadChange, isTold: Bool)
+    struct Found {
+        var change: WorkloadChange
+        /// A step that is not told still ends the notice about the step before it.
+        var isTold: Bool
+        /// The source with the most requests; nil unless this is a step in the requests of the whole node.
+        var leader: RequestSource?
+    }
 
     private struct Watched {
         var levels: [WorkloadChange.Measure: Level] = [:]
@@ -15,13 +20,13 @@ struct TrafficLevels {
     private var levels: [WorkloadChange.Measure: Level] = [:]
     private var watched: [RequestPattern: Watched] = [:]
     /// The pattern with the most requests in each of the latest periods, back to one before a step.
-    private var busiest: [String?] = []
+    private var busiest: [RequestSource?] = []
 
     /// `growth` is that of the table that has gained the most items in the period.
     mutating func add(_ period: WatchedPeriod, growth: (table: String, items: UInt64)?) -> [Found] {
         let rows = period.patterns.rows
         let leader = rows.max { $0.load.requests < $1.load.requests }
-        busiest = busiest.suffix(WorkloadLimits.settlingPeriods + 1) + [leader?.textWithClient]
+        busiest = busiest.suffix(WorkloadLimits.settlingPeriods + 1) + [leader?.busiestSource]
         let durations = rows.reduce(into: Durations()) { $0.add($1.durations) }
         let hasLatency = durations.total >= WorkloadLimits.fewestSamples
         var found = Self.add(
@@ -34,7 +39,8 @@ struct TrafficLevels {
                 .burst: period.busiestMoment?.share,
                 .expiries: Double(period.expiredItems) / period.seconds,
             ], to: &levels, in: period)
-        for (index, (change, _)) in found.enumerated() {
+        for (index, change) in found.map(\.change).enumerated() {
+            if change.kind == .requests { found[index].leader = leadingSource(of: change) }
             found[index].change.origin = origin(of: change, in: period)
             guard change.kind == .expiries else { continue }
             // Fewer expiries matter only if the items pile up instead.
@@ -46,9 +52,13 @@ struct TrafficLevels {
         return found
     }
 
+    private func leadingSource(of change: WorkloadChange) -> RequestSource? {
+        busiest[change.isRise ? busiest.count - 1 : 0]
+    }
+
     private func origin(of change: WorkloadChange, in period: WatchedPeriod) -> String? {
         switch change.kind {
-        case .requests: return busiest[change.isRise ? busiest.count - 1 : 0]
+        case .requests: return leadingSource(of: change)?.text
         case .oneKey: return period.busiestKey?.origin
         case .burst: return period.busiestMoment?.origin
         case .connections, .newConnections:
@@ -111,7 +121,7 @@ struct TrafficLevels {
             else { return nil }
             let change = WorkloadChange(measure, from: step.before, to: step.after, since: step.sinceMilliseconds)
             let isLarge = step.isRise ? step.after >= floors.rise : step.before >= floors.fall
-            return (change, isLarge && !step.isRegular)
+            return Found(change: change, isTold: isLarge && !step.isRegular)
         }
     }
 

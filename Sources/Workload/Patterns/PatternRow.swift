@@ -19,8 +19,7 @@ struct PatternRow: Sendable {
 
     var busiestClient: String { clients.max { $0.work < $1.work }?.name ?? "" }
 
-    /// Such as `Scan orders, filter status = ?, from reports at 10.0.0.7`.
-    var textWithClient: String { "\(pattern.text), from \(busiestClient)" }
+    var busiestSource: RequestSource { RequestSource(pattern: pattern, client: busiestClient) }
 
     /// A further client takes the place and the count of the least one, so that a busy client cannot stay out (Metwally
     /// and others, 2005).

@@ -1,3 +1,5 @@
+internal import Diagnosis
+
 /// A request without its keys and values. The texts that a request lacks are empty.
 package struct RequestPattern: Hashable, Sendable {
     /// The name in the DynamoDB API, such as `Scan`, or that in the metrics, such as `scan_items`.
@@ -17,8 +19,5 @@ package struct RequestPattern: Hashable, Sendable {
     /// Stands for the forms of this operation and table that a report has no room for.
     var withOtherForms: RequestPattern { RequestPattern(operation: operation, table: table, form: "other forms") }
 
-    package var text: String {
-        let subject = table.isEmpty ? operation : "\(operation) \(table)"
-        return PatternText.clauses(subject, index.isEmpty ? nil : "index \(index)", form)
-    }
+    package var text: String { PatternWording.pattern(operation: operation, table: table, index: index, form: form) }
 }
