@@ -14,11 +14,15 @@ enum DiagnosisLimits {
     static let wastedClientShare: Double = 0.25
     /// A finding without a cause names the changes that are at most this old.
     static let relatedChangeSeconds: Double = 300
+    /// It names at most so many of them, so that its summary stays readable. Each also has a notice of its own.
+    static let relatedChanges: Int = 2
 
     /// A share of the span that a node may lose to stalls or waits.
     static let lostTimeShare: Double = 0.2
     /// A node that uses this share of a core is busy. It is low, because nodes often share their cores.
     static let busyProcessorShare: Double = 0.3
+    /// A busy node's own work explains its stalls if its processor time is this share of them. It may share its core.
+    static let workingStallShare: Double = 0.5
     /// A member is an outlier if it is this many times slower than others.
     static let outlierFactor: Double = 3
     /// No member is blamed for a mean time below this.
@@ -40,6 +44,10 @@ enum DiagnosisLimits {
     static let crashLoopKills: Int = 3
     static let crashLoopRestarts: Int = 5
     static let stableUptimeSeconds: UInt64 = 60
+    /// A crash loop has ended when the node runs this many times as long as it used to, because its runs vary.
+    static let stableUptimeFactor: Double = 2
+    /// A store that is reopened so often in a span has a lasting fault. One reopening may follow a passing error.
+    static let repeatedReopens: Double = 2
 
     static let freeDiskShare: Double = 0.1
     static let usedDescriptorShare: Double = 0.8

@@ -55,7 +55,7 @@ extension Evidence {
 
     /// True if the event loop has lost much time, and the node's own work does not account for that.
     var isStalled: Bool {
-        let isWorking = isBusy && processorShare >= stalledShare / 2
+        let isWorking = isBusy && processorShare >= stalledShare * DiagnosisLimits.workingStallShare
         return stalledShare >= DiagnosisLimits.lostTimeShare && !isWorking
     }
 }

@@ -23,7 +23,7 @@ struct ChangeRules {
         guard finding.cause == nil, finding.kind.map(kinds.contains) == true else { return finding }
         let recent = changes.filter { $0.measure != .latency && age(of: $0) <= DiagnosisLimits.relatedChangeSeconds }
         var extended = finding
-        for change in recent.suffix(2) { extended.summary += "; " + summary(of: change) }
+        for change in recent.suffix(DiagnosisLimits.relatedChanges) { extended.summary += "; " + summary(of: change) }
         return extended
     }
 

@@ -55,7 +55,7 @@ struct DiskRules {
     }
 
     private func space(_ member: Evidence) -> Finding? {
-        let hasErrors = member.metrics.increase(.storageReopens) >= 2
+        let hasErrors = member.metrics.increase(.storageReopens) >= DiagnosisLimits.repeatedReopens
         if let problem = member.condition.storeProblem {
             return Finding(
                 .critical, .writesRefused, at: member.node, "\(member.node) refuses writes: \(problem)",

@@ -16,10 +16,10 @@ struct ProcessRules {
         guard let first = restarts.first, let last = restarts.last else { return nil }
         let kills = restarts.count(where: \.followsKill)
         let isFrequent = kills >= DiagnosisLimits.crashLoopKills || restarts.count >= DiagnosisLimits.crashLoopRestarts
-        // A loop has ended when the node runs for twice as long as it used to.
         let period = (Double(first.ageSeconds) - Double(last.ageSeconds)) / Double(max(restarts.count - 1, 1))
         let uptime = Double(member.condition.uptimeSeconds)
-        let isStable = uptime >= max(Double(DiagnosisLimits.stableUptimeSeconds), 2 * period)
+        let isStable =
+            uptime >= max(Double(DiagnosisLimits.stableUptimeSeconds), DiagnosisLimits.stableUptimeFactor * period)
         let advice = "Read the end of its previous log, and look for the OOM killer and for failed liveness probes."
         if isFrequent, !isStable {
             let ends: String = kills > 0 ? "\(kills) of them after it was killed" : "without a known kill or crash"

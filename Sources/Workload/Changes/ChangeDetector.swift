@@ -65,7 +65,8 @@ package struct ChangeDetector {
     private mutating func followSpace(_ period: WatchedPeriod) -> [WorkloadChange] {
         memory.add(freeBytes: period.freeMemoryBytes, afterSeconds: period.seconds)
         disk.add(freeBytes: period.freeDiskBytes, afterSeconds: period.seconds)
-        notices.removeAll { $0.change.kind == .freeDisk && period.freeDiskBytes ?? 0 >= $0.change.before / 2 }
+        let freeBytes = period.freeDiskBytes ?? 0
+        notices.removeAll { $0.change.kind == .freeDisk && freeBytes >= $0.change.before * WorkloadLimits.leapShare }
         guard disk.text == nil, let leap = disk.leap else { return [] }
         return [WorkloadChange(.freeDisk, from: leap.before, to: leap.after, since: period.startMilliseconds)]
     }
@@ -75,6 +76,7 @@ extension WorkloadChange {
     /// A return to the earlier level needs no notice. But a node without any requests always gets one, because it
     /// cannot tell the end of a test from clients that are shut out.
     fileprivate func undoes(_ earlier: WorkloadChange) -> Bool {
-        isRise != earlier.isRise && max(after, earlier.before) < 2 * min(after, earlier.before)
+        isRise != earlier.isRise
+            && max(after, earlier.before) < WorkloadLimits.likeLevelFactor * min(after, earlier.before)
     }
 }

@@ -25,7 +25,8 @@ package struct Concentration {
         // A few requests are no concentration, whatever their share is.
         self.share = Double(members.count) >= WorkloadLimits.fewestSamples ? share : 0
         var counts: [String: Int] = [:]
-        for place in stride(from: 0, to: members.count, by: members.count / 8 + 1) where self.share > 0 {
+        let step = members.count / WorkloadLimits.originSamples + 1
+        for place in stride(from: 0, to: members.count, by: step) where self.share > 0 {
             counts[origin(members[place]), default: 0] += 1
         }
         self.origin = counts.max { $0.value < $1.value }?.key

@@ -16,8 +16,9 @@ struct Level {
 
         fileprivate func resembles(_ other: Step) -> Bool {
             let ratio = max(before, after) / max(other.before, other.after)
-            return isRise == other.isRise && (0.5...2).contains(ratio)
-                && abs(periods - other.periods) <= 2 + periods / 4
+            let likeRatios = (1 / WorkloadLimits.likeLevelFactor)...WorkloadLimits.likeLevelFactor
+            let slack = WorkloadLimits.regularSlackPeriods + Int(Double(periods) * WorkloadLimits.regularSlackShare)
+            return isRise == other.isRise && likeRatios.contains(ratio) && abs(periods - other.periods) <= slack
         }
     }
 
@@ -43,7 +44,8 @@ struct Level {
     mutating func add(_ value: Double, startMilliseconds: UInt64, floor: Double) -> Step? {
         recent.append((value, startMilliseconds))
         if recent.count > WorkloadLimits.settlingPeriods { keep(recent.removeFirst().value) }
-        guard baseline.count >= 2, recent.count == WorkloadLimits.settlingPeriods else { return nil }
+        guard baseline.count >= WorkloadLimits.fewestBaselineValues, recent.count == WorkloadLimits.settlingPeriods
+        else { return nil }
         let earlier = baseline.sorted()
         let values = recent.map(\.value).sorted()
         let low = earlier[(earlier.count - 1) / 2]

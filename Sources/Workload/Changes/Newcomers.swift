@@ -76,7 +76,7 @@ package struct Newcomers: Sendable {
     /// Names that were seen once go first, so that a flood of them does not make the regular ones new again.
     private mutating func dropShortLived() {
         func rank(_ entry: Entry) -> (Int, Int) { (entry.lastPeriod > entry.firstPeriod ? 1 : 0, entry.lastPeriod) }
-        let kept = known.sorted { rank($0.value) > rank($1.value) }.prefix(WorkloadLimits.knownNames * 3 / 4)
+        let kept = known.sorted { rank($0.value) > rank($1.value) }.prefix(WorkloadLimits.keptNames)
         known = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
     }
 

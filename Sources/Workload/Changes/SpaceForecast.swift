@@ -23,7 +23,8 @@ struct SpaceForecast {
 
     /// The free bytes before and after the latest period, if that alone has taken half of them.
     var leap: (before: Double, after: Double)? {
-        guard readings.count > 1, readings[0].freeBytes * 2 < readings[1].freeBytes else { return nil }
+        guard readings.count > 1, readings[0].freeBytes < readings[1].freeBytes * WorkloadLimits.leapShare
+        else { return nil }
         return (readings[1].freeBytes, readings[0].freeBytes)
     }
 
@@ -32,7 +33,7 @@ struct SpaceForecast {
         for span in Self.spans where span < readings.count {
             let free = (0...3).map { readings[$0 * span / 3].freeBytes }
             let taken = free[3] - free[0]
-            let isSteady = zip(free, free.dropFirst()).allSatisfy { $1 - $0 >= taken / 10 }
+            let isSteady = zip(free, free.dropFirst()).allSatisfy { $1 - $0 >= taken / WorkloadLimits.steadyDivisor }
             guard taken > 0, isSteady, free[0] <= Self.reach * taken else { continue }
             let seconds = readings.prefix(span).reduce(0) { $0 + $1.seconds }
             return "full in \(max(seconds * free[0] / taken, 2).duration), because \(taken.mebibytes) MiB were taken "

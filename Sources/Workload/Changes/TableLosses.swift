@@ -34,18 +34,14 @@ struct TableLosses {
 
         mutating func count(_ table: WatchedPeriod.Table, in period: WatchedPeriod) {
             let deletions = Double(table.tombstones.subtractingToZero(tombstones))
-            let earlier = deletions > 2 * usualDeletions ? deletingSinceMilliseconds : nil
+            let isUnusual = deletions > WorkloadLimits.unusualDeletionsFactor * usualDeletions
+            let earlier = isUnusual ? deletingSinceMilliseconds : nil
             deletingSinceMilliseconds = deletions > 0 ? earlier ?? period.startMilliseconds : nil
-            usualDeletions += (deletions - usualDeletions) / 60
+            usualDeletions += (deletions - usualDeletions) / WorkloadLimits.usualDeletionsPeriods
             items = table.items
             tombstones = table.tombstones
         }
     }
-
-    /// A queue is emptied again and again. But a second loss is told, because a faulty job may run after a restore.
-    private static let toldLosses: Int = 2
-    /// Other replicas may have applied the first deletions a moment before this one.
-    private static let marginMilliseconds: UInt64 = 1_000
 
     private var tables: [UInt64: Watched] = [:]
     private var periods: Int = 0
@@ -81,7 +77,7 @@ struct TableLosses {
         if let decline = state.decline {
             // The first period is free, because a job may begin at its very end.
             let expected = Double(decline.items) * WorkloadLimits.decliningShare * Double(decline.periods - 1)
-            let isRefilled = decline.toldItems != nil && state.items * 2 > decline.items
+            let isRefilled = decline.toldItems != nil && state.items * WorkloadLimits.lossFactor > decline.items
             if isRefilled || Double(decline.items) - Double(state.items) <= expected { state.decline = nil }
         }
         if state.decline == nil, table.items < state.items {
@@ -101,25 +97,25 @@ struct TableLosses {
     /// Tells a loss when it passes one half, again with each further hundredth, and when it ends.
     private func tell(_ table: WatchedPeriod.Table, _ state: inout Watched, in period: WatchedPeriod) -> WorkloadChange?
     {
-        guard let decline = state.decline, table.items * 2 < decline.items,
+        guard let decline = state.decline, table.items * WorkloadLimits.lossFactor < decline.items,
             decline.items - table.items >= WorkloadLimits.fewestLostItems
         else { return nil }
-        // [Otherwise: a job deletes through another node, and this one blames a client for its few deletions.]
-        let deleters = decline.deleters.filter { $0.value >= Double(decline.items - table.items) / 10 }
+        let fewestDeletions = Double(decline.items - table.items) / WorkloadLimits.deleterDivisor
+        let deleters = decline.deleters.filter { $0.value >= fewestDeletions }
         let origin = deleters.max { $0.value < $1.value }?.key
         if let told = decline.toldItems {
             let hasSettled = table.items == state.items && table.items < told
-            guard hasSettled || table.items + decline.items / 100 <= told else { return nil }
+            guard hasSettled || table.items + decline.items / WorkloadLimits.lossSteps <= told else { return nil }
         } else {
             let like = state.lastLoss.flatMap { last in
                 periods - last.period <= WorkloadLimits.dayPeriods && last.origin == origin
-                    && decline.items <= 2 * last.items ? last : nil
+                    && decline.items <= WorkloadLimits.likeLossFactor * last.items ? last : nil
             }
             state.lastLoss = (periods, max(decline.items, like?.items ?? 0), origin, (like?.count ?? 0) + 1)
         }
         state.decline?.toldItems = table.items
-        guard state.lastLoss?.count ?? 0 <= Self.toldLosses else { return nil }
-        let since = decline.sinceMilliseconds.subtractingToZero(Self.marginMilliseconds)
+        guard state.lastLoss?.count ?? 0 <= WorkloadLimits.toldLosses else { return nil }
+        let since = decline.sinceMilliseconds.subtractingToZero(WorkloadLimits.lossMarginMilliseconds)
         var change = WorkloadChange(.items, from: Double(decline.items), to: Double(table.items), since: since)
         change.subject = table.name
         change.table = table.name

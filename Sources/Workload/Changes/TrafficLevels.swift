@@ -43,9 +43,9 @@ struct TrafficLevels {
             if change.kind == .requests { found[index].leader = leadingSource(of: change) }
             found[index].change.origin = origin(of: change, in: period)
             guard change.kind == .expiries else { continue }
-            // Fewer expiries matter only if the items pile up instead.
             found[index].change.origin = growth?.table
-            if Double(growth?.items ?? 0) < change.before * period.seconds / 2 { found[index].isTold = false }
+            let leastGrowth = change.before * period.seconds * WorkloadLimits.pilingShare
+            if Double(growth?.items ?? 0) < leastGrowth { found[index].isTold = false }
         }
         admit(rows)
         for pattern in Array(watched.keys) { found += follow(pattern, in: period) }
@@ -63,7 +63,8 @@ struct TrafficLevels {
         case .burst: return period.busiestMoment?.origin
         case .connections, .newConnections:
             // Connections that send no request have no known client.
-            let least = max(Double(period.acceptedConnections) / 4, WorkloadLimits.fewestSamples)
+            let notable = Double(period.acceptedConnections) * WorkloadLimits.openerShare
+            let least = max(notable, WorkloadLimits.fewestSamples)
             let rows = period.patterns.rows.filter { change.isRise && $0.load.connections >= least }
             return rows.max { $0.load.connections < $1.load.connections }?.busiestClient
         case .latency, .expiries, .falseConditions, .cost, .newPattern, .newClient, .items, .freeDisk, nil: return nil
@@ -87,7 +88,7 @@ struct TrafficLevels {
         let row = period.patterns[pattern]
         let load = row?.load ?? PatternLoad()
         state.client = row?.busiestClient ?? state.client
-        state.work = 0.95 * state.work + load.work
+        state.work = WorkloadLimits.keptWorkShare * state.work + load.work
         // [Otherwise: a load test crowds a quiet pattern out of the samples, and that pattern seems to stop.]
         let expected = max(load.requests, (state.levels[.requests]?.usual ?? 0) * period.seconds)
         let weight = period.patterns.largestWeight
