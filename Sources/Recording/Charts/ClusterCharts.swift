@@ -111,17 +111,9 @@ package struct ClusterCharts {
         }
     }
 
-    /// Interpolates within a bucket, and gives the last bound for all above it, as Prometheus does.
     private static func seconds(at percent: Int, of numbers: [Double], _ bounds: [UInt64]) -> Double? {
-        var rank = Double(percent) / 100 * numbers.dropLast().reduce(0, +)
-        guard rank > 0 else { return nil }
-        var lower: Double = 0
-        for (bound, count) in zip(bounds, numbers) {
-            if count >= rank { return (lower + (Double(bound) - lower) * rank / count) / 1e9 }
-            rank -= count
-            lower = Double(bound)
-        }
-        return lower / 1e9
+        let quantile = Quantile(Double(percent) / 100, of: Array(numbers.dropLast()))
+        return quantile.map { $0.interpolated(upperBounds: bounds) / 1e9 }
     }
 }
 

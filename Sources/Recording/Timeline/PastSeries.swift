@@ -12,6 +12,14 @@ package struct PastSeries: Sendable {
         var syncNanoseconds: UInt64 = 0
         var freeBytes: UInt64?
         var totalBytes: UInt64?
+
+        var p99Nanoseconds: UInt64? {
+            let buckets = durations.sorted { $0.key < $1.key }
+            // The last bucket has no bound, and a file may have bounds that a `Double` rounds beyond `UInt64.max`.
+            let bounds = buckets.map { $0.key }.filter { $0 < UInt64.max / 2 }
+            let quantile = Quantile(0.99, of: buckets.map { Double($0.value) })
+            return quantile.map { UInt64($0.interpolated(upperBounds: bounds).rounded()) }
+        }
     }
 
     private let node: String
@@ -76,25 +84,10 @@ package struct PastSeries: Sendable {
         member("seconds", thousandths: point.milliseconds)
         json.member("requests", point.requests.total)
         point.requests.writeTroubles(to: &json)
-        if let nanoseconds = quantile(0.99, of: point.durations) { member("p99_ms", thousandths: nanoseconds / 1_000) }
+        if let nanoseconds = point.p99Nanoseconds { member("p99_ms", thousandths: nanoseconds / 1_000) }
         if point.syncs > 0 { member("sync_ms", thousandths: point.syncNanoseconds / point.syncs / 1_000) }
         guard let free = point.freeBytes, let total = point.totalBytes else { return }
         json.member("disk_used_bytes", total.subtractingToZero(free))
         json.member("disk_total_bytes", total)
-    }
-
-    /// Interpolates within a bucket, and gives the last bound for all above it, as Prometheus does.
-    static func quantile(_ share: Double, of buckets: [UInt64: UInt64]) -> UInt64? {
-        var rank = share * Double(buckets.values.reduce(0, &+))
-        var lower: UInt64 = 0
-        for (bound, count) in buckets.sorted(by: { $0.key < $1.key }) {
-            if count > 0, Double(count) >= rank {
-                guard bound < UInt64.max / 2 else { return lower }
-                return lower + UInt64((Double(bound - lower) * rank / Double(count)).rounded())
-            }
-            rank -= Double(count)
-            lower = bound
-        }
-        return nil
     }
 }

@@ -1,5 +1,6 @@
 internal import Base
 internal import Document
+internal import Observability
 
 /// A histogram of durations that members and minutes can add up. It has four buckets for each doubling, so a quantile
 /// is within an eighth of the true value.
@@ -35,12 +36,8 @@ struct Durations: Sendable {
     }
 
     func microseconds(atQuantile share: Double) -> Double? {
-        var rank = share * total
-        for (bucket, count) in counts.enumerated() where count > 0 {
-            rank -= count
-            if rank <= 0 { return Double(1 << (bucket / 4)) * (1.125 + Double(bucket % 4) / 4) }
-        }
-        return nil
+        guard let bucket = Quantile(share, of: counts)?.bucket else { return nil }
+        return Double(1 << (bucket / 4)) * (1.125 + Double(bucket % 4) / 4)
     }
 
     /// Writes the number of each bucket that is in use, followed by its count.
