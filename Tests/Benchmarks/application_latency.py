@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from application import filled
 from harness import dynamo
 from harness.checks import CheckFailed
+from harness.percentiles import percentile
 
 SCANNING_CLIENTS = 4
 # The scans begin so long before the GetItems, and end as long after them.
@@ -35,8 +36,7 @@ def get_item_latency(table, seconds, seed):
             times.append(1000 * (time.perf_counter() - started))
             if response.status != 200:
                 raise CheckFailed(f"GetItem on {table.name} answered {response!r}")
-    times.sort()
-    return Latency(statistics.median(times), times[len(times) * 99 // 100])
+    return Latency(statistics.median(times), percentile(times, 0.99))
 
 
 def check_full_pages(table):

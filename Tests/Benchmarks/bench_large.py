@@ -20,6 +20,7 @@ from harness import dynamo
 from harness.checks import figure, require
 from harness.cluster import Cluster
 from harness.node_queries import metric
+from harness.percentiles import percentile
 from harness.process_use import all_seconds, loop_read_bytes
 from harness.tables import attempt
 
@@ -153,7 +154,7 @@ class LargeDynamoStore(LargeStore):
             runs = clients.map(lambda seed: self.write_batches(until, seed), range(CLIENTS))
             waits = sorted(wait for each in runs for wait in each)
         self.test.say(f"  BatchWriteItem: {len(waits) * BATCH_ITEMS / seconds:.0f} items a second, p99 "
-                      f"{waits[len(waits) * 99 // 100] * 1000:.0f} ms; {self.state()}")
+                      f"{percentile(waits, 0.99) * 1000:.0f} ms; {self.state()}")
         figure(f"the longest call takes {waits[-1]:.2f} s", "1 s", waits[-1] < 1)
 
 

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from bench_large import CLIENTS, FILL, FILL_BYTES, IMPORT_ITEMS, ITEM_BYTES, KEYS, SCRAMBLE, fills, sizes_of
 from generators import output_of
+from harness.percentiles import percentile
 from machine import MEMORY_BYTES
 from postgresql import SELECT, Postgres, program
 
@@ -83,7 +84,7 @@ class LargePostgres(Postgres):
     def overwrite(self):
         seconds = self.test.values.overwrite_seconds
         times = self.load(seconds, UPDATE)
-        p99, p999 = (times[int(share * len(times))] for share in (0.99, 0.999))
+        p99, p999 = (percentile(times, share) for share in (0.99, 0.999))
         self.test.say(f"  overwrites: {len(times) / seconds:.0f} a second, p99 {p99:.0f} ms, p99.9 {p999:.0f} ms")
 
 

@@ -15,6 +15,7 @@ import pymongo
 from harness.checks import CheckFailed, wait_until
 from harness.http_client import ask_once, request
 from harness.node_queries import ask_json
+from harness.percentiles import percentile
 from mongodb import MESSAGE_HEAD, OP_MSG, mongod
 from servers import Hedgehog, Server
 from traffic import FILL, TABLE, key_of
@@ -61,8 +62,8 @@ class OrderStore(Server):
             expected = [(key_of(number), json.loads(order_of(number, self.customers))) for number in reversed(numbers)]
             if self.orders_in(answer) != expected:
                 raise CheckFailed(f"{self.name} did not list the orders of {customer_name(customer)}: {answer[:600]!r}")
-        times = sorted(milliseconds for milliseconds, _ in results)
-        return statistics.median(times), times[len(times) * 99 // 100]
+        times = [milliseconds for milliseconds, _ in results]
+        return statistics.median(times), percentile(times, 0.99)
 
     def _exchange(self, connection, query):
         started = time.perf_counter()

@@ -23,6 +23,7 @@ from harness.http_client import Unanswered, ask_once, request
 from harness.machine_load import processor_ticks, stolen_percent
 from harness.node import TICKS, free_port
 from harness.node_queries import sum_of_samples
+from harness.percentiles import percentile
 from machine import compiled, pinned
 from traffic import ITEMS_PATH, TABLE, import_items, item_of, key_of, requests_file
 
@@ -291,10 +292,9 @@ class Etcd(Server):
             os.remove(log)
         if not latencies or any(generator.returncode for generator in generators):
             raise CheckFailed(f"h2load could not call {method} of etcd in {self.folder}")
-        latencies.sort()
         failures = max(0, len(latencies) - (self._successes(method) - before))
         return Run(len(latencies), failures, seconds,
-                   *(latencies[int(len(latencies) * share)] for share in (0.5, 0.99, 0.999)))
+                   *(percentile(latencies, share) for share in (0.5, 0.99, 0.999)))
 
 
 class EtcdOverHTTP(Etcd):

@@ -12,6 +12,7 @@ from harness.checks import CheckFailed, figure, require
 from harness.descriptors import raise_descriptor_limit
 from harness.node import Node
 from harness.node_queries import metric
+from harness.percentiles import percentile
 
 REQUEST_LIMIT_SECONDS = 30
 WATCH_SECONDS = REQUEST_LIMIT_SECONDS + 10
@@ -102,11 +103,6 @@ class Measurement:
         self.latencies.append(time.monotonic() - started)
         if response.status != 200:
             raise CheckFailed(f"the normal client got {response.status} {response.body!r}")
-
-
-def percentile(values, share):
-    ordered = sorted(values)
-    return ordered[min(len(ordered) - 1, int(len(ordered) * share))]
 
 
 def check_idle_node(node):

@@ -11,6 +11,7 @@ import time
 from harness.http_client import request
 from harness.node import NodeFailure
 from harness.node_queries import item_target
+from harness.percentiles import percentile
 
 KEYS_PER_WRITER = 4
 RECEIVE_BYTES = 65536
@@ -45,8 +46,7 @@ class Tally:
 
     @property
     def p99_milliseconds(self):
-        ordered = sorted(self.latencies)
-        return 1000 * ordered[len(ordered) * 99 // 100] if ordered else 0.0
+        return 1000 * percentile(self.latencies, 0.99) if self.latencies else 0.0
 
 
 class Writer:

@@ -8,6 +8,8 @@ import sys
 import threading
 import time
 
+from harness.percentiles import percentile
+
 CONNECTIONS_PER_NODE = 24
 RESPONSE_SECONDS = 10
 SWITCH_SECONDS = 0.001
@@ -138,16 +140,9 @@ class SteadyLoad:
         for due, latency, _, _ in self.answers:
             if since <= due < until:
                 parts[min(count - 1, int((due - since) / length))].append(latency)
-        return [1000 * percentile(part, 0.99) for part in parts]
+        return [1000 * percentile(part, 0.99) if part else 0.0 for part in parts]
 
     def served_between(self, since, until):
         """Returns the number of writes that were due and answered with 200 in that time."""
         return sum(status == 200 and since <= due and due + latency <= until
                    for due, latency, status, _ in self.answers)
-
-
-def percentile(values, share):
-    if not values:
-        return 0.0
-    values = sorted(values)
-    return values[min(len(values) - 1, int(share * len(values)))]
