@@ -262,8 +262,8 @@ let package = Package(
         .target(
             name: "Control",
             dependencies: [
-                "Base", "HTTP", "Document", "Model", "Attributes", "Compression", "Importing", "Backups", "Reactor",
-                "Authentication", "HTTPClient",
+                "Base", "HTTP", "Document", "Model", "Attributes", "Observability", "Compression", "Importing",
+                "Backups", "Reactor", "Authentication", "HTTPClient",
             ],
             swiftSettings: compositionSettings),
         .executableTarget(

@@ -1,3 +1,5 @@
+internal import Observability
+
 /// Counts latencies in buckets that are at most 1.6 % wide, so that percentiles of any number of requests need little
 /// memory.
 struct LatencyHistogram {
@@ -17,12 +19,8 @@ struct LatencyHistogram {
 
     /// Returns the latency that `share` of all requests did not exceed, in microseconds; 0 if there were none.
     func percentile(_ share: Double) -> Int {
-        var remaining = max(1, Int((Double(count) * share).rounded(.up)))
-        for (bucket, count) in buckets.enumerated() {
-            remaining -= count
-            if remaining <= 0 { return Self.upperBound(of: bucket) }
-        }
-        return 0
+        guard let quantile = Quantile(share, of: buckets.map { Double($0) }) else { return 0 }
+        return Self.upperBound(of: quantile.bucket)
     }
 
     private static func bucket(of value: Int) -> Int {
