@@ -19,6 +19,23 @@ private func queue(of count: Int, padding: Int = 0, _ change: (inout BatchQueue.
 }
 
 struct BatchTests {
+    @Test func aLaneIsContinuedOnlyByLaterRecordsInOrder() throws {
+        func page(_ numbers: Int...) throws -> [LambdaRecord] {
+            try numbers.map { number in
+                let text = #"{"dynamodb":{"ApproximateCreationDateTime":1,"SequenceNumber":"\#(sequence(number))"}}"#
+                return try #require(LambdaRecord(json: Array(text.utf8)))
+            }
+        }
+        let now = RunnerTime(steadyMilliseconds: 0, clusterSeconds: 1)
+        var lane = TriggerLane(from: 5, policy: BatchQueue.Policy(), windowSeconds: 0)
+        let pages: [[LambdaRecord]] = try [[], page(5, 6, 9), page(4, 5), page(7, 6), page(6, 6), page(5, 9, 7)]
+        #expect(pages.map(lane.isContinued) == [true, true, false, false, false, false])
+        lane.take(try page(5, 6), at: now) { _ in true }
+        lane.didRead(upTo: 9, isClosed: false, at: now)
+        let later: [[LambdaRecord]] = try [page(6), page(8, 9), page(9)]
+        #expect(later.map(lane.isContinued) == [false, false, true])
+    }
+
     @Test func halvingGivesUpExactlyTheBadRecordsAndKeepsTheOrder() throws {
         var random = SeededRandom(seed: 85)
         for round in 0..<200 {

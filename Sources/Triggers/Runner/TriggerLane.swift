@@ -100,7 +100,14 @@ package struct TriggerLane: Sendable {
         }
     }
 
+    /// Whether the records are in ascending order, and all follow those that were read.
+    package func isContinued(by records: [LambdaRecord]) -> Bool {
+        guard let first = records.first else { return true }
+        return first.number >= unread && zip(records, records.dropFirst()).allSatisfy { $0.number < $1.number }
+    }
+
     /// Takes records of the running read, and keeps those that pass the filters. The read may fail afterwards.
+    /// Requires: `isContinued(by: records)`.
     package mutating func take(_ records: [LambdaRecord], at now: RunnerTime, where isWanted: (LambdaRecord) -> Bool) {
         guard let last = records.last else { return }
         precondition(last.number >= unread, "a lane has read a page twice")

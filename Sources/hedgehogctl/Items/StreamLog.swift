@@ -113,7 +113,8 @@ final class StreamLog {
 
     /// The third field of an iterator is the number of its next record.
     private static func next(in iterator: String) -> UInt64? {
-        iterator.split(separator: "|").dropFirst(2).first.flatMap { UInt64($0) }
+        let number: UInt64? = iterator.split(separator: "|").dropFirst(2).first.flatMap { UInt64($0) }
+        return number.flatMap { $0 <= Shard.highestRecord ? $0 : nil }
     }
 
     private func advance(to iterator: String) {

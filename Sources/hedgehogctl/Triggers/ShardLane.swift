@@ -63,6 +63,9 @@ final class ShardLane {
             guard records.count == page.count, records.allSatisfy({ $0.number >= log.next ?? 0 }) else {
                 throw ControlFailure.invalidAnswer("it is no record of the stream that follows the position")
             }
+            guard lane.isContinued(by: records) else {
+                throw ControlFailure.invalidAnswer("the records of the stream are out of order")
+            }
             lane.take(records, at: now, where: trigger.wants)
         }
         lane.didRead(upTo: log.next ?? 0, isClosed: log.isClosed, at: now)
