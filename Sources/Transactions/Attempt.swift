@@ -32,6 +32,8 @@ final class Attempt {
         /// The attempt has committed, and none of its intents is left.
         case resolved
         case closed
+        /// The removal of the intents has begun, and no step follows it.
+        case aborted
     }
 
     /// Only the first items have spans: those of all would be too many.
@@ -45,6 +47,10 @@ final class Attempt {
     /// The row of the token's receipt, as the validation has found it.
     private(set) var tokenRow: StoredItem?
     private var stage: Stage = .unsent
+    /// Whether a step is running on some items. The next one begins when all of them have answered.
+    private var isStepping: Bool = false
+    /// The number of items that the validation has found unchanged.
+    private var validItems: Int = 0
     /// For each position, the version under which its intent can be resolved in one round, until that is used.
     private var reservedVersions: [Int: ReservedVersion] = [:]
     private var size: AttemptSize
@@ -68,6 +74,8 @@ final class Attempt {
 
     /// Whether an intent was left out because the items seemed too large. Such an attempt must not commit.
     var isOverLimit: Bool { size.isOverLimit }
+
+    var isValidated: Bool { validItems == actions.count }
 
     /// Whether the items, as the prepare has seen them, are too large to be written again.
     var replacesTooMuch: Bool { size.excess == .replacedItems }
@@ -113,10 +121,13 @@ final class Attempt {
         _ step: TransactionStep, on positions: [Int], _ work: (Int, RequestTrace, @escaping (Value?) -> Void) -> Void,
         completion: @escaping ([Value]) -> Void
     ) {
+        precondition(!isStepping, "an attempt begins a step before all items have answered the last one")
         guard !positions.isEmpty else { return context.scheduler.enqueue { completion([]) } }
         let tracer = context.services.tracer
         let span = tracer.begin(.transaction(step, id: owner.id, items: positions.count), parent: context.trace)
-        let gathering = Gathering<Value?>(count: positions.count) { results in
+        isStepping = true
+        let gathering = Gathering<Value?>(count: positions.count) { [self] results in
+            isStepping = false
             tracer.end(span, .done)
             completion(results.compactMap(\.self))
         }
@@ -130,6 +141,7 @@ final class Attempt {
 extension Attempt {
     /// Prepares the items that are not prepared or read yet.
     func prepare(completion: @escaping ([Setback]) -> Void) {
+        precondition(stage == .unsent && validItems == 0, "an attempt prepares an item after its validation")
         let open = states.indices.filter {
             switch states[$0] {
             case .unread, .blocked: true
@@ -169,6 +181,10 @@ extension Attempt {
     }
 
     private func prepared(_ answer: Coordinator.ChangeAnswer, at position: Int) -> Setback? {
+        switch states[position] {
+        case .unread, .blocked: break
+        case .prepared, .read, .uncertain: preconditionFailure("an attempt has prepared an item twice")
+        }
         switch answer {
         case .written(let row, let found):
             guard let intent = row.intent else { preconditionFailure("a prepare has written no intent") }
@@ -193,6 +209,8 @@ extension Attempt {
     /// Reads all items again. If none has changed, there was a moment at which all intents were in place and all values
     /// current. Requires: all items are prepared or read.
     func validate(from start: Int = 0, completion: @escaping ([Setback]) -> Void) {
+        precondition(stage == .unsent, "an attempt is validated after its decision")
+        precondition(validItems == start, "a validation skips an item or counts one twice")
         var end = start
         var bytes = 0
         while end < states.count, bytes < Self.validatedBytes {
@@ -208,12 +226,18 @@ extension Attempt {
     private func validateItem(at position: Int, _ trace: RequestTrace, completion: @escaping (Setback?) -> Void) {
         read(position, trace, completion: completion) { [self] row in
             if actions[position].rule is TransactionToken { tokenRow = row }
-            guard case .read(let before) = states[position] else {
-                // A plain put replaces an intent without waiting.
-                return row?.intent?.id == owner.id || PlantedFault.intentNotValidated.isPlanted
-            }
-            return row?.version == before?.version || PlantedFault.readNotValidated.isPlanted
+            guard isUnchanged(row, at: position) else { return false }
+            validItems += 1
+            return true
         }
+    }
+
+    private func isUnchanged(_ row: StoredItem?, at position: Int) -> Bool {
+        guard case .read(let before) = states[position] else {
+            // A plain put replaces an intent without waiting.
+            return row?.intent?.id == owner.id || PlantedFault.intentNotValidated.isPlanted
+        }
+        return row?.version == before?.version || PlantedFault.readNotValidated.isPlanted
     }
 
     private func read(
@@ -242,10 +266,12 @@ extension Attempt {
 extension Attempt {
     /// Stores the commit record. `completion` gets the row that W replicas hold under the record's key.
     func commit(until deadline: UInt64, completion: @escaping Coordinator.RowCompletion) {
+        checkMayCommit()
         stage = .open
         let tracer = context.services.tracer
         let span = tracer.begin(.transaction(.commit, id: owner.id, items: held.count), parent: context.trace)
         let end: Coordinator.RowCompletion = { [self] result in
+            precondition(stage == .open, "a commit has ended twice")
             switch result {
             case .failure(let failure): tracer.end(span, .unavailable(failure))
             case .success(let row):
@@ -268,12 +294,28 @@ extension Attempt {
         }
     }
 
+    private func checkMayCommit() {
+        precondition(stage == .unsent, "an attempt commits twice, or after it has removed its intents")
+        precondition(!isStepping && isValidated, "an attempt commits before all its items are validated")
+        precondition(!isOverLimit, "an attempt commits although it has left out an intent")
+        for state in states {
+            switch state {
+            case .prepared(let intent, _):
+                let isOwn: Bool = intent.id == owner.id || PlantedFault.lastBaseReported.isPlanted
+                precondition(isOwn, "an attempt commits with the intent of another")
+            case .read: break
+            case .unread, .blocked, .uncertain: preconditionFailure("an attempt commits an item that is not prepared")
+            }
+        }
+    }
+
     typealias Resolution = (position: Int, row: Result<StoredItem?, Unavailable>)
 
     /// Requires: with `commits` the attempt has committed; otherwise it is closed or has sent no commit.
     func resolve(commits: Bool, until deadline: UInt64, completion: @escaping ([Resolution]) -> Void) {
-        let allowed: [Stage] = commits ? [.committed] : [.unsent, .closed]
-        precondition(allowed.contains(stage), "a transaction resolves its intents against its record")
+        let isAllowed: Bool = commits ? stage == .committed : stage == .unsent || stage == .closed
+        precondition(isAllowed, "a transaction resolves its intents against its record")
+        if !commits { stage = .aborted }
         run(commits ? .resolve : .abort, on: held) { position, trace, done in
             resolveItem(at: position, commits: commits, until: deadline, trace) { done((position, $0)) }
         } completion: { [self] (resolutions: [Resolution]) in

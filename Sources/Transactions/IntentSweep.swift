@@ -73,7 +73,7 @@ package final class IntentSweep: BackgroundTask {
     }
 
     private func end(_ place: RowPlace) {
-        running.remove(place)
+        guard running.remove(place) != nil else { preconditionFailure("the sweep of a row has ended twice") }
         proceed()
     }
 }

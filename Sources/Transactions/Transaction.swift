@@ -79,6 +79,8 @@ final class Transaction: Operation {
     /// An answer that denies an effect without a validation is given only if the token is free.
     private func answer(_ answer: TransactionAnswer) {
         guard let completion = completion.take() else { return }
+        let deniesEffect: Bool = answer.outcome != .read && answer.outcome != .unknown
+        precondition(state == .undecided || !deniesEffect, "a transaction denies an effect after its commit was sent")
         guard let tokenCheck, let inDoubt = answer.withTokenInDoubt else { return report(answer, to: completion) }
         tokenCheck.confirmFree { [self] isFree in report(isFree ? answer : inDoubt, to: completion) }
     }
@@ -97,6 +99,7 @@ final class Transaction: Operation {
 
     private func end(with result: TransactionAnswer?) {
         if let result { answer(result) }
+        precondition(isFinished, "a transaction ends without an answer")
         queue.leave(self)
     }
 }
@@ -105,6 +108,7 @@ final class Transaction: Operation {
 extension Transaction {
     func beginAttempt() {
         guard hasTimeLeft() else { return end(with: nil) }
+        precondition(state == .undecided, "a transaction that may have committed begins another attempt")
         attempts += 1
         // [With the id of an earlier attempt: a late cleanup removes this one's intents.]
         let id = Coordinator(context.services).attemptID(beside: writtenItems, or: actions.map(\.item), above: closedAt)
@@ -198,6 +202,7 @@ extension Transaction {
     }
 
     private func conclude(_ attempt: Attempt) {
+        precondition(attempt.isValidated, "a transaction judges items that it has not validated")
         let results = clientPositions.map { TransactionAnswer.Finding(found: attempt.found(at: $0)) }
         let result: TransactionAnswer
         if let token, let receipt = attempt.found(at: actions.count - 1) {
@@ -223,8 +228,11 @@ extension Transaction {
 // From the commit on.
 extension Transaction {
     private func commit(_ attempt: Attempt, _ results: [TransactionAnswer.Finding]) {
+        precondition(!isFinished, "a transaction commits after it has been answered")
+        precondition(state == .undecided, "two attempts of a transaction commit")
         state = .committing
         attempt.commit(until: deadline) { [self] record in
+            precondition(state == .committing, "a transaction has gone on during its commit")
             switch record {
             // The intents stay. [Otherwise: a transaction that has committed is undone.]
             case .failure(let failure): end(with: .unavailable(failure.with(.unknown)))

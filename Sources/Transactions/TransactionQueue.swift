@@ -78,7 +78,9 @@ package final class TransactionQueue {
             if users[place]?.isEmpty == true { users[place] = nil }
         }
         guard let leaving else { preconditionFailure("a transaction has ended twice") }
+        precondition(leaving.predecessors == 0, "a transaction has ended before its turn")
         for next in leaving.successors {
+            precondition(next.predecessors > 0, "a transaction has more predecessors than it has counted")
             next.predecessors -= 1
             if next.predecessors == 0 { release(next, after: leaving) }
         }
@@ -97,6 +99,7 @@ package final class TransactionQueue {
     }
 
     private func begin(_ entry: Entry, inTurnSince turn: UInt64?) {
+        precondition(entry.predecessors == 0, "a transaction begins before its turn")
         let services = entry.transaction.context.services
         services.notebook.end(entry.wait)
         entry.beganAt = services.clock.monotonicMilliseconds

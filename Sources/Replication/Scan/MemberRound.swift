@@ -14,6 +14,8 @@ final class MemberRound<Value> {
     /// result.
     private let isAllOrNothing: Bool
     private let quorum: Quorum
+    /// The size of that quorum under the record with which the round began.
+    private let firstQuorumSize: Int
     /// The replicas of the only partition that is asked; nil for all partitions. Set before `start`.
     var replicas: ReplicaSet?
     var lane: PeerLane = .bulk
@@ -46,6 +48,7 @@ final class MemberRound<Value> {
     ) {
         self.isAllOrNothing = isAllOrNothing
         self.quorum = quorum
+        firstQuorumSize = context.roster.record.quorums.size(of: quorum)
         self.operation = operation
         self.context = context
         self.value = value
@@ -87,6 +90,7 @@ final class MemberRound<Value> {
     }
 
     private func listMembers() {
+        precondition(pending.isEmpty && completion != nil, "a round of the members has started twice")
         let roster = context.roster
         for member in roster.record.memberIndexes where replicas?.contains(member) ?? true {
             let liveness = roster.liveness(of: member)
@@ -154,7 +158,8 @@ final class MemberRound<Value> {
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by holder: Holder) {
         let member = holder.member
-        pending.remove(member)
+        precondition(completion != nil, "a round of the members counts an answer after its end")
+        guard pending.remove(member) != nil else { preconditionFailure("the answer of a member is counted twice") }
         awaited.remove(member)
         switch answer {
         case .success(.tableDeleted): return finish(.tableDeleted)
@@ -175,6 +180,7 @@ final class MemberRound<Value> {
     }
 
     private func finishIfDecided() {
+        precondition(awaited.count + spares.count <= pending.count, "a round waits for a member that it has not asked")
         for holder in holders where !context.isCurrent(holder) { answers[holder.member] = nil }
         guard pending.isEmpty || isAllOrNothing || awaited.isEmpty else { return }
         if pending.isEmpty || isAllOrNothing, let lost {
@@ -192,6 +198,11 @@ final class MemberRound<Value> {
     /// is the first for which too many have failed to answer, so that the result cannot cover the whole table.
     private var unanswered: PartitionID? { firstPartition(lacking: quorum, hasAnswered) }
     private var lost: PartitionID? { firstPartition(lacking: quorum) { hasAnswered($0) || pending.contains($0) } }
+
+    /// Whether the answers could be a quorum by their number alone.
+    private var hasEnoughAnswers: Bool {
+        answers.count { $0 != nil } >= min(firstQuorumSize, context.roster.record.quorums.size(of: quorum))
+    }
 
     private func hasAnswered(_ member: MemberIndex) -> Bool { answers[member] != nil }
 
@@ -211,6 +222,7 @@ final class MemberRound<Value> {
     private func finish(_ outcome: Outcome) {
         guard let completion = completion.take() else { return }
         let answers = answers
+        precondition(outcome != .covered || hasEnoughAnswers, "a round has succeeded with fewer answers than a quorum")
         // Releases the members' responses now to save memory, because this object stays allocated until its requests to
         // the slower members have ended too.
         self.answers = []

@@ -17,6 +17,9 @@ final class QuorumScan: Operation {
         init(_ replicas: ReplicaSet, _ pages: [Page?]) {
             members = replicas.members.filter { pages[$0] != nil }
             areWriteQuorum = replicas.isQuorum(.write, where: members.contains)
+            precondition(
+                replicas.isQuorum(.fence, where: members.contains) || PlantedFault.scanOfOneReplica.isPlanted,
+                "a scan judges a row that no quorum has listed")
         }
     }
 
@@ -75,6 +78,7 @@ final class QuorumScan: Operation {
     }
 
     private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?], valueHolder: MemberIndex?) {
+        precondition(!isFinished && rows.isEmpty && reading == 0, "the rows of a page were listed twice")
         let commonReplicas = listing.take()?.commonReplicas
         switch outcome {
         case .tableDeleted: answer(.noTable)
@@ -165,9 +169,11 @@ final class QuorumScan: Operation {
     }
 
     private func readEnded(_ outcome: StrongRead.Outcome, of key: ItemKey, at index: Int) {
+        precondition(reading > 0, "more reads of a scan have ended than have begun")
         reading -= 1
         endedReads += 1
         guard !isFinished else { return }
+        guard case .open = rows[index].row else { preconditionFailure("a scan has read a row that was decided") }
         switch Coordinator.ReadAnswer(outcome) {
         case .found(let item) where isStill(item, key, at: rows[index].position):
             let listed = item.listed(with: request.keysOnly ? [] : item.value)
@@ -191,6 +197,7 @@ final class QuorumScan: Operation {
     private func finish() {
         let known = rows.prefix { if case .open = $0.row { false } else { true } }
         if let failure, known.isEmpty { return answer(.unavailable(failure)) }
+        precondition(!known.isEmpty || rows.isEmpty, "a page ends the scan although its first row is not read")
         let entries = known.compactMap { if case .item(let entry) = $0.row { entry } else { nil } }
         answer(.page(Page(entries: entries, next: known.count < rows.count ? known.last?.position : next)))
     }

@@ -29,6 +29,7 @@ extension Coordinator {
         // The draft has the table that the replicas have reported to the prepare. [Otherwise: the coordinator has
         // missed the enabling of a stream, and the change gets no record.]
         var draft = reserved.draft
+        precondition(draft.base?.intent?.id == id, "a version was reserved for the intent of another attempt")
         if PlantedFault.resolvedWithOldTable.isPlanted { draft.table = item.table }
         let row = IntentResolution(id: id, commits: commits).resolvedRow(draft)
         let replicas = replicas(of: item.key, in: item.table)
@@ -93,6 +94,7 @@ private final class DirectResolution: Operation {
     }
 
     private func send() {
+        precondition(round == nil, "a reserved version is used twice")
         if isTooLate, !PlantedFault.resolvedAfterDeadline.isPlanted {
             return expire(afterMilliseconds: context.scheduler.timeoutMilliseconds)
         }

@@ -97,7 +97,8 @@ final class IntentWait: Operation {
     func finish(_ failure: Unavailable.Reason?) {
         guard !isFinished else { return }
         isFinished = true
-        services.intentWaits[Subject(place: item.place, id: id)] = nil
+        let listed: IntentWait? = services.intentWaits.removeValue(forKey: Subject(place: item.place, id: id))
+        precondition(listed === self, "an intent has two waits")
         for completion in exchange(&completions, with: []) { services.scheduler.enqueue { completion(failure) } }
     }
 }
