@@ -144,8 +144,9 @@ package final class CatchUp: BackgroundTask {
         guard allHaveRecord() || PlantedFault.sourceAtOldEpoch.isPlanted else { return }
         let lacking = Set(partitions.flatMap(lackingSources))
         guard !lacking.isEmpty else {
-            if isLearning { problem = nil } else { adoptMarks() }
-            return
+            if isLearning { return problem = nil }
+            precondition(hasComparedWithAll, "a node ends its copying before it has compared with all replicas")
+            return adoptMarks()
         }
         let peers = lacking.filter { calls.roster.liveness(of: $0).answersReads }.sorted()
         guard let peer = peers.first(where: { $0 > lastPeer }) ?? peers.first else {
@@ -164,6 +165,7 @@ package final class CatchUp: BackgroundTask {
             peer, .settleFences(olderThanMilliseconds: UInt32(clamping: steadyNow - began)), over: .bulk, trace: .none,
             timeoutMilliseconds: dependencies.settings.replicaTimeoutMilliseconds
         ) { [self] answer in
+            precondition(isSettling, "a request to settle fences was answered twice")
             isSettling = false
             guard !isCancelled else { return }
             if answer == .success(.stored) { return compare(with: peer) }
@@ -187,7 +189,21 @@ package final class CatchUp: BackgroundTask {
         return !record.failedMembers.isEmpty && record.quorums.size(of: .fence) == record.quorums.replicas
     }
 
+    /// Whether each partition was compared with as many members as it has other replicas that have not failed.
+    private var hasComparedWithAll: Bool {
+        let faults: [PlantedFault] = [.copiedFromOneReplica, .leavingCopyUndrained, .frozenSourceSkipped]
+        if faults.contains(where: \.isPlanted) { return true }
+        let roster = calls.roster
+        return partitions.allSatisfy { partition in
+            let sources: Int = roster.preferenceList(partition: partition).count {
+                $0 != roster.selfIndex && !roster.record.members[$0].hasFailed
+            }
+            return compared[partition, default: [:]].count >= sources
+        }
+    }
+
     private func compare(with peer: MemberIndex) {
+        precondition(self.session == nil && !isSettling && !isAdoptingMarks, "two steps of a copy run at once")
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies,
             mode: .copy(bytesPerSecond: bytesPerSecond)
@@ -218,6 +234,7 @@ package final class CatchUp: BackgroundTask {
     }
 
     private func ended(_ outcome: AntiEntropySession.Outcome, with peer: MemberIndex) {
+        precondition(session?.peer == peer, "a copy has ended that was not running")
         session = nil
         copied.items += UInt64(outcome.pulled)
         copied.bytes += UInt64(outcome.pulledBytes)
@@ -249,6 +266,8 @@ package final class CatchUp: BackgroundTask {
     /// Purges old tombstones from each partition that this node takes over, using the latest cutoff time of any current
     /// replica. This node then also refuses writes older than the cutoff, which could bring deleted items back.
     private func adoptMarks() {
+        precondition(!isLearning, "a learner adopts purge marks")
+        precondition(session == nil && !isAdoptingMarks, "a node adopts purge marks while it copies")
         let store = replica.store
         let next = partitions.lazy.compactMap { [self] partition -> (PartitionID, HybridTimestamp)? in
             guard let mark = compared[partition]?.values.max(), mark > store.mark(of: partition).purged else {

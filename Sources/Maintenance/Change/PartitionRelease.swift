@@ -107,6 +107,7 @@ package final class PartitionRelease: BackgroundTask {
     }
 
     private func removeRows(of place: KeyPlace) {
+        precondition(!isWorking, "two steps of a release run at once")
         isWorking = true
         replica.store.list(LeafRequest(place, limit: ChangeLimits.rowsReleasedAtOnce)) { [self] result in
             isWorking = false
@@ -120,7 +121,17 @@ package final class PartitionRelease: BackgroundTask {
         }
     }
 
+    private func isGivenAway(_ partition: PartitionID) -> Bool {
+        let roster = calls.roster
+        return roster.record.next == nil && !roster.replicas(of: partition).members.contains { $0 == roster.selfIndex }
+    }
+
     private func remove(_ rows: [Purge.Row], of partition: PartitionID) {
+        precondition(!isWorking, "two steps of a release run at once")
+        precondition(!calls.roster.record.hasFirstMembers, "a node releases rows that no other member has copied")
+        precondition(
+            isGivenAway(partition) || PlantedFault.droppedBeforeStable.isPlanted,
+            "a node releases a partition that it holds or may get back")
         isWorking = true
         let purge = PlantedFault.formerMarkKept.isPlanted
             ? Purge(partition: partition, mark: HybridTimestamp(rawValue: 0), rows: rows)

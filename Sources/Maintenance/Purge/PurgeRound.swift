@@ -7,11 +7,20 @@
 /// check skips Merkle tree leaves that are equal on all replicas. Their old rows stay equal, because after the promise
 /// a replica can gain an old row only from another replica.
 final class PurgeRound {
+    private enum Phase {
+        case unstarted, promising, comparing, purging
+    }
+
     let partition: PartitionID
     let mark: HybridTimestamp
     private let members: [MemberIndex]
     private let calls: any PeerCalls
     private let timeoutMilliseconds: UInt64
+    private var phase: Phase = .unstarted
+    /// The number of replicas that have promised.
+    private var promises: Int = 0
+    /// The number of leaves in which no replica lacks a row up to the cutoff.
+    private var checkedLeaves: Int = 0
     private var leaves: [PartitionLeaves] = []
     private var unequal: [Int] = []
     private var missing = 0
@@ -33,7 +42,12 @@ final class PurgeRound {
     }
 
     func start() {
-        askAll(.promise(partition: partition, mark), isRight: { $0 == .stored }, then: { _ in self.compare() })
+        precondition(phase == .unstarted, "a purge has started twice")
+        phase = .promising
+        askAll(.promise(partition: partition, mark), isRight: { $0 == .stored }, then: { [self] answers in
+            promises = answers.count
+            compare()
+        })
     }
 
     /// Sends one request of a tombstone purge to all N replicas of the partition. If `isRight` accepts every answer,
@@ -43,10 +57,13 @@ final class PurgeRound {
         _ operation: PeerCall.Operation, isRight: @escaping (PeerAnswer) -> Bool,
         then go: @escaping ([PeerAnswer]) -> Void
     ) {
+        precondition(missing == 0, "a purge asks again before all replicas have answered")
+        precondition(completion != nil && problem == nil, "a purge goes on after its end or a failure")
         var answers: [MemberIndex: PeerAnswer] = [:]
         missing = members.count
         for member in members {
             ask(member, operation) { [self] answer in
+                precondition(missing > 0 && answers[member] == nil, "a purge counts the answer of a replica twice")
                 missing -= 1
                 if case .success(let answer) = answer, isRight(answer) {
                     answers[member] = answer
@@ -54,7 +71,9 @@ final class PurgeRound {
                     problem = problem ?? say(answer.failureText, of: member)
                 }
                 guard missing == 0 else { return }
-                if let problem { finish(problem) } else { go(members.compactMap { answers[$0] }) }
+                if let problem { return finish(problem) }
+                precondition(answers.count == members.count, "a purge goes on without the answer of a replica")
+                go(members.compactMap { answers[$0] })
             }
         }
     }
@@ -72,13 +91,20 @@ final class PurgeRound {
         "\(calls.roster.record.members[member].nodeID): \(words)"
     }
 
+    private var skipsComparison: Bool {
+        PlantedFault.markWithoutComparing.isPlanted || PlantedFault.tombstonePurgedEarly.isPlanted
+    }
+
     private func compare() {
-        if PlantedFault.markWithoutComparing.isPlanted || PlantedFault.tombstonePurgedEarly.isPlanted { return raise() }
+        precondition(phase == .promising, "a purge compares the replicas before their promises")
+        phase = .comparing
+        if skipsComparison { return raise() }
         askAll(.leaves([partition]), isRight: { self.leaves(in: $0) != nil }, then: { [self] answers in
             leaves = answers.compactMap { self.leaves(in: $0) }
             unequal = (0..<KeyPlace.leavesPerPartition).filter { leaf in
                 leaves.contains { $0.digests[leaf] != leaves[0].digests[leaf] }
             }
+            checkedLeaves = KeyPlace.leavesPerPartition - unequal.count
             compareNextLeaf()
         })
     }
@@ -102,7 +128,9 @@ final class PurgeRound {
             let end = pages.compactMap { $0.hasMore ? $0.rows.last?.place : nil }.min()
             let lists = pages.map { Dictionary($0.rows.before(end).map { ($0.place, $0.held) }) { $1 } }
             if let problem = difference(lists) { return finish(problem) }
-            if let end { compare(place, after: end) } else { compareNextLeaf() }
+            if let end { return compare(place, after: end) }
+            checkedLeaves += 1
+            compareNextLeaf()
         })
     }
 
@@ -114,6 +142,7 @@ final class PurgeRound {
     /// a timestamp that another replica holds. Returns an error text that names the first replica that lacks one, or
     /// nil if the check passes.
     private func difference(_ lists: [[RowPlace: HeldVersion]]) -> String? {
+        precondition(lists.count == members.count, "a purge compares a leaf without one of the replicas")
         var newest: [RowPlace: Version] = [:]
         for (place, held) in lists.joined() where held.version.clock <= mark {
             // The tombstone of an expiry counts as its item until it is purged. [Otherwise: items that outlive gc grace
@@ -132,11 +161,18 @@ final class PurgeRound {
     }
 
     private func raise() {
+        precondition(phase == .comparing, "a purge removes tombstones out of turn")
+        precondition(promises == members.count, "a purge removes tombstones without the promise of a replica")
+        precondition(
+            checkedLeaves == KeyPlace.leavesPerPartition || skipsComparison,
+            "a purge removes tombstones before all leaves are compared")
+        phase = .purging
         askAll(.purge(partition: partition, mark), isRight: { $0 == .stored }, then: { _ in self.finish(nil) })
     }
 
     private func finish(_ problem: String?) {
-        let completion = completion.take()
-        completion?(problem)
+        precondition(problem != nil || phase == .purging, "a purge succeeds before it has removed tombstones")
+        guard let completion = completion.take() else { preconditionFailure("a purge has ended twice") }
+        completion(problem)
     }
 }

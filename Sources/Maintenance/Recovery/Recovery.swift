@@ -120,7 +120,7 @@ package final class Recovery {
         case .catalog: askForCatalogs()
         case .waiting(let until):
             guard now >= until else { return }
-            phase = .comparing
+            enter(.comparing)
             waitedUntil = now
         case .comparing: if hasVotes { compareNext() } else { inheritVotes() }
         case .complete: break
@@ -136,8 +136,22 @@ package final class Recovery {
     }
 
     private func finish() {
-        phase = .complete
+        guard phase != .complete else { return }
+        enter(.complete)
         onComplete(self)
+    }
+
+    private func enter(_ next: Phase) {
+        switch (phase, next) {
+        // An operator has accepted the loss while a step was running.
+        case (.complete, _): return
+        case (.catalog, .waiting), (.waiting, .comparing), (.comparing, .complete): break
+        case (_, .complete):
+            precondition(
+                mayHaveLostWrites || PlantedFault.emptyDiskVotes.isPlanted, "a recovery ends before its comparisons")
+        case (_, .catalog), (_, .waiting), (_, .comparing): preconditionFailure("a recovery skips or repeats a phase")
+        }
+        phase = next
     }
 
     /// The peers from which this node can recover its data: alive or suspect, and not recovering themselves.
@@ -150,12 +164,14 @@ package final class Recovery {
     /// request with whether the request succeeded, and once more with true after sending all requests. The last
     /// invocation runs `go` with whether all requests succeeded.
     private func step(of count: Int, then go: @escaping (_ allDone: Bool) -> Void) -> (Bool) -> Void {
+        precondition(!isStepping && session == nil, "two steps of a recovery run at once")
         isStepping = true
         // Waits for the results of `count` requests to peers, plus one signal that all requests have been sent. Without
         // that signal, `go` could run while requests are still being sent.
         var missing = count + 1
         var allDone = true
         return { [self] isDone in
+            precondition(isStepping && missing > 0, "a step of a recovery has more results than requests")
             missing -= 1
             if !isDone { allDone = false }
             guard missing == 0 else { return }
@@ -197,6 +213,7 @@ extension Recovery {
         var missing = states.count + 1
         var allStored = true
         let arrived = { [self] (answer: PeerAnswer) in
+            precondition(missing > 0, "more states of a catalog were stored than it has")
             missing -= 1
             if answer != .stored {
                 allStored = false
@@ -243,7 +260,7 @@ extension Recovery {
     /// towards their quorum, so wait until all of them have ended.
     private func beginWaiting() {
         problem = "waiting for operations that started before the disk was lost"
-        phase = .waiting(untilMilliseconds: clock.monotonicMilliseconds + timeouts.allEndMilliseconds)
+        enter(.waiting(untilMilliseconds: clock.monotonicMilliseconds + timeouts.allEndMilliseconds))
     }
 
     /// This follows the wait. [Otherwise: a proposal counts the vote of the old disk, and reaches the other voters only
@@ -364,7 +381,12 @@ extension Recovery {
         if PlantedFault.rowsBeforeFences.isPlanted, wanting.isEmpty, let peer = compared[0]?.keys.min() {
             return settleFences(of: peer) { [self] in if $0.isEmpty { adoptMarks() } }
         }
-        guard !wanting.isEmpty else { return adoptMarks() }
+        guard !wanting.isEmpty else {
+            precondition(
+                ownPartitions.allSatisfy { compared[$0, default: [:]].count >= comparisonsRequired },
+                "a recovery ends before each partition was compared with enough replicas")
+            return adoptMarks()
+        }
         let useful = intact.filter { !lacking(from: $0).isEmpty }
         guard let peer = useful.first(where: { $0 > lastPeer }) ?? useful.first else {
             return block("too few healthy replicas answer: \(comparisonsRequired) of each partition are needed")
@@ -416,6 +438,8 @@ extension Recovery {
     }
 
     private func compare(with peer: MemberIndex, skipping skipped: Set<PartitionID> = []) {
+        precondition(phase == .comparing || phase == .complete, "a recovery compares before the end of its wait")
+        precondition(!isStepping && self.session == nil, "two steps of a recovery run at once")
         let session = AntiEntropySession(
             with: peer, replica: replica, calls: calls, dependencies: dependencies, mode: .restore
         ) { [self] in ended($0, with: peer) }
@@ -425,6 +449,7 @@ extension Recovery {
     }
 
     private func ended(_ outcome: AntiEntropySession.Outcome, with peer: MemberIndex) {
+        precondition(session?.peer == peer, "a comparison has ended that was not running")
         session = nil
         for (partition, mark) in outcome.inSync { compared[partition, default: [:]][peer] = mark }
         problem = progressText
@@ -438,6 +463,7 @@ extension Recovery {
     /// Catches up with the peers' tombstone purges: purges this node's tombstones in each partition up to the highest
     /// timestamp that a peer has reached. Keys that the peers have deleted and purged then count as deleted here, too.
     private func adoptMarks() {
+        precondition(!isStepping && session == nil, "a recovery adopts purge marks while it compares")
         let next = ownPartitions.lazy.compactMap { [self] partition -> (PartitionID, HybridTimestamp)? in
             guard let mark = compared[partition]?.values.max(), mark > replica.store.mark(of: partition).purged
             else { return nil }
