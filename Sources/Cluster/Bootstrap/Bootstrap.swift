@@ -127,9 +127,10 @@ extension Bootstrap {
     }
 
     /// Stores a new cluster configuration, which all members have accepted. Does nothing if `record` is not newer than
-    /// the stored configuration.
+    /// the stored configuration, or has other partitions or fewer member indexes, which no change brings about.
     func replaceRecord(by record: ClusterRecord) {
         guard let own = bootstrapped, record.epoch > (nextRankings?.record ?? own).epoch, !isStoring else { return }
+        guard record.partitions == own.partitions, record.members.count >= own.members.count else { return }
         nextRankings = PartitionRankings(record)
         prepareNextRecord()
     }
@@ -287,6 +288,7 @@ extension Bootstrap {
     }
 
     private func bootstrapIfAllAccepted(_ record: ClusterRecord) {
+        guard case .accepted(record) = stored else { preconditionFailure("a node counts votes for another record") }
         let missing = record.members.map(\.nodeID).filter { !acceptedBy.contains($0) }
         let suffices = PlantedFault.twoRecords.isPlanted ? missing.count * 2 < record.members.count : missing.isEmpty
         guard suffices else {
@@ -296,10 +298,22 @@ extension Bootstrap {
         store(.bootstrapped(record))
     }
 
+    private func checkStep(to next: StoredRecord) {
+        switch (stored, next) {
+        case (.bootstrapped(let own), .bootstrapped(let record)):
+            precondition(record.epoch >= own.epoch, "a member returns to an earlier cluster record")
+        case (.bootstrapped, _): preconditionFailure("a member gives up its cluster record")
+        case (.accepted, .accepted): precondition(PlantedFault.twoRecords.isPlanted, "a node accepts two first records")
+        case (.none, _), (.accepted, .none), (.accepted, .bootstrapped): break
+        }
+    }
+
     private func store(_ next: StoredRecord, completion: @escaping (_ isStored: Bool) -> Void = { _ in }) {
         precondition(!isStoring, "a cluster record was submitted while another was being stored")
+        checkStep(to: next)
         isStoring = true
         store.submit(.record, next.encoded) { [self] result in
+            precondition(isStoring, "the write of a cluster record has ended twice")
             isStoring = false
             guard result == .committed else {
                 problem = "the cluster record could not be stored: \(result)"

@@ -44,6 +44,8 @@ package enum CandidateCheck {
         guard batch.calls.count == 1, case .change(.prepare(let next)) = batch.calls[0].operation,
             next.change?.joining.contains(own.nodeID) == true, batch.envelope.target == own.nodeID
         else { return nil }
+        // The record that ends the change needs an epoch, too.
+        guard next.epoch < .max else { return nil }
         // [Otherwise: the node has not learned of its join, agrees to the joint record, and counts with an empty disk.]
         guard next == next.inFirstPhase || PlantedFault.candidateEndsLearning.isPlanted else { return nil }
         let envelope = Envelope(

@@ -14,7 +14,7 @@
 /// A member that has lost its disk has lost its promises. It takes part again when it has taken over those of the
 /// members from which it fetches the table catalogs, which is the first step of its recovery.
 package final class ChangeAgreement: BackgroundTask, ChangeAcceptor {
-    private let roster: MemberRoster
+    let roster: MemberRoster
     private unowned let calls: any PeerCalls
     private let membership: Membership
     private let dependencies: MemberDependencies
@@ -179,6 +179,9 @@ extension ChangeAgreement {
 
     private func readiness(for next: ClusterRecord) -> PeerAnswer {
         guard next.previousHash == roster.recordHash else { return .refused("it works with another cluster record") }
+        guard next.epoch &- 1 == record.epoch, next.failedMembers.allSatisfy(record.current.members.contains) else {
+            return .refused("the proposed cluster record does not follow the present one")
+        }
         if let obstacle { return .refused(obstacle) }
         if let pending { return pending == next ? .stored : .accepted(pending) }
         // Each member checks all others, so that it has their properties before it depends on them.
@@ -260,9 +263,13 @@ extension ChangeAgreement {
     }
 
     private func write(_ next: Acceptor, completion: @escaping (PeerAnswer) -> Void) {
+        precondition(next.predecessor == roster.recordHash, "a member votes on the successor of another record")
+        precondition(next.promised >= acceptor.promised, "a member takes back a promise")
+        precondition(next.accepted != nil || acceptor.accepted == nil, "a member takes back an acceptance")
         guard !isStoring else { return completion(.overloaded) }
         isStoring = true
         dependencies.store.submit(.nextRecord, next.encoded) { [self] result in
+            precondition(isStoring, "the write of a vote has ended twice")
             isStoring = false
             if result == .committed { stored = next }
             diskProblem = result.diskProblem
@@ -317,8 +324,11 @@ extension ChangeAgreement {
             isAsking = true
             let candidates = change.added.compactMap(participant.candidate)
             CandidateCheck.ask(candidates, about: next, roster, dependencies) { [self] answer in
+                precondition(isAsking, "the candidates have answered twice")
                 isAsking = false
                 guard answer == .stored else { return completion(answer) }
+                // `failed` was checked against the members of the earlier record.
+                guard next.previousHash == roster.recordHash else { return completion(.recordChanged) }
                 propose(next, without: failed, completion: completion)
             }
         } catch {
@@ -431,9 +441,7 @@ extension ChangeAgreement {
     private func propose(_ next: ClusterRecord, completion: @escaping (PeerAnswer) -> Void) {
         let joining = record.isAdvanced(by: next) ? record.joiningMembers : []
         ask(acceptors(of: next) + joining, .prepare(next)) { [self] answers in
-            guard next.previousHash == roster.recordHash else {
-                return completion(.refused("the members have just changed; try again"))
-            }
+            guard next.previousHash == roster.recordHash else { return completion(.recordChanged) }
             let earlier = answers.compactMap { answer -> ClusterRecord? in
                 if case .accepted(let record) = answer.answer { record } else { nil }
             }.first
@@ -450,6 +458,8 @@ extension ChangeAgreement {
     /// Begins the Paxos accept phase for the next cluster configuration. This member first accepts its own proposal,
     /// and afterwards asks the other members to accept it.
     private func start(_ acceptance: Acceptance, completion: @escaping (PeerAnswer) -> Void) {
+        let isOwn: Bool = acceptance.ballot == .first ? isProposer : acceptance.ballot.member == roster.selfIndex
+        precondition(isOwn, "a member proposes under the ballot of another")
         acceptedBy = [:]
         accept(acceptance) { [self] answer in
             nextAt = 0
@@ -470,9 +480,7 @@ extension ChangeAgreement {
         promise(ballot) { [self] answer in
             guard case .promised(let ownAcceptance) = answer else { return completion(answer) }
             ask(acceptors(of: next).filter { $0 != own }, .promise(ballot)) { [self] answers in
-                guard next.previousHash == roster.recordHash else {
-                    return completion(.refused("the members have just changed; try again"))
-                }
+                guard next.previousHash == roster.recordHash else { return completion(.recordChanged) }
                 var newest = ownAcceptance
                 for (member, answer) in answers {
                     guard case .promised(let accepted) = answer else {
@@ -496,7 +504,7 @@ extension ChangeAgreement {
         let missing = acceptors(of: accepted.record).filter { member in
             member != roster.selfIndex && !isPresent(acceptedBy[member], of: member)
         }
-        guard !missing.isEmpty else { return participant.agreed(on: accepted.record) }
+        guard !missing.isEmpty else { return decide(accepted.record) }
         ask(missing, .accept(accepted)) { [self] answers in
             guard acceptor.accepted == accepted else { return }
             for (member, answer) in answers {
@@ -509,6 +517,17 @@ extension ChangeAgreement {
                 nextAt = 0
             }
         }
+    }
+
+    /// The failed members that a record lists may come from a peer, so only `absent` is required to be a minority.
+    private func decide(_ next: ClusterRecord) {
+        let members: Int = record.current.members.count
+        let excused: Int = max(absent.count, next.failedMembers.count, record.failedMembers.count)
+        precondition(acceptedBy.count + 1 + excused >= members, "a record is decided before all have accepted it")
+        let faults: [PlantedFault] = [.loneMemberDecides, .failedHalfRemoved, .voteSkipsAnySet]
+        precondition(
+            2 * absent.count < members || faults.contains(where: \.isPlanted), "a record is decided without a majority")
+        participant.agreed(on: next)
     }
 
     /// Answers report replaced disks, but a member that has restarted may have forgotten one. So all are asked again.
@@ -527,39 +546,6 @@ extension ChangeAgreement {
         store == roster.storeID(of: member) || store != nil && PlantedFault.ackOfReplacedStore.isPlanted
     }
 
-    /// Returns why the members have not all agreed to the cluster configuration `next`; nil if they have. The result is
-    /// `.failed` and names every member that did not answer, if there is one. Otherwise it has the first refusal.
-    private func refusal(
-        of next: ClusterRecord, among answers: [(member: MemberIndex, answer: PeerAnswer)]
-    ) -> PeerAnswer? {
-        let missing = answers.filter { if case .failed = $0.answer { true } else { false } }
-        let reason = missing.compactMap(\.answer.reason).first
-        guard missing.isEmpty else { return .failed(explain(missing, to: next), reason: reason) }
-        guard let first = answers.first(where: { $0.answer != .stored }) else { return nil }
-        return .refused(explain([first], to: next), reason: first.answer.reason)
-    }
-
-    /// Returns a message for operators that explains why members have not accepted the proposed cluster configuration
-    /// `next`. If they are down, the message advises restarting them, removing them, or cancelling a join.
-    private func explain(_ answers: [(member: MemberIndex, answer: PeerAnswer)], to next: ClusterRecord) -> String {
-        let advice = answers.map { self.advice(on: $0.member, holdingUp: next) }
-        return answers.indices.map { position in
-            let text = "\(roster.nodeID(of: answers[position].member)): \(answers[position].answer.explanation)"
-            // Members that are down together have the same advice, which follows the last of them.
-            guard let own = advice[position], !advice[(position + 1)...].contains(own) else { return text }
-            return "\(text); \(own)"
-        }.joined(separator: "; ")
-    }
-
-    private func advice(on member: MemberIndex, holdingUp next: ClusterRecord) -> String? {
-        let isLeaving = !(next.next ?? next.current).members.contains(member)
-        return switch roster.liveness(of: member) {
-        case .dead: roster.advice(onDead: member)
-        case .suspect where isLeaving: "if it stays down, it can be removed in some seconds"
-        case .alive, .suspect, .recovering: nil
-        }
-    }
-
     /// Sends the same request about a membership change to each of `members`. When all have answered or failed,
     /// `completion` receives the answers, with `.failed` for each member that did not answer or whose disk was replaced
     /// meanwhile.
@@ -567,9 +553,11 @@ extension ChangeAgreement {
         _ members: [MemberIndex], _ call: ChangeCall,
         completion: @escaping ([(member: MemberIndex, answer: PeerAnswer)]) -> Void
     ) {
+        precondition(!isAsking, "a proposer asks again before all members have answered")
         isAsking = true
         let stores = members.map { roster.storeID(of: $0) }
         let gathering = Gathering<PeerAnswer>(count: members.count) { [self] answers in
+            precondition(isAsking, "the members have answered twice")
             isAsking = false
             let valid = members.indices.map { position -> PeerAnswer in
                 isPresent(stores[position], of: members[position]) ? answers[position] : .failed("its disk is new")
