@@ -82,4 +82,22 @@ import Testing
         group.settle()
         #expect(group.member(1).record == (isAdopted ? next : record))
     }
+
+    @Test("A record with the highest epoch is not adopted")
+    func highestEpoch() throws {
+        var next = try successor(members: 3, epoch: .max, partitions: record.partitions)
+        next.level = record.level
+        group.member(1).active?.agreed(on: next)
+        group.settle()
+        #expect(group.member(1).record == record)
+    }
+
+    @Test("The proposer's record gives no plan if its failed member is unknown")
+    func plans() throws {
+        let active = try #require(group.member(1).active)
+        let epoch: UInt32 = record.epoch + 1
+        let larger = try successor(members: 9, epoch: epoch, partitions: record.partitions)
+        #expect(active.plan(beginning: removal(from: record, hasFailed: false, epoch: epoch)) != nil)
+        #expect(active.plan(beginning: removal(from: larger, hasFailed: true, epoch: epoch)) == nil)
+    }
 }

@@ -127,10 +127,12 @@ extension Bootstrap {
     }
 
     /// Stores a new cluster configuration, which all members have accepted. Does nothing if `record` is not newer than
-    /// the stored configuration, or has other partitions or fewer member indexes, which no change brings about.
+    /// the stored configuration, or has other partitions or fewer member indexes, which no change brings about. Neither
+    /// do changes bring about an epoch in the upper half of its range, from which later ones could overflow.
     func replaceRecord(by record: ClusterRecord) {
         guard let own = bootstrapped, record.epoch > (nextRankings?.record ?? own).epoch, !isStoring else { return }
-        guard record.partitions == own.partitions, record.members.count >= own.members.count else { return }
+        guard record.partitions == own.partitions, record.members.count >= own.members.count, record.epoch <= .max / 2
+        else { return }
         nextRankings = PartitionRankings(record)
         prepareNextRecord()
     }

@@ -539,7 +539,11 @@ extension CallBatch {
 extension ActiveMember {
     /// Makes the plan of the change that `next` would begin, with this node's knowledge of sizes and of the members.
     func plan(beginning next: ClusterRecord) -> ChangePlan? {
-        guard var plan = ChangePlan(beginning: next, sizes: partitionSizes) else { return nil }
+        // The proposer's record must have a place for each member that this node knows, and the same partitions.
+        guard next.members.count >= record.members.count, next.partitions == record.partitions,
+            next.failedMembers.allSatisfy(record.memberIndexes.contains),
+            var plan = ChangePlan(beginning: next, sizes: partitionSizes)
+        else { return nil }
         let keepsNewcomer = record.joiningMembers.contains(where: next.joiningMembers.contains)
         if let running = record.change, !running.leaving.isEmpty || !keepsNewcomer {
             let advice = keepsNewcomer ? nil : FailedSet(next.failedMembers, in: roster).successionAdvice
