@@ -13,6 +13,7 @@ package enum ProcessStart {
     /// and before any thread is started.
     package static func prepare() {
         occupyStandardDescriptors()
+        reportTraps()
         // Swift computes the value at its first use, which must precede `ignoreSignals`.
         _ = inheritsIgnoredHangUp
         ignoreSignals()
@@ -26,6 +27,9 @@ package enum ProcessStart {
         let inherited = signal(SIGHUP, SIG_IGN)
         return unsafeBitCast(inherited, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self)
     }()
+
+    /// Makes a failed precondition print its place. An optimized program would otherwise end without a word.
+    package static func reportTraps() { hedgehog_report_traps() }
 
     /// Keeps the memory of a process that holds secrets out of core dumps and away from other processes of its user.
     package static func protectMemory() { hedgehog_forbid_dumps() }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Control
 internal import Reactor
 
+ProcessStart.reportTraps()
 ProcessStart.keepNoLargeBlocks()
 do {
     let arguments = CommandNames.expandingHelp(CommandNames.commandFirst(try CommandArguments.read()))

@@ -9,6 +9,10 @@ const char *hedgehog_argument(int index);
 /* Keeps the memory of this process out of core dumps, and other processes of the same user from reading it. */
 void hedgehog_forbid_dumps(void);
 
+/* Makes this process print the place of a failed check to standard error before it ends. Does nothing on macOS, which
+   writes crash reports itself. */
+void hedgehog_report_traps(void);
+
 /* Sends the state of this process, such as READY=1, to the service manager that listens at the path of a datagram
    socket. Never waits. Returns 0, or -1 if the state could not be sent. */
 int hedgehog_notify(const char *path, const char *state);
