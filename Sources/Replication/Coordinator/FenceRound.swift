@@ -135,7 +135,9 @@ final class FenceRound {
             grants.append(Grant(holder: context.holder(member), item: item, isRecovering: grant.isRecovering))
             if member == context.roster.selfIndex { timeOwnReplica() } else { timeFastestPeer() }
             if onWidened != nil, !grant.isRecovering {
-                precondition(pending.isEmpty && grants.count == 1, "a fence for an offer has asked another replica")
+                precondition(
+                    pending.isEmpty && grants.count == 1 || PlantedFault.offerAfterAskingOthers.isPlanted,
+                    "a fence for an offer has asked another replica")
                 return finish(.grantedByOwn(item))
             }
         case .success(.fenced(let version)):
@@ -147,7 +149,9 @@ final class FenceRound {
         guard !isFinished else { return }
         if onWidened != nil { return widen(beyond: member, because: .ownFence) }
         guard isGranted else { return failIfQuorumImpossible() }
-        precondition(grants.count >= replicas.size(of: .fence), "a fence was granted by fewer replicas than its quorum")
+        precondition(
+            grants.count >= replicas.size(of: .fence) || PlantedFault.fenceAtOne.isPlanted,
+            "a fence was granted by fewer replicas than its quorum")
         finish(.granted(newest))
     }
 

@@ -224,9 +224,9 @@ extension FencedWrite {
     /// unknown outcome. The retry learns that outcome from the list of the last 32 conditional writes stored with the
     /// item, so it must read the list before newer writes push the attempt out.
     private func startOver(after version: Version) {
-        enter(.idle)
         room.take()?.leaveAll()
         guard !settles else { return settleAgainOrFail() }
+        enter(.idle)
         startsOver += 1
         context.services.offerPolicy.noteCompetition(at: replicas.place)
         let doublings = changes.allSatisfy(\.sent.isEmpty) ? min(startsOver, FenceLimits.doublings) : 0

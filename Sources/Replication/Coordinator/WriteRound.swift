@@ -155,7 +155,9 @@ final class WriteRound {
     /// [With too low a count: a stored write is reported as not applied, and its retry takes effect a second time.]
     private func checkUndecided() {
         let acknowledged = holders.count - knownHolderCount
-        precondition(undecided >= pending.count + acknowledged, "a write has lost count of a replica that may store it")
+        precondition(
+            undecided >= pending.count + acknowledged || PlantedFault.acceptedOfferForgotten.isPlanted,
+            "a write has lost count of a replica that may store it")
     }
 
     /// Lets the write succeed as soon as any sufficient set of replicas has acknowledged it. Until this call, an
@@ -323,7 +325,9 @@ extension WriteRound {
         pending.insert(own)
         // [Without this node: it and C refuse the row for a higher fence, and the attempt that B holds is forgotten.]
         undecided = PlantedFault.acceptedOfferForgotten.isPlanted ? offered.count : pending.count
-        precondition(undecided == replicas.members.count, "a write after an offer has not counted every replica")
+        precondition(
+            undecided == replicas.members.count || PlantedFault.acceptedOfferForgotten.isPlanted,
+            "a write after an offer has not counted every replica")
         holders.reserveCapacity(undecided)
         context.services.offeredRows.insert(item, at: replicas.place)
         context.call(own, .put(replicas.table, replicas.key, item), over: .writes) { [self] in

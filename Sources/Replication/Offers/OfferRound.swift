@@ -42,7 +42,9 @@ final class OfferRound {
     func start(base: Version, table: TableState, clusterMilliseconds: UInt64) {
         precondition(offered.isEmpty, "a row was offered twice")
         // One acceptance completes the fence, together with the grant of this node's replica.
-        precondition(replicas.size(of: .fence) == 2, "a row was offered although two replicas are no quorum")
+        precondition(
+            replicas.size(of: .fence) == 2 || PlantedFault.offerAmongFive.isPlanted,
+            "a row was offered although two replicas are no quorum")
         sentAtNanoseconds = context.services.nowNanoseconds
         let own = context.roster.selfIndex
         for member in replicas.members where member != own {
