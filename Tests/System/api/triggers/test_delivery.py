@@ -6,7 +6,7 @@ import sys
 import time
 
 import pytest
-from api.triggers.steps import put, put_six, trigger_on, wait_for_stream
+from api.triggers.steps import put, put_six, wait_for_stream
 from harness.checks import wait_until
 from harness.findings import poll_until
 from harness.streams import stream
@@ -15,18 +15,6 @@ from harness.triggers import lambda_command, number_of
 from operations.telemetry.advice import finding, wait_for_finding
 
 pytestmark = pytest.mark.xdist_group("triggers")
-
-
-@pytest.fixture(scope="module")
-def single(module_cluster):
-    return module_cluster(count=1)
-
-
-@pytest.fixture
-def trigger(single, tmp_path):
-    with trigger_on(single, tmp_path) as made:
-        yield made
-    single.delete_tables(made.table)
 
 
 def saved_numbers(trigger):

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from api.triggers.steps import put, put_six, trigger_on, wait_for_stream
+from api.triggers.steps import put, put_six, wait_for_stream
 from harness.checks import wait_until
 from harness.triggers import HANDLERS, number_of
 
@@ -19,18 +19,6 @@ ERROR_TYPE = "Lambda-Runtime-Function-Error-Type"
 ERROR_BODY = "Lambda-Runtime-Function-Error-Body"
 CAUSE = "Lambda-Runtime-Function-XRay-Error-Cause"
 MEBIBYTE = 1 << 20
-
-
-@pytest.fixture(scope="module")
-def single(module_cluster):
-    return module_cluster(count=1)
-
-
-@pytest.fixture
-def trigger(single, tmp_path):
-    with trigger_on(single, tmp_path) as made:
-        yield made
-    single.delete_tables(made.table)
 
 
 def error_of(message):

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from api.triggers.steps import put, trigger_on
+from api.triggers.steps import put
 from harness.streams import stream
 
 pytestmark = pytest.mark.xdist_group("trigger-filters")
@@ -11,18 +11,6 @@ pytestmark = pytest.mark.xdist_group("trigger-filters")
 INSERTS = {"eventName": ["INSERT"]}
 NULL = {"dynamodb": {"NewImage": {"n": {"S": [None]}}}}
 NEW_IMAGE_OF_REMOVAL = {"eventName": ["REMOVE"], "dynamodb": {"NewImage": {"n": {"N": ["1"]}}}}
-
-
-@pytest.fixture(scope="module")
-def single(module_cluster):
-    return module_cluster(count=1)
-
-
-@pytest.fixture
-def trigger(single, tmp_path):
-    with trigger_on(single, tmp_path) as made:
-        yield made
-    single.delete_tables(made.table)
 
 
 def options_of(*patterns):
