@@ -105,6 +105,9 @@ static const unsigned char timeline_js[] = {
 static const unsigned char history_js[] = {
 #embed "page/history.js"
 };
+static const unsigned char past_js[] = {
+#embed "page/past.js"
+};
 static const unsigned char incident_js[] = {
 #embed "page/incident.js"
 };
@@ -179,6 +182,7 @@ static const hedgehog_console_file files[] = {
     FILE("plot.js", plot_js),
     FILE("timeline.js", timeline_js),
     FILE("history.js", history_js),
+    FILE("past.js", past_js),
     FILE("incident.js", incident_js),
     FILE("causes.js", causes_js),
     FILE("settings.js", settings_js),

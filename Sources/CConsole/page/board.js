@@ -97,13 +97,21 @@ export function board(place, view, onZoom) {
   let pointed = null;
   let dragStart = null;
 
-  const point = (time) => plots.forEach((one) => one.point(pointed = time));
-  const select = (times) => plots.forEach((one) => one.select(times));
+  const point = (time) => {
+    pointed = time;
+    for (const one of plots) one.point(time);
+  };
+  const select = (times) => {
+    for (const one of plots) one.select(times);
+  };
   const zoom = (middle, length) => {
     const half = Math.max(length, SHORTEST_MILLISECONDS) / 2;
     onZoom({since: middle - half, until: middle + half});
   };
-  const endDrag = () => select(dragStart = null);
+  const endDrag = () => {
+    dragStart = null;
+    select(null);
+  };
 
   function press(event) {
     const times = recording.steps.map((step) => step.time);
@@ -167,7 +175,9 @@ export function board(place, view, onZoom) {
       show(cards, plots.map(({made}) => made));
     }
     const bands = () => bandsOf(recording, incidents);
-    linesOf(recording, view, otherNames).forEach((lines, index) => plots[index].draw({recording, lines, bands}));
+    for (const [index, lines] of linesOf(recording, view, otherNames).entries()) {
+      plots[index].draw({recording, lines, bands});
+    }
   }
 
   let width;

@@ -2,8 +2,8 @@
 
 import {element, show, silentNotice, withCommands} from "./element.js";
 import {count, day, period, plural} from "./format.js";
-import {clusterTime, isListed, readHistory, widened} from "./history.js";
 import {followSummary, metricsAddress} from "./metrics.js";
+import {clusterTime, isListed, readHistory, widened} from "./past.js";
 import {requestBrowser} from "./requests.js";
 import {factsOf, periodOf, timeline} from "./timeline.js";
 

@@ -3,7 +3,7 @@
 import {board} from "./board.js";
 import {element, show} from "./element.js";
 import {day, period} from "./format.js";
-import {isListed, readHistory} from "./history.js";
+import {isListed, readHistory} from "./past.js";
 import {LENGTHS, followCharts, timestamp} from "./recorded.js";
 import {timeline} from "./timeline.js";
 
@@ -52,7 +52,7 @@ export async function showMetrics(place, {names: [view = "overview"], query, unt
       Object.keys(LENGTHS).map((last) => link(last, metricsAddress(view, {last}), last === range.last)));
     let searchedUntil = 0;
     stop();
-    const own = stop = followCharts(view, range, async (recording) => {
+    const own = followCharts(view, range, async (recording) => {
       draw(recording);
       // A search reads the whole range, so a long one is repeated less often.
       const due = searchedUntil + Math.max(SEARCH_MILLISECONDS, recording.step);
@@ -69,6 +69,7 @@ export async function showMetrics(place, {names: [view = "overview"], query, unt
       const incidents = entries.filter((entry) => entry.type === "incident" && isListed(entry)).slice(-INCIDENTS);
       show(list, incidents.length > 0 && [element("h2", {}, "Incidents"), timeline(incidents)]);
     }, fail);
+    stop = own;
   }
 
   follow(rangeOf(query));

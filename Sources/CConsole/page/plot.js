@@ -11,7 +11,10 @@ const DAY_MILLISECONDS = 86_400_000;
 /** Divides a line where it is unknown, and returns the indices of each part. */
 function partsOf(points) {
   const parts = [[]];
-  points.forEach((point, index) => (point ? parts.at(-1).push(index) : parts.push([])));
+  for (const [index, point] of points.entries()) {
+    if (point) parts.at(-1).push(index);
+    else parts.push([]);
+  }
   return parts.filter((part) => part.length > 0);
 }
 
@@ -72,7 +75,8 @@ export function plot({title, unit, metric, omits_zeros: omitsZeros}, isSmall) {
 
   /** Each of `lines` has a point or undefined for each step. `bands` returns the elements that mark periods. */
   function draw(content) {
-    const {recording, lines, bands} = shown = content;
+    shown = content;
+    const {recording, lines, bands} = content;
     // A fixed width keeps the names in their places while the cursor changes the values.
     const longest = Math.max(0, ...lines.map((line) => line.label.length));
     legend.style.setProperty("--entry", `${longest + (recording.step > 10_000 ? 22 : 12)}ch`);

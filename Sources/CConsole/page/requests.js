@@ -3,7 +3,7 @@
 import {byCause, causeOf} from "./causes.js";
 import {element, problem, show, silentNotice, table} from "./element.js";
 import {count, duration, moment, percent, plural} from "./format.js";
-import {PERIODS} from "./history.js";
+import {PERIODS} from "./past.js";
 import {isLimited, read, repeat} from "./server.js";
 
 const SECONDS = 2;

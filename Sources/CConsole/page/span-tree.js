@@ -58,7 +58,9 @@ export function spanTree(given, members) {
   steps.style.setProperty("--intervals", ticks.length - 1);
   const draw = (shown) => {
     const rows = table(COLUMNS, shown.map((span) => row(span, range, nodes, subjectOf(span, spans))));
-    shown.forEach((span, index) => rows.tBodies[0].rows[index].classList.toggle("slowest", path.has(span)));
+    for (const [index, span] of shown.entries()) {
+      rows.tBodies[0].rows[index].classList.toggle("slowest", path.has(span));
+    }
     show(rows.tHead.rows[0].cells[2], element("div", {class: "times"}, ticks.map(({value, text}) =>
       placed(element("span", {}, text), {since: value * 1e9, until: value * 1e9}, range))));
     show(steps, rows, shown.length < spans.length

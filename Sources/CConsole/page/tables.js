@@ -32,7 +32,9 @@ export async function showTables(place, {until}) {
   until(followPatterns(patterns, {limit: PATTERNS}));
   if (!isLimited()) {
     until(followTableTraffic((rates, copies, silent) => {
-      tables.forEach(({name}, index) => showTraffic(figures[index], rates.get(name), silent.length === 0 && copies));
+      for (const [index, {name}] of tables.entries()) {
+        showTraffic(figures[index], rates.get(name), silent.length === 0 && copies);
+      }
       show(remark, silent.length > 0 && `Without the requests at ${silent.join(", ")}.`);
     }));
   }

@@ -3,7 +3,7 @@
 import {phaseName} from "./causes.js";
 import {element, problem, show, table} from "./element.js";
 import {duration, moment} from "./format.js";
-import {clusterTime, widened} from "./history.js";
+import {clusterTime, widened} from "./past.js";
 import {target as targetOf} from "./requests.js";
 import {ofMember, path, read} from "./server.js";
 import {spanTree} from "./span-tree.js";
