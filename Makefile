@@ -4,31 +4,44 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 # A test gets its parameters as NAME=value, if they are given on the command line of make or in the environment. Their
-# defaults are in Tests/System/system_tests.py and Tests/Benchmarks/benchmarks.py. If the test is the only target, it
+# defaults are in Tests/System/make_targets and Tests/Benchmarks/benchmarks.py. If the test is the only target, it
 # also gets all other variables of the command line, so that it refuses a misspelled name.
 given = $(foreach name,$(1),$(if $(filter $(2),$(origin $(name))),'$(name)=$($(name))'))
 read_from_environment = FLAGS KEEP HEDGEHOGDB CHECK_HISTORY LOAD_FOLDER JUDGE_TIMES OPTIMIZE
 others = $(if $(word 2,$(MAKECMDGOALS)),,$(filter-out $(1) $(read_from_environment),$(.VARIABLES)))
 arguments = $(call given,$(1),command% environment%) $(call given,$(call others,$(1)),command%)
 forward = @$(1) $@ $(call arguments,$(shell $(1) $@ --parameters))
-names_in = $(shell sed -n 's/^    [A-Za-z]*."\([a-z-]*\)".*/\1/p' $(1))
-system_tests := $(call names_in,Tests/System/system_tests.py Tests/System/make_targets/*.py)
-benchmarks := $(call names_in,Tests/Benchmarks/benchmarks.py)
 SEEDS ?= 1000
 RUN_SECONDS = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),60)
+
+# The runners name the tests and benchmarks. They need Python, so they are asked only for a goal that has no description
+# in this file. A dry run (-n or -q) installs nothing.
+own_targets := $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
+description := \#\#
+described_targets := help $(shell sed -n 's/^\([a-z-]*\):.* $(description).*/\1/p' Makefile)
+ifneq ($(filter-out $(described_targets),$(MAKECMDGOALS)),)
+    make_options := $(firstword -$(MAKEFLAGS))
+    ifeq ($(shell command -v python3)$(findstring n,$(make_options))$(findstring q,$(make_options)),)
+        $(shell scripts/setup --with checks >&2)
+    endif
+    system_tests := $(shell Tests/System/run --names)
+    benchmarks := $(shell Tests/Benchmarks/run --names)
+endif
 
 # `make kill start` runs the targets in this order.
 .NOTPARALLEL:
 
 # No target makes a file. `make help` lists those with two number signs, and `make help-all` also those with three.
-.PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile) $(system_tests) $(benchmarks)
+.PHONY: $(own_targets) $(system_tests) $(benchmarks)
 
 help:
-	@awk -F':.*## ' '/^[a-z-]+:.* ## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.* ## / { printf "  make %-22s %s\n", $$1, $$2 }' Makefile
 
-help-all: ## list all targets, with every test and benchmark
-	@awk -F':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@for runner in Tests/System/run Tests/Benchmarks/run; do echo; $$runner help | sed '1,2d; s/^  /  make /'; done
+help-all: ## list all targets by purpose, with every test and benchmark
+	@awk -F':.*## ' '/^##@ / { print gap substr($$0, 5) ":"; gap = "\n" } \
+		gap && /^[a-z-]+:.*## / { printf "  make %-22s %s\n", $$1, $$2 }' Makefile
+	@if command -v python3 >/dev/null; then Tests/System/run --targets && Tests/Benchmarks/run --targets; \
+		else printf '\nThe list of tests and benchmarks needs python3; scripts/setup --with checks installs it.\n'; fi
 
 $(system_tests):
 	$(call forward,Tests/System/run)
@@ -49,32 +62,25 @@ check-tracing: span-encodings
 span-encodings:
 	@Tests/System/run check-otlp
 
+##@ Build and install
+
 setup: ### install the packages that a build needs and this machine lacks
 	@scripts/setup
 
 build: setup ## release build of hedgehogdb and hedgehogctl, into .build/release
 	@scripts/build
 
-test: ## run the unit tests and a short check of real nodes (FILTER=HTTPTests; ALL=1 adds long simulated runs)
-	@scripts/setup --with checks
-	@scripts/test
+install: ## build and install the programs, the manual, dashboards and alert rules (PREFIX=/usr/local DESTDIR=)
+	@scripts/install
 
-check-all: ## run every test and campaign at its full size, which takes hours
-	@scripts/check-all
+package: build ## build a Debian package and a tarball with checksums, into .build/packages
+	@scripts/setup --with package --with checks
+	@packaging/build
 
-lint: ## check lengths, imports, words, names and documents, and test the rules themselves
-	@scripts/setup --with checks
-	@scripts/lint
-	@scripts/lint-new
-	@scripts/check-docs
-	@scripts/document-settings check
-	@scripts/check-baseline
-	@python3 Tests/Lint/test_linting.py
-	@python3 Tests/Lint/test_ci.py
-	@python3 Tests/Lint/test_compile.py
-	@python3 Tests/Lint/test_compilers.py
-	@python3 Tests/Lint/test_diagnosis_coverage.py
-	@python3 Tests/Lint/test_arguments.py
+clean: ## delete all builds; the data of a cluster stays
+	rm -rf .build .build-*
+
+##@ A cluster on this machine
 
 run-cluster: ## build and start the cluster (NODES=3 ZONES= BIND=127.0.0.1 DATA=.cluster TLS=1 TOKENS=1 OPTIMIZE=0)
 	@scripts/cluster check
@@ -125,6 +131,37 @@ wrk: ## load the running cluster (LOAD=mix|reads|writes CONSISTENCY=eventual|str
 archive: ## make a restore point of the running cluster every minute (ARCHIVE=DATA/archive EVERY=1m)
 	@scripts/cluster archive
 
+monitoring-up: ## start Prometheus, Grafana and Tempo beside the cluster, in Docker or not (PROFILE=logs adds Loki)
+	@scripts/monitoring up
+
+monitoring-down: ## stop them; their data stays
+	@scripts/monitoring down
+
+##@ Checks of the code
+
+test: ## run the unit tests and a short check of real nodes (FILTER=HTTPTests; ALL=1 adds long simulated runs)
+	@scripts/setup --with checks
+	@scripts/test
+
+lint: ## check lengths, imports, words, names and documents, and test the rules themselves
+	@scripts/setup --with checks
+	@scripts/lint
+	@scripts/lint-new
+	@scripts/check-docs
+	@scripts/document-settings check
+	@scripts/check-baseline
+	@python3 Tests/Lint/test_linting.py
+	@python3 Tests/Lint/test_ci.py
+	@python3 Tests/Lint/test_makefile.py
+	@python3 Tests/Lint/test_compile.py
+	@python3 Tests/Lint/test_compilers.py
+	@python3 Tests/Lint/test_diagnosis_coverage.py
+	@python3 Tests/Lint/test_arguments.py
+
+check-all: ## run every test and campaign, which takes hours
+	@scripts/setup --with checks
+	@scripts/check-all
+
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
 	@.build/release/simulate --situations --seeds 1
@@ -139,6 +176,23 @@ race-build: setup ### build hedgehogdb with ThreadSanitizer, into .build/tsan (O
 	@ONLY_TARGETS=hedgehogdb scripts/compile .build/tsan release --sanitize=thread \
 		$(if $(filter 0,$(OPTIMIZE)),-Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo)
 
+test-rocksdb: ### the storage tests against conda-forge's newest RocksDB (VERSION=...)
+	@scripts/test-rocksdb $(VERSION)
+
+##@ Checks of packages and monitoring
+
+package-check: ### check the files for Compose and Kubernetes with their parser and schemas
+	@packaging/check
+
+package-test: build ### install, start, upgrade and remove the Debian package under systemd, in a minimal Debian
+	@scripts/setup --with package --with system
+	@packaging/test
+
+lint-monitoring: ### check monitoring/ with promtool, Compose's parser and our rules, without running it
+	@monitoring/tools/lint-monitoring
+
+##@ Generated pages of the manual
+
 metrics-document: ### generate docs/reference/metrics.md from the catalogue
 	@WRITE_METRICS_DOCUMENT=1 FILTER=MetricsDocumentTests scripts/test
 
@@ -148,31 +202,9 @@ access-document: ### generate the table of routes in docs/operations/access.md
 settings-document: ### generate the tables of docs/reference/configuration.md from the texts of --help
 	@scripts/document-settings write
 
-install: ## build and install the programs, the manual, dashboards and alert rules (PREFIX=/usr/local DESTDIR=)
-	@scripts/install
-
-test-rocksdb: ### the storage tests against conda-forge's newest RocksDB (VERSION=...)
-	@scripts/test-rocksdb $(VERSION)
-
-package: build ## build a Debian package and a tarball with checksums, into .build/packages
-	@scripts/setup --with package --with checks
-	@packaging/build
-
-package-check: ### check the files for Compose and Kubernetes with their parser and schemas
-	@packaging/check
-
-package-test: build ### install, start, upgrade and remove the Debian package under systemd, in a minimal Debian
-	@scripts/setup --with package --with system
-	@packaging/test
-
-monitoring-up: ## start Prometheus, Grafana and Tempo beside the cluster, in Docker or not (PROFILE=logs adds Loki)
-	@scripts/monitoring up
-
-monitoring-down: ## stop them; their data stays
-	@scripts/monitoring down
-
-lint-monitoring: ### check monitoring/ with promtool, Compose's parser and our rules, without running it
-	@monitoring/tools/lint-monitoring
-
-clean: ## delete all builds; the data of a cluster stays
-	rm -rf .build .build-*
+# A misspelled goal is refused before another one has run.
+unknown_goals := $(filter-out $(own_targets) $(system_tests) $(benchmarks),$(MAKECMDGOALS))
+ifneq ($(unknown_goals),)
+    $(error $(if $(system_tests),There is no target '$(firstword $(unknown_goals))'; `make help-all` lists the targets,\
+        '$(firstword $(unknown_goals))' is no target of the Makefile, and the tests cannot be listed (see above)))
+endif

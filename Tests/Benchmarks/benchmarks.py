@@ -1,12 +1,13 @@
 """The table of benchmarks: name, module, summary, parameters, and what each needs.
 
 The short runs in `full` prove only that a benchmark works: they fail if a request fails, and never because of a time.
+So `make check-all` makes them only if the scripts of the benchmark have changed since the last release.
 """
 
 from application import APIS, OPERATIONS, SHAPES, STORES
 from cases import ALL_GROUPS
 from harness.arguments import Parameter, flag, list_of, one_of, text, whole_number
-from harness.rows import Lane, Run, Test
+from harness.rows import Group, Lane, Run, Test
 
 
 def count(name, default, help_text):
@@ -38,7 +39,7 @@ APPLICATION = (
     Parameter("OPERATIONS", list_of(one_of(*OPERATIONS)), None, f"only these in that group: {','.join(OPERATIONS)}"),
 )
 
-BENCHMARKS = [
+REQUESTS = [
     Test("bench", "bench", "one node and three, beside a bare libuv server, nginx, Redis, etcd, PostgreSQL and MongoDB",
          (count("ROUNDS", 5, "rounds of alternating runs"),
           count("SECONDS_EACH", 2, "seconds of each run; minor cases take half as long"),
@@ -51,22 +52,13 @@ BENCHMARKS = [
          full=["ROUNDS=1 SECONDS_EACH=1 CASES=main,three-nodes IDLE=500",
                "ROUNDS=1 SECONDS_EACH=1 CASES=busy,tls,distant,syncs,statements,streams",
                "ROUNDS=1 SECONDS_EACH=1 CASES=application ORDERS=5000"], is_alone=True),
-    Test("bench-growth", "bench_growth", "cost of requests, starts, memory and anti-entropy as the data grow",
-         (Parameter("ITEMS", list_of(whole_number(1)), "10000,100000,1000000,10000000", "numbers of items"),
-          count("CLUSTER_ITEMS", 1000000, "anti-entropy is measured on three nodes up to this number of items"),
-          count("ROUNDS", 5, "rounds of alternating runs"), count("SECONDS_EACH", 1, "seconds of each run of wrk"),
-          count("WATCH_SECONDS", 4, "seconds of each run beside writers, and of each measurement of anti-entropy"),
-          WRITE_DOCUMENT), setup=("load",),
-         full=["ITEMS=5000 ROUNDS=1 WATCH_SECONDS=1"], is_alone=True),
-    Test("bench-indexes", "bench_indexes", "queries beside MongoDB, PUTs with an index, backfill, disk use with a TTL",
-         (Parameter("CASES", list_of(one_of(*INDEX_CASES)), None, f"only these parts: {','.join(INDEX_CASES)}"),
-          Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries and the backfill"),
-          Parameter("FEW_ITEMS", whole_number(10), 10000, "items of the small table, for queries and overwrites"),
-          count("QUERIES", 3000, "queries of each run"), *wrk_parameters(5, 3, 64),
-          Parameter("RATE", whole_number(10), 10000, "new keys with a TTL per second"),
-          count("WATCH_SECONDS", 180, "seconds of writes with a TTL")), setup=("load", "venv"), needs_packages=True,
-         full=["CASES=backfill,puts,expiry ITEMS=2000 ROUNDS=1 SECONDS_EACH=1 RATE=200 WATCH_SECONDS=3"],
-         is_alone=True),
+    Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
+         wrk_parameters(3, 5, 64), setup=("load",)),
+    Test("request-cost", "request_cost", "instructions, allocations and system calls of eight kinds of requests",
+         (count("REQUESTS", 1008, "requests of each kind"),
+          count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),
+          Parameter("WRITE", flag, False, "1: store the numbers in request_cost.json")), setup=("profile",),
+         ci=[Run(Lane.LAST)], full=[""]),
     Test("bench-dynamodb", "bench_dynamodb", "the DynamoDB API beside native requests, and Query as a table grows",
          (Parameter("CASES", list_of(one_of(*DYNAMODB_CASES)), None, f"only these parts: {','.join(DYNAMODB_CASES)}"),
           Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries"),
@@ -77,39 +69,48 @@ BENCHMARKS = [
          (Parameter("CASES", list_of(one_of(*OFFER_CASES)), None, f"only these parts: {','.join(OFFER_CASES)}"),
           count("ROUNDS", 5, "rounds of alternating runs"), count("SECONDS_EACH", 2, "seconds of each run")),
          setup=("load", "profile"), full=["ROUNDS=1 SECONDS_EACH=1"], is_alone=True),
+    Test("bench-indexes", "bench_indexes", "queries beside MongoDB, PUTs with an index, backfill, disk use with a TTL",
+         (Parameter("CASES", list_of(one_of(*INDEX_CASES)), None, f"only these parts: {','.join(INDEX_CASES)}"),
+          Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries and the backfill"),
+          Parameter("FEW_ITEMS", whole_number(10), 10000, "items of the small table, for queries and overwrites"),
+          count("QUERIES", 3000, "queries of each run"), *wrk_parameters(5, 3, 64),
+          Parameter("RATE", whole_number(10), 10000, "new keys with a TTL per second"),
+          count("WATCH_SECONDS", 180, "seconds of writes with a TTL")), setup=("load", "venv"), needs_packages=True,
+         full=["CASES=backfill,puts,expiry ITEMS=2000 ROUNDS=1 SECONDS_EACH=1 RATE=200 WATCH_SECONDS=3"],
+         is_alone=True),
     Test("bench-changes", "bench_changes", "events beside etcd's watch, PUTs with the changes feed, and idle polls",
          (Parameter("CASES", list_of(one_of(*CHANGES_CASES)), None, f"only these parts: {','.join(CHANGES_CASES)}"),
           count("WRITES", 50, "watched writes of each run, for each of the six pairs of members"),
           count("ITEMS", 500000, "items of the large table, for polls"),
           count("FEW_ITEMS", 1000, "items of the small table"), *wrk_parameters(5, 2, 64)), setup=("load",),
          full=["ROUNDS=1 SECONDS_EACH=1 WRITES=5 ITEMS=2000"], is_alone=True),
-    Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
-         wrk_parameters(3, 5, 64), setup=("load",)),
-    Test("request-cost", "request_cost", "instructions, allocations and system calls of eight kinds of requests",
-         (count("REQUESTS", 1008, "requests of each kind"),
-          count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),
-          Parameter("WRITE", flag, False, "1: store the numbers in request_cost.json")), setup=("profile",),
-         ci=[Run(Lane.LAST)], full=[""]),
-    Test("bench-observability", "bench_observability", "GET throughput with access log and traces on and off",
-         (*wrk_parameters(20, 2, 64, fewest_rounds=2),
-          Parameter("ONE_CORE", flag, False, "1: the whole node runs on one core")),
-         setup=("load",)),
-    Test("bench-waits", "bench_waits", "how long an operator waits: for a stop, the console, a second node, a verdict",
-         (count("ROUNDS", 5, "runs of each case"),),
-         full=["ROUNDS=1"], is_alone=True),
     Test("bench-triggers", "bench_triggers", "the delay, pace and memory of a trigger; the start of a temporary node",
          (count("SECONDS_EACH", 20, "length of each load"),), setup=("load",), needs_packages=True,
          full=["SECONDS_EACH=3"], is_alone=True),
-    Test("bench-history", "bench_history", "the recorder's processor time and bytes a day, and history over 14 days",
-         (count("TABLES", 1000, "tables, all of which get requests"),
-          count("LABELLED", 100, "tables with metrics of their own"),
-          Parameter("SAMPLES", whole_number(7), 57, "samples to measure, 10 s each"),
-          count("DAYS", 14, "days of history to search")), setup=("pictures",),
-         full=["TABLES=20 SAMPLES=7 DAYS=1"], is_alone=True),
-    Test("bench-points", "bench_points", "the cost of a restore point among few and many earlier ones",
-         (count("POINTS", 17000, "points of the large archive"), count("FEW_POINTS", 1700, "points of the small one"),
-          count("SAMPLE", 180, "measured points of each kind")), setup=("archive",),
-         full=["POINTS=300 FEW_POINTS=100 SAMPLE=5"], is_alone=True),
+    Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
+         wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
+]
+
+SIZES = [
+    Test("bench-growth", "bench_growth", "cost of requests, starts, memory and anti-entropy as the data grow",
+         (Parameter("ITEMS", list_of(whole_number(1)), "10000,100000,1000000,10000000", "numbers of items"),
+          count("CLUSTER_ITEMS", 1000000, "anti-entropy is measured on three nodes up to this number of items"),
+          count("ROUNDS", 5, "rounds of alternating runs"), count("SECONDS_EACH", 1, "seconds of each run of wrk"),
+          count("WATCH_SECONDS", 4, "seconds of each run beside writers, and of each measurement of anti-entropy"),
+          WRITE_DOCUMENT), setup=("load",),
+         full=["ITEMS=5000 ROUNDS=1 WATCH_SECONDS=1"], is_alone=True),
+    Test("bench-size", "bench_size", "disk space and memory of a table, as multiples of its items' JSON",
+         (Parameter("ORDERS", whole_number(5000), 200000, "items in each table"),), full=["ORDERS=5000"]),
+    Test("bench-large", "bench_large", "import rate and bytes read for a GET as one node grows beyond its memory",
+         (*LARGE_STORE, Parameter("DYNAMODB", flag, False, "1: a DynamoDB table, and BatchWriteItem")),
+         setup=("load",),
+         full=["GIGABYTES=1 READ_SECONDS=1 OVERWRITE_SECONDS=5"], is_alone=True),
+    Test("bench-large-peer", "bench_large_peer", "the same steps as bench-large, with PostgreSQL in place of the node",
+         LARGE_STORE, setup=("postgresql",), needs_node=False,
+         full=["GIGABYTES=1 READ_SECONDS=1 OVERWRITE_SECONDS=5"], is_alone=True),
+]
+
+UPKEEP = [
     Test("bench-archive", "bench_archive", "the cost of a restore point among few and many items, and to writers",
          (count("ITEMS", 10000000, "items of the large table"), count("FEW_ITEMS", 10000, "items of the small one"),
           count("CHANGES", 1000, "changed items of each point"), count("ROUNDS", 7, "points of each kind"),
@@ -118,22 +119,40 @@ BENCHMARKS = [
           count("SECONDS_EACH", 130, "seconds of each run"), count("CONNECTIONS", 48, "connections of wrk"),
           count("EVERY", 60, "seconds between two points")), setup=("load",),
          full=["ITEMS=20000 TRANSACTIONS=1000 ROUNDS=1 WRITER_ROUNDS=1 SECONDS_EACH=3 EVERY=1"], is_alone=True),
+    Test("bench-points", "bench_points", "the cost of a restore point among few and many earlier ones",
+         (count("POINTS", 17000, "points of the large archive"), count("FEW_POINTS", 1700, "points of the small one"),
+          count("SAMPLE", 180, "measured points of each kind")), setup=("archive",),
+         full=["POINTS=300 FEW_POINTS=100 SAMPLE=5"], is_alone=True),
     Test("bench-return", "bench_return", "how fast a node catches up or joins, and what that takes from clients",
          (count("ITEMS", 300000, "items of 100 B that the node lacks"),
           count("AWAY_SECONDS", 20, "how long the node is away beside writers")), setup=("load",),
          full=["ITEMS=5000 AWAY_SECONDS=2"], is_alone=True),
-    Test("bench-large", "bench_large", "import rate and bytes read for a GET as one node grows beyond its memory",
-         (*LARGE_STORE, Parameter("DYNAMODB", flag, False, "1: a DynamoDB table, and BatchWriteItem")),
-         setup=("load",),
-         full=["GIGABYTES=1 READ_SECONDS=1 OVERWRITE_SECONDS=5"], is_alone=True),
-    Test("bench-large-peer", "bench_large_peer", "the same steps as bench-large, with PostgreSQL in place of the node",
-         LARGE_STORE, setup=("postgresql",), needs_node=False,
-         full=["GIGABYTES=1 READ_SECONDS=1 OVERWRITE_SECONDS=5"], is_alone=True),
-    Test("bench-size", "bench_size", "disk space and memory of a table, as multiples of its items' JSON",
-         (Parameter("ORDERS", whole_number(5000), 200000, "items in each table"),), full=["ORDERS=5000"]),
-    Test("bench-access", "bench_access", "GET and PUT throughput with tokens, with TLS and with neither",
-         wrk_parameters(10, 3, 64, fewest_rounds=2), setup=("load", "faults")),
+    Test("bench-waits", "bench_waits", "how long an operator waits: for a stop, the console, a second node, a verdict",
+         (count("ROUNDS", 5, "runs of each case"),),
+         full=["ROUNDS=1"], is_alone=True),
+]
+
+TELEMETRY = [
+    Test("bench-observability", "bench_observability", "GET throughput with access log and traces on and off",
+         (*wrk_parameters(20, 2, 64, fewest_rounds=2),
+          Parameter("ONE_CORE", flag, False, "1: the whole node runs on one core")),
+         setup=("load",)),
     Test("bench-metrics", "bench_metrics", "time to count a request, compared with prometheus-cpp and client_golang",
          (count("ROUNDS", 5, "alternating runs"),), setup=("metrics-peers",), products=("bench-metrics",),
          needs_node=False),
+    Test("bench-history", "bench_history", "the recorder's processor time and bytes a day, and history over 14 days",
+         (count("TABLES", 1000, "tables, all of which get requests"),
+          count("LABELLED", 100, "tables with metrics of their own"),
+          Parameter("SAMPLES", whole_number(7), 57, "samples to measure, 10 s each"),
+          count("DAYS", 14, "days of history to search")), setup=("pictures",),
+         full=["TABLES=20 SAMPLES=7 DAYS=1"], is_alone=True),
 ]
+
+GROUPS = [
+    Group("Benchmarks of requests", REQUESTS),
+    Group("Benchmarks of large stores", SIZES),
+    Group("Benchmarks of backups, repair and an operator's waits", UPKEEP),
+    Group("Benchmarks of telemetry", TELEMETRY),
+]
+
+BENCHMARKS = [benchmark for group in GROUPS for benchmark in group.tests]

@@ -1,7 +1,7 @@
 """The table of system tests. Each row is a target of make, and says how CI and `make check-all` run it."""
 
 from harness.arguments import Parameter, one_of
-from harness.rows import Lane, Rules, Run
+from harness.rows import Group, Lane, Rules, Run
 from make_targets.campaigns import FAILURES, LOADS
 from make_targets.compatibility import COMPATIBILITY
 from make_targets.drills import DRILLS
@@ -22,16 +22,22 @@ ALL_RULES = [
           "every pytest test of both APIs", workers=3, tools=["faults", "go", "aws-go"]),
 ]
 
-GROUPS = {
-    "All rules": ALL_RULES,
-    "Rules of the APIs": API_RULES,
-    "Rules of commands, backups, members and telemetry": OPERATION_RULES,
-    "Earlier releases": COMPATIBILITY,
-    "Real clients and tools": SCRIPTS,
-    "Drills: a staged fault, and what the operator sees": DRILLS,
-    "Workloads under random faults": NEMESIS,
-    "Single failures and their repair": FAILURES,
-    "Load and size": LOADS,
-}
+SIMILAR_NAMES = """\
+Three names are alike. In the first two, the members change; the third is about the changes feed.
+  change-test      members are added, removed and replaced under load
+  change-faults    the same, with a fault during each change
+  changes-faults   the changes feed under faults"""
 
-TESTS = [test for group in GROUPS.values() for test in group]
+GROUPS = [
+    Group("All rules", ALL_RULES),
+    Group("Rules of the APIs", API_RULES),
+    Group("Rules of commands, backups, members and telemetry", OPERATION_RULES),
+    Group("Earlier releases", COMPATIBILITY),
+    Group("Real clients and tools", SCRIPTS),
+    Group("Drills: a staged fault, and what the operator sees", DRILLS),
+    Group("Workloads under random faults", NEMESIS, SIMILAR_NAMES),
+    Group("Single failures and their repair", FAILURES),
+    Group("Load and size", LOADS),
+]
+
+TESTS = [test for group in GROUPS for test in group.tests]

@@ -17,8 +17,9 @@ def output(command, folder, variables=()):
 
 
 def make_lines(tree):
-    """Reads the database of make. A name that only .PHONY lists has no recipe or prerequisite, and is no target."""
-    database = output(["make", "--print-data-base", "--question", "--no-builtin-rules", "help"], tree,
+    """Reads the database of make. A name that only .PHONY lists has no recipe or prerequisite, and is no target.
+    The Makefile defines the tests only if a goal needs them, and --question runs none."""
+    database = output(["make", "--print-data-base", "--question", "--no-builtin-rules", "fault-test"], tree,
                       {"MAKEFLAGS": ""})
     for entry in database.split("\n\n"):
         rule = re.search(r"^([a-z][a-z0-9-]*):(.*)", entry, re.MULTILINE)

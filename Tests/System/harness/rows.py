@@ -70,9 +70,10 @@ class Test(NamedTuple):
     needs_node: bool = True
     # Its runs in CI. A system test must state them.
     ci: Sequence[Run] | None = None
-    # The arguments of its runs in `make check-all`, if it has other runs than one with the defaults.
+    # The arguments of its runs in `make check-all`, if it has other runs than one with the defaults. A test that
+    # another one contains has none.
     full: Sequence[str] | None = None
-    # Whether `make check-all` runs nothing beside it.
+    # Whether `make check-all` runs only work of the lowest priority beside it.
     is_alone: bool = False
 
     @property
@@ -97,3 +98,11 @@ class Rules(NamedTuple):
     products = ()
     needs_packages = True
     needs_node = True
+
+
+class Group(NamedTuple):
+    """The rows of one purpose. `make help-all` prints the note below them."""
+
+    title: str
+    tests: Sequence[Test | Rules]
+    note: str = ""

@@ -11,6 +11,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 import traceback
 
@@ -67,12 +68,19 @@ class TestRun:
         print(line, flush=True)
 
 
-def main(program, tests):
-    """Runs the test that the command line names. Returns the exit code: 0 passed, 1 failed, 2 wrong arguments."""
-    by_name = {test.name: test for test in tests}
+def main(program, groups):
+    """Runs the test that the command line names. Returns the exit code: 0 passed, 1 failed, 2 wrong arguments.
+    The Makefile uses the options --names, --targets and --parameters."""
+    by_name = {test.name: test for group in groups for test in group.tests}
     name = sys.argv[1] if len(sys.argv) > 1 else ""
+    if name == "--names":
+        print(*by_name)
+        return 0
+    if name == "--targets":
+        print_groups(groups, "make ", sys.stdout)
+        return 0
     if name in ("", "help", "-h", "--help"):
-        print_tests(program, tests, sys.stdout if name else sys.stderr)
+        print_tests(program, groups, sys.stdout if name else sys.stderr)
         return 0 if name else 2
     if name not in by_name:
         print(f"{program}: there is no test '{name}'; the tests are {', '.join(by_name)}", file=sys.stderr)
@@ -96,11 +104,19 @@ def main(program, tests):
     return run_rules(test, values) if isinstance(test, Rules) else run(test, values)
 
 
-def print_tests(program, tests, stream):
+def print_tests(program, groups, stream):
     print(f"Usage: {program} TEST [NAME=value ...]\n\n"
-          f"`{program} TEST help` prints what a test proves and its parameters.\n", file=stream)
-    for test in tests:
-        print(f"  {test.name:20} {test.summary}", file=stream)
+          f"`{program} TEST help` prints what a test proves and its parameters.", file=stream)
+    print_groups(groups, "", stream)
+
+
+def print_groups(groups, prefix, stream):
+    for group in groups:
+        print(f"\n{group.title}:", file=stream)
+        for test in group.tests:
+            print(f"  {prefix}{test.name:22} {test.summary}", file=stream)
+        if group.note:
+            print("\n" + textwrap.indent(group.note, "  "), file=stream)
 
 
 def print_usage(program, test, stream):
