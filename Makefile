@@ -152,13 +152,14 @@ lint: ## check lengths, imports, words, names and documents, and test the rules 
 	@scripts/check-baseline
 	@python3 Tests/Lint/test_linting.py
 	@python3 Tests/Lint/test_ci.py
+	@python3 Tests/Lint/test_check_all.py
 	@python3 Tests/Lint/test_makefile.py
 	@python3 Tests/Lint/test_compile.py
 	@python3 Tests/Lint/test_compilers.py
 	@python3 Tests/Lint/test_diagnosis_coverage.py
 	@python3 Tests/Lint/test_arguments.py
 
-check-all: ## run every test and campaign, which takes hours
+check-all: ## run every test and campaign, which takes hours (RESUME=1 continues; PLAN=1 prints the schedule)
 	@scripts/setup --with checks
 	@scripts/check-all
 

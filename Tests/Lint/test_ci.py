@@ -6,6 +6,7 @@ import random
 import re
 import sys
 import unittest
+from collections import Counter
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -14,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).parents[2] / "scripts"))
 from ci import repository  # noqa: E402
 from ci.baseline import unexplained_rises  # noqa: E402
 from ci.order import ordered, rotation  # noqa: E402
-from ci.table import LANES, TESTS, Area, Lane, full_runs  # noqa: E402
+from ci.table import BENCHMARKS, LANES, TARGETS, TESTS, Area, Lane, Rules  # noqa: E402
 
 QUEUE = {lane: checks for lane, checks in LANES.items() if not lane.is_core}
 BUSY, FAULTS, ALONE = LANES[Lane.BUSY], LANES[Lane.FAULTS], LANES[Lane.ALONE]
@@ -103,9 +104,15 @@ class TableTests(unittest.TestCase):
         patterns = [pattern for row in TESTS for pattern in getattr(row, "files", "").split()]
         self.assertEqual([pattern for pattern in patterns if not any(SYSTEM.glob(pattern))], [])
 
-    def test_check_all_runs_every_check_of_ci(self):
-        full = {run.split()[0] for is_alone in (False, True) for run in full_runs(is_alone)}
-        self.assertEqual({check.target for checks in LANES.values() for check in checks} - full, set())
+    def test_only_a_released_target_names_pytest_files(self):
+        released = {line.removeprefix("make ") for path in SYSTEM.glob("fixtures/surface-*/make-*.txt")
+                    for line in path.read_text().splitlines()}
+        self.assertEqual({row.name for row in TESTS if isinstance(row, Rules)} - released, set(),
+                         "`make rules` runs every pytest file, and CASE chooses among them; add no target for one")
+
+    def test_no_two_rows_have_one_name(self):
+        names = Counter(row.name for row in [*TESTS, *BENCHMARKS, *TARGETS])
+        self.assertEqual([name for name, count in names.items() if count > 1], [])
 
     def test_ci_serves_every_lane(self):
         script = (repository.ROOT / ".ci/run").read_text()

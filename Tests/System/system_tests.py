@@ -17,7 +17,7 @@ ALL_RULES = [
     rules("rules", "api operations compatibility", "every pytest test of both APIs, the commands and the telemetry",
           Parameter("QUIET", one_of("also", "only", "not"), "also", "whether the tests with the mark quiet run"),
           workers=5, tools=ALL_TOOLS, ci=[Run(Lane.QUIET, "QUIET=only WORKERS=1"), Run(Lane.RULES, "QUIET=not")],
-          full=["QUIET=only WORKERS=1", "QUIET=not"], is_alone=True),
+          full=["QUIET=only WORKERS=1", "QUIET=not"]),
     rules("api-rules", "api operations/telemetry/test_diagnosis.py operations/test_expired_restores.py",
           "every pytest test of both APIs", workers=3, tools=["faults", "go", "aws-go"]),
 ]

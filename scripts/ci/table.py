@@ -10,7 +10,10 @@ sys.path[:0] = [str(ROOT / "Tests/System"), str(ROOT / "Tests/Benchmarks")]
 
 from benchmarks import BENCHMARKS  # noqa: E402
 from harness.areas import Area  # noqa: E402
-from harness.rows import Lane, Run, Test  # noqa: E402
+from harness.rows import Lane, Rules, Run, Test  # noqa: E402
+from make_targets.compatibility import RELEASES  # noqa: E402, F401
+from make_targets.drills import DRILLS  # noqa: E402, F401
+from make_targets.nemesis import NEMESIS  # noqa: E402, F401
 from system_tests import TESTS  # noqa: E402
 
 
@@ -65,12 +68,9 @@ def checks_of(lane: Lane) -> Iterator[Check]:
                 yield Check(name, run.areas, command or f"make {name}", file)
 
 
-def full_runs(is_alone: bool) -> Iterator[str]:
-    """Yields the arguments of make for the runs of `make check-all`. A benchmark runs only if its row says how."""
-    for row in [*TARGETS, *TESTS, *(benchmark for benchmark in BENCHMARKS if benchmark.full)]:
-        if row.is_alone == is_alone:
-            for arguments in [""] if row.full is None else row.full:
-                yield f"{row.name} {arguments}".strip()
+def full_runs(row: Target | Test | Rules) -> list[str]:
+    """Returns the arguments of make for the row's runs in `make check-all`."""
+    return [f"{row.name} {arguments}".strip() for arguments in ([""] if row.full is None else row.full)]
 
 
 LANES: dict[Lane, list[Check]] = {lane: list(checks_of(lane)) for lane in Lane}

@@ -7,7 +7,7 @@ from make_targets.parameters import SEED, count
 SCRIPTS = [
     # `make test` runs it.
     Test("three-nodes", "operations.three_nodes", "three processes form a cluster and keep a write when one is killed",
-         ci=()),
+         ci=(), full=[]),
     Test("examples", "api.examples", "the programs in examples/ work on three nodes, and lose no edit",
          setup=("examples", "venv"), needs_packages=True,
          ci=[Run(Lane.CLIENTS)]),
@@ -41,7 +41,7 @@ SCRIPTS = [
     # `make check-tracing` runs it.
     Test("check-otlp", "operations.check_otlp", "OpenTelemetry's own decoder reads the spans that our encoders write",
          setup=("venv",), needs_packages=True, needs_node=False,
-         ci=()),
+         ci=(), full=[]),
     Test("check-tracing", "operations.check_tracing", "traces of requests over three nodes, and collectors that fail",
          (count("SPANS", 100000, "spans to collect", minimum=100),), setup=("venv",),
          ci=[Run(Lane.QUIET, "SPANS=20000")], is_alone=True),
