@@ -1,4 +1,4 @@
-"""What the checks of `make check-all` cost on two cores. Together they must take less than three hours.
+"""The costs of the checks of `make check-all` on two cores. Together they must take less than three hours.
 
 The numbers decide only which checks start first, how many run at once, and when one counts as hung. The summary of a
 run prints the measured ones beside them, and `make check-all PLAN=1` the schedule that follows from them.

@@ -6,6 +6,7 @@ import subprocess
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache, partial
 from pathlib import Path
+from typing import TypeAlias
 
 from ci.budget import ALL_DRILLS, ALL_NEMESIS_RUNS, COSTS, USUAL, Cost, cost_of
 from ci.inputs import BENCHMARKS, SYSTEM, Part, digests, files_of, scripts_of
@@ -14,7 +15,7 @@ from ci.schedule import Job, Sharing
 from ci.table import BENCHMARKS as BENCHMARK_ROWS
 from ci.table import DRILLS, NEMESIS, RELEASES, TARGETS, TESTS, Rules, Target, Test, full_runs
 
-Row = Target | Test | Rules
+Row: TypeAlias = Target | Test | Rules
 
 FOLDER = ROOT / ".build/check-all"
 # The checks start copies, because a later build in .build may link the programs again while a test starts them.
@@ -38,7 +39,7 @@ BUILDS = {
     "build race-test": ("make race-build", ("race-test",)),
     "build fuzzers": ("scripts/fuzz --build-only", ("fuzz",)),
 }
-# What the Makefile's own checks depend on, beside the sources and the tools.
+# The parts on which the Makefile's own checks depend, beside the sources and the tools.
 PARTS = {
     "lint": tuple(Part),
     "test": (Part.SIMULATION, Part.SWIFT_TESTS, Part.PAGES),

@@ -1,4 +1,4 @@
-"""What `make check-all` records about each job in its folder: NAME.log, NAME.passed, and a line in durations.tsv."""
+"""The records of each job in the folder of `make check-all`: NAME.log, NAME.passed, and a line in durations.tsv."""
 
 import json
 import re
@@ -79,8 +79,8 @@ def save_durations(folder: Path, results: Collection[Result]) -> None:
 
 
 def summary(folder: Path, results: Collection[Result]) -> Iterator[str]:
-    for *numbers, sharing, verdict, name in duration_rows(results):
-        yield f"{''.join(number.rjust(9) for number in numbers)}  {sharing:12}{verdict:15}{name}"
+    for *numbers, sharing, outcome, name in duration_rows(results):
+        yield f"{''.join(number.rjust(9) for number in numbers)}  {sharing:12}{outcome:15}{name}"
     yield ""
     for kind in Sharing:
         times = [result.times for result in results if result.job.sharing is kind]

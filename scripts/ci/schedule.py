@@ -5,6 +5,7 @@ run alone come first, because most of them wait, and the builds for later jobs a
 side by side, the longest first.
 """
 
+import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from enum import Enum
 from typing import NamedTuple
@@ -15,11 +16,10 @@ from ci.budget import Cost
 OVERBOOKING = 1.5
 # A build has phases that use one core, which a second job fills.
 BACKGROUND_JOBS = 2
-STEP_MINUTES = 0.1
 
 
 class Sharing(Enum):
-    """What may run beside a job. The cases are in the order in which jobs are preferred."""
+    """Says which jobs may run beside a job. The cases are in the order in which jobs are preferred."""
 
     # Only jobs of the background run beside it.
     ALONE = "alone"
@@ -97,10 +97,12 @@ def projection(jobs: Sequence[Job], limits: Limits) -> Iterator[tuple[Job, float
             left[job] = job.cost.minutes
         if not left:
             return
-        now += STEP_MINUTES
-        for job, speed in list(speeds(left, limits.cores)):
-            left[job] -= speed * STEP_MINUTES
-            if left[job] < STEP_MINUTES / 2:
+        working = [(job, speed) for job, speed in speeds(left, limits.cores) if speed > 0]
+        step = min(left[job] / speed for job, speed in working)
+        now += step
+        for job, speed in working:
+            left[job] -= speed * step
+            if math.isclose(left[job], 0, abs_tol=1e-6):
                 del left[job]
                 passed.add(job.name)
                 yield job, starts[job], now
