@@ -58,7 +58,7 @@ REQUESTS = [
          (count("REQUESTS", 1008, "requests of each kind"),
           count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),
           Parameter("WRITE", flag, False, "1: store the numbers in request_cost.json")), setup=("profile",),
-         ci=[Run(Lane.LAST)], full=[""]),
+         ci=[Run(Lane.LAST)], full=[""], is_alone=True),
     Test("bench-dynamodb", "bench_dynamodb", "the DynamoDB API beside native requests, and Query as a table grows",
          (Parameter("CASES", list_of(one_of(*DYNAMODB_CASES)), None, f"only these parts: {','.join(DYNAMODB_CASES)}"),
           Parameter("ITEMS", whole_number(10), 1000000, "items of the large table, for queries"),

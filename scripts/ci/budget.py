@@ -37,7 +37,7 @@ COSTS: dict[str, Cost] = {
     "mutants": Cost(24, 2),
     "simulate": Cost(13, 2),
     "lint": Cost(2, 1),
-    # Unit tests and rules.
+    # Unit tests, rules and scripts.
     "test": Cost(10, 2),
     "test-rocksdb": Cost(3, 1.7),
     "rules QUIET=not": Cost(18, 1.8),
@@ -47,6 +47,12 @@ COSTS: dict[str, Cost] = {
     "check-openapi": Cost(4, 1),
     "console": Cost(3, 0.7),
     "check-tracing": Cost(2, 1),
+    "old-directories": Cost(1, 0.6),
+    "restore": Cost(0.4, 0.5),
+    "cli": Cost(0.4, 0.3),
+    "collapsed-paths": Cost(0.3, 0.7),
+    "environments": Cost(0.3, 0.4),
+    "surface": Cost(0.5, 0.5),
     "race-test": Cost(2, 2),
     # Campaigns that mostly wait.
     "healthy-use": Cost(30, 0.5),
@@ -58,7 +64,8 @@ COSTS: dict[str, Cost] = {
     "restored-copies": Cost(3, 0.3),
     "skew": Cost(2, 0.3),
     "slow-clients": Cost(1, 0.3),
-    "host-names": Cost(1, 0.1),
+    "host-names": Cost(0.2, 0.2),
+    "rescue": Cost(0.3, 0.3),
     # Campaigns under load. These two write at a fixed rate and allow no refusal, so they reserve both cores.
     "outage": Cost(4, 2),
     "change-cost": Cost(4, 2),
@@ -72,6 +79,8 @@ COSTS: dict[str, Cost] = {
     "dynamodb-differential": Cost(3, 1),
     "user-files": Cost(2, 1.5),
     "bulk-import": Cost(2, 1.5),
+    # The longest of the benchmarks, which are outside the goal because most runs leave them out.
+    "bench": Cost(4, 1.5),
 }
 
 

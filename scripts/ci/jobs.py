@@ -28,8 +28,8 @@ SETTINGS = ("OPTIMIZE", "JUDGE_TIMES", "WARNINGS_AS_ERRORS", "FLAGS", "CASE", "F
 
 # These only compute. The fuzzers do not belong here, because each input has a time limit.
 COMPUTING = {"lint", "mutants", "simulate"}
-# These fail on a stall of 250 ms, or count work that a busy machine changes.
-UNDISTURBED = {"overload", "own-writes", "request-cost"}
+# These load all cores themselves, and fail if a node stalls: own-writes after 250 ms.
+UNDISTURBED = {"overload", "own-writes"}
 # These need no build in .build, so they may start before that of the programs has ended.
 WITHOUT_PROGRAMS = {"lint", "mutants"}
 
