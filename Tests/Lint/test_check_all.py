@@ -91,8 +91,10 @@ class ScheduleTests(unittest.TestCase):
             yield [job for job, start, end in planned if start <= moment < end]
 
     def test_no_more_jobs_run_at_once_than_were_asked_for(self):
+        light = [Job(str(number), "", Cost(1, 0.1)) for number in range(10)]
         for jobs in 1, 3, 6:
-            self.assertEqual(max(map(len, self.crowds(Limits(jobs, cores=2)))), jobs)
+            self.assertEqual(sum(start == 0 for _, start, _ in projection(light, Limits(jobs, cores=2))), jobs)
+            self.assertLessEqual(max(map(len, self.crowds(Limits(jobs, cores=2)))), jobs)
 
     def test_only_the_background_runs_beside_a_job_that_is_alone(self):
         for cores in 1, 2, 16:
