@@ -165,7 +165,11 @@ check-all: ## run every test and campaign, which takes hours (RESUME=1 continues
 
 simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
 	@scripts/simulate --seeds $(SEEDS)
+	@.build/release/simulate --situation offers --without-pauses --seeds $$((($(SEEDS) + 4) / 5))
 	@.build/release/simulate --situations --seeds 1
+
+compare-builds: ### check that the debug and the release build of the simulation give the same transcripts
+	@scripts/compare-builds
 
 mutants: ### plant one fault after another and check that the simulation detects each (SAMPLE=number: fewer)
 	@scripts/simulate --mutants $(if $(SAMPLE),--sample $(SAMPLE))

@@ -27,7 +27,7 @@ TEXT_RECORDS_RELEASE = "d8804d19"
 SETTINGS = ("OPTIMIZE", "JUDGE_TIMES", "WARNINGS_AS_ERRORS", "FLAGS", "CASE", "FILTER", "SEEDS", "SAMPLE", "SECONDS")
 
 # These only compute. The fuzzers do not belong here, because each input has a time limit.
-COMPUTING = {"lint", "mutants", "simulate"}
+COMPUTING = {"lint", "mutants", "simulate", "compare-builds"}
 # These load all cores themselves, and fail if a node stalls: own-writes after 250 ms.
 UNDISTURBED = {"overload", "own-writes"}
 # These need no build in .build, so they may start before that of the programs has ended.
@@ -35,7 +35,7 @@ WITHOUT_PROGRAMS = {"lint", "mutants"}
 
 # The builds that a target would otherwise make itself, at the usual priority and with both cores.
 BUILDS = {
-    "build tests": ("scripts/test --build-only", ("test", "check-tracing")),
+    "build tests": ("scripts/test --build-only", ("test", "check-tracing", "compare-builds")),
     "build race-test": ("make race-build", ("race-test",)),
     "build fuzzers": ("scripts/fuzz --build-only", ("fuzz",)),
 }
@@ -47,6 +47,7 @@ PARTS = {
     "fuzz": (Part.SWIFT_TESTS,),
     "mutants": (Part.SIMULATION,),
     "simulate": (Part.SIMULATION,),
+    "compare-builds": (Part.SIMULATION,),
     "package-test": (Part.PAGES,),
 }
 

@@ -40,6 +40,7 @@ TARGETS: list[Target] = [
     Target("lint"),
     Target("simulate", [Run(Lane.BUILDS, "", Area.SIMULATION, Area.QUORUMS, Area.MEMBERS)],
            command=f"{IDLE} scripts/simulate --seeds 1000"),
+    Target("compare-builds", [Run(Lane.LAST)]),
     Target("test", full=["ALL=1"], is_alone=True),
     Target("test-rocksdb", is_alone=True),
 ]
