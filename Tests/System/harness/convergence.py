@@ -7,6 +7,7 @@ from harness.http_client import Unanswered
 from harness.node_queries import Backlog, ask_json, count_of, metric, table_counts, unequal_keys
 
 POLL_SECONDS = 0.25
+REPLICAS = 3
 SETTLED_STATES = {"alive"}
 
 
@@ -39,7 +40,7 @@ class Convergence:
         """Waits and records the check. `since` names the event after which the wait starts."""
         took = self.wait(seconds)
         checks.expect(took is not None, (
-            f"all replicas are equal {took:.1f} s after {since} (limit {seconds} s): {self.count} items on each node, "
+            f"all replicas are equal {took:.1f} s after {since} (limit {seconds} s): {self.count} items, N copies, "
             f"exact counts, the same version of each of {self.key_count} keys, no fences") if took is not None else
             f"replicas still differ {seconds} s after {since}: {self.problem}")
         return took
@@ -51,12 +52,13 @@ class Convergence:
         self.unequal = unequal_keys(nodes[0], self.table, self.unequal)
         self.fences = {node.node_id: metric(node, "hedgehog_fences") for node in nodes}
         return (not self.unequal and not any(self.fences.values())
-                and len(self.counts) == len(nodes) and len(set(self.counts.values())) == 1
+                and len(self.counts) == len(nodes) and max(self.counts.values()) <= self.count
+                and sum(self.counts.values()) == min(REPLICAS, len(nodes)) * self.count
                 and set(self.exact) == {(self.count, True)})
 
     @property
     def count(self):
-        return next(iter(self.counts.values()), 0)
+        return self.exact[0][0] if self.exact else 0
 
     @property
     def problem(self):

@@ -3,7 +3,7 @@
 import json
 import time
 
-from harness.checks import PATIENCE, wait_until
+from harness.checks import PATIENCE
 from harness.node import NodeFailure
 from harness.node_queries import ask_json
 
@@ -37,14 +37,6 @@ def begin_removing(asked, node):
 
 def cancel_change(asked):
     ask_until(asked, is_accepted, "DELETE", "changes/current")
-
-
-def set_replication(asked, members, replicas, read, write):
-    """Changes N, R and W, and waits until each of `members` has the new values."""
-    wanted = {"replication_n": replicas, "read_quorum": read, "write_quorum": write}
-    ask_until(asked, is_accepted, "POST", "changes", wanted)
-    wait_until(lambda: all(wanted.items() <= ask_json(member, "/api/v1/cluster/status").items() for member in members),
-               f"all members have {wanted}", CHANGE_SECONDS)
 
 
 def wait_for_membership(members, node, is_member, seconds=CHANGE_SECONDS, poll_seconds=POLL_SECONDS):

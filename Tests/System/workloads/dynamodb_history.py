@@ -6,7 +6,8 @@ becomes a get of the stamp that it replaced, and a write. `violations` checks th
 
 from collections import Counter, defaultdict, namedtuple
 
-from workloads.mixed_workload import History, Request
+from harness.history_checker import linearizability_violations
+from workloads.mixed_workload import Request
 
 DONE, CONDITION_FAILED, UNSENT, UNANSWERED = "ok", "ConditionalCheckFailedException", "not sent", "no answer"
 REFUSALS = ("ThrottlingException", "ServiceUnavailable")
@@ -33,17 +34,6 @@ def requests_of(operation):
     if operation.kind in WRITES:
         result = (200,) if operation.result == DONE else (0,) if operation.result in UNKNOWN else (400, "not_applied")
         yield request(WRITES[operation.kind], operation.stamp, *result)
-
-
-def history_of(operations, path):
-    history = History(path)
-    for operation in operations:
-        for request in requests_of(operation):
-            history.add(request)
-        if operation.result not in (DONE, CONDITION_FAILED, UNSENT, *REFUSALS, *UNKNOWN):
-            history.add_unexpected(str(operation))
-    history.close()
-    return history
 
 
 def counter_violations(operations):
@@ -84,11 +74,15 @@ def violations(operations):
     by_key = defaultdict(list)
     for operation in operations:
         by_key[operation.key].append(operation)
-    return [f"{key}: {sentence}" for key, own in by_key.items()
-            for sentence in (counter_violations if key.startswith("counter") else lock_violations)(own)]
+        if operation.result not in (DONE, CONDITION_FAILED, UNSENT, *REFUSALS, *UNKNOWN):
+            yield f"an unexpected answer: {operation}"
+    for key, own in by_key.items():
+        judge = counter_violations if key.startswith("counter") else lock_violations
+        yield from (f"{key}: {sentence}" for sentence in judge(own))
+    yield from linearizability_violations([request for operation in operations for request in requests_of(operation)])
 
 
-def tampered(operations):
+def forgeries(operations):
     """Yields the name of a fault, and the history of one key that is changed as if a node had that fault."""
     def done(kind):
         found = [operation for operation in operations if (operation.kind, operation.result) == (kind, DONE)]

@@ -1,20 +1,24 @@
-"""Clients that use counters and locks through boto3. boto3 does not retry, so each attempt is an operation."""
+"""Clients that use counters and locks through boto3. boto3 does not retry, so each attempt is an operation.
+
+Before the faults, 32 clients put and update one item, and none of them may get a 500.
+"""
 
 import itertools
-import random
 import threading
+from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
 
-from botocore.exceptions import ClientError, ConnectTimeoutError, EndpointConnectionError, HTTPClientError
+from botocore.exceptions import ClientError, ConnectTimeoutError, EndpointConnectionError, HTTPClientError, SSLError
 from harness import dynamo
-from harness.checks import wait_until
-
-from workloads.dynamodb_history import DONE, READS, UNANSWERED, UNSENT, WRITES, Item, Operation
+from workloads import dynamodb_history
+from workloads.dynamodb_history import (CONDITION_FAILED, DONE, READS, REFUSALS, UNANSWERED, UNSENT, WRITES, Item,
+                                        Operation)
 from workloads.mixed_workload import now
+from workloads.workload import Goal, Unserved, Workload
 
 TABLE = "shared"
 CLIENTS = 8
-THINK_SECONDS = 0.04
+CONTENDERS, WRITES_EACH = 32, 30
 # Half of the clients abandon their request at a frozen node, and the others wait for its answer.
 TIMEOUTS_SECONDS = (60, 1.5)
 COUNTERS, LOCKS = ([f"{kind}/{number}" for number in range(3)] for kind in ("counter", "lock"))
@@ -59,7 +63,7 @@ def outcome_of(call, *arguments, **parameters):
         return error.response["Error"]["Code"], error.response.get("Item")
     except (EndpointConnectionError, ConnectTimeoutError):
         return UNSENT, None
-    except HTTPClientError:
+    except (HTTPClientError, SSLError):
         return UNANSWERED, None
 
 
@@ -71,55 +75,80 @@ def item_of(attributes):
     return Item(attributes["stamp"]["S"], int(attributes["n"]["N"]), attributes["earlier"].get("S"))
 
 
-class Workload:
-    def __init__(self, seed):
-        self.seed = seed
-        self.nodes, self.sdks, self.operations, self.clients = [], {}, [], []
-        self.stamps = itertools.count()
-        self.is_stopped = threading.Event()
-
-    def use(self, nodes):
-        for node in set(nodes) - self.sdks.keys():
-            self.sdks[node] = [dynamo.client(node, read_timeout=seconds) for seconds in TIMEOUTS_SECONDS]
-        self.nodes = list(nodes)
+class Locks(Workload):
+    promise = "counters and locks are linearizable, each increment counts once, and a refused write has no effect"
+    goals = {"GetItem": Goal(3), "Query": Goal(3), "increment": Goal(3), "acquire": Goal(1), "release": Goal(1)}
+    violations = staticmethod(dynamodb_history.violations)
+    forgeries = staticmethod(dynamodb_history.forgeries)
 
     def start(self):
-        pool = ThreadPoolExecutor(CLIENTS)
-        self.clients = [pool.submit(self._work, client) for client in range(CLIENTS)]
+        self.operations = []
+        self.sdks = {}
+        self.sdk_lock = threading.Lock()
+        # For each client and lock, the owner that the client saw last.
+        self.owners = defaultdict(dict)
+        self.members.create(TABLE, id="N", kind="S")
+        self.contend()
+        self.spawn(self.operate, 0.04, CLIENTS)
+
+    def sdk(self, node, timeout_seconds):
+        with self.sdk_lock:
+            if (node, timeout_seconds) not in self.sdks:
+                self.sdks[node, timeout_seconds] = dynamo.client(
+                    node, self.members.credentials, authority=self.members.authority, read_timeout=timeout_seconds,
+                    max_pool_connections=CONTENDERS)
+            return self.sdks[node, timeout_seconds]
+
+    def contend(self):
+        def write(client, turn):
+            sdk = self.sdk(nodes[client % len(nodes)], max(TIMEOUTS_SECONDS))
+            if (client + turn) % 2:
+                return outcome_of(sdk.put_item, TableName=TABLE, Item={**key, "n": {"N": str(client)}})[0]
+            return outcome_of(sdk.update_item, TableName=TABLE, Key=key, UpdateExpression="ADD n :one",
+                              ExpressionAttributeValues={":one": {"N": "1"}}, ReturnValues="UPDATED_NEW")[0]
+
+        nodes, key = self.members.nodes, key_of("contended/9")
+        with ThreadPoolExecutor(CONTENDERS) as pool:
+            results = list(pool.map(lambda client: [write(client, n) for n in range(WRITES_EACH)], range(CONTENDERS)))
+        total = Counter(itertools.chain(*results))
+        self.expect(total.keys() <= {DONE, "ThrottlingException"} and all(DONE in own for own in results),
+                    f"{CONTENDERS} clients put and update one item, each with success and without a 500: {dict(total)}")
 
     def perform(self, node, kind, key, owner=None, client=CLIENTS):
-        stamp, start = owner or f"s{next(self.stamps)}", now()
-        result, attributes = outcome_of(send, self.sdks[node][client % 2], kind, key, stamp)
+        stamp, start = owner or f"s{next(self.numbers)}", now()
+        result, attributes = outcome_of(send, self.sdk(node, TIMEOUTS_SECONDS[client % 2]), kind, key, stamp)
         operation = Operation(kind, key, stamp, client, node.node_id, start, now(), result, item_of(attributes))
         self.operations.append(operation)
         return operation
 
-    def _work(self, client):
+    def operate(self, client):
         """A client releases the owner that it saw last, as after a lease, so that no lock stays taken."""
-        chance, owners = random.Random(f"{self.seed}/{client}"), {}
-        while not self.is_stopped.wait(chance.uniform(0, 2 * THINK_SECONDS)):
-            key = chance.choice(COUNTERS + LOCKS)
-            write = "increment" if key in COUNTERS else "release" if owners.get(key) else "acquire"
-            kind = chance.choice([*READS, *[write] * 3])
-            made = self.perform(chance.choice(self.nodes), kind, key, kind == "release" and owners[key], client)
-            owners[key] = {("acquire", DONE): made.stamp, ("release", DONE): None}.get(
-                (kind, made.result), made.item.stamp)
+        owners = self.owners[client.number]
+        key = client.chance.choice(COUNTERS + LOCKS)
+        write = "increment" if key in COUNTERS else "release" if owners.get(key) else "acquire"
+        kind = client.chance.choice([*READS, *[write] * 3])
+        node = client.any_node()
+        made = self.perform(node, kind, key, kind == "release" and owners[key], client.number)
+        owners[key] = {("acquire", DONE): made.stamp, ("release", DONE): None}.get((kind, made.result), made.item.stamp)
+        if made.result == UNANSWERED:
+            client.avoid(node)
+        if made.result != DONE:
+            self.last_refusal = made
+            raise Unserved
+        return kind
 
-    def wait_for_progress(self):
-        first = len(self.operations)
-        wanted = {(node.node_id, kind, DONE) for node in self.nodes for kind in (*READS, *WRITES)}
+    def after_fault(self, _):
+        for node, kind in itertools.product(self.members.nodes, [*READS, "increment"]):
+            self.insist_at(node, kind, COUNTERS[0])
 
-        def has_progressed():
-            for client in self.clients:
-                if client.done():
-                    client.result()  # raises the error that ended the client
-            return wanted <= {(made.node, made.kind, made.result) for made in self.operations[first:]}
-        wait_until(has_progressed, "each kind of operation succeeds through each member")
+    def insist_at(self, node, kind, key):
+        self.wait_until(lambda: self.perform(node, kind, key).result == DONE, f"{node.node_id} serves {kind} of {key}")
 
-    def finish(self):
-        """Stops the clients, and reads each key in both ways through each node."""
-        self.is_stopped.set()
-        for client in self.clients:
-            client.result()
-        for read in itertools.product(self.nodes, READS, COUNTERS + LOCKS):
-            wait_until(lambda read=read: self.perform(*read).result == DONE, f"a last {read[1]} of {read[2]} succeeds")
+    def history(self):
+        """Reads each key in both ways through each node."""
+        for read in itertools.product(self.members.nodes, READS, COUNTERS + LOCKS):
+            self.insist_at(*read)
+        results = Counter(operation.result for operation in self.operations if operation.kind in WRITES)
+        is_refused = results.keys() & REFUSALS or all(step.name != "kill-two" for step in self.plan.steps)
+        self.expect(results[CONDITION_FAILED] and is_refused, f"writes met false conditions and refusals: {results}")
+        return self.operations

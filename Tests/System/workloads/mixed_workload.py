@@ -1,4 +1,4 @@
-"""Clients of the fault test. Each sends its requests to one node, mixes operations over shared keys and records all.
+"""Clients of registers. Each sends its requests to one node, mixes operations over shared keys and records all.
 
 Half of the shared keys receive strong writes only, so none of their acknowledged writes may be lost; the others mix
 both consistencies. Each client also puts keys of its own once, with an eventual write, and never again: such a key must
@@ -23,7 +23,7 @@ LARGE_SHARE, LARGE_COPIES = 0.02, 3000
 THINK_SECONDS = 0.02
 # The time that a client waits for a response. It is longer than the operation timeout, because a running node answers
 # even an operation that it could not finish.
-RESPONSE_SECONDS = 7
+RESPONSE_SECONDS = 12
 REFUSED_PAUSE_SECONDS = 0.05
 FINAL_CLIENT, FINAL_TRIES, REPEAT_SECONDS = 1000, 20, 0.1
 
@@ -186,15 +186,18 @@ class Client(Caller):
 
     def _run(self):
         while not self.is_stopped.is_set():
-            draw = self.chance.random()
-            if draw < self.mix.once:
-                self._put_once()
-            elif draw < self.mix.once + self.mix.delete_once:
-                self._delete_once()
-            else:
-                self._mixed()
+            self.step()
             self.is_stopped.wait(self.chance.uniform(0, 2 * THINK_SECONDS))
         self.close()
+
+    def step(self):
+        """Returns a request for a shared key, which may follow requests for own keys."""
+        draw = self.chance.random()
+        if draw < self.mix.once:
+            self._put_once()
+        elif draw < self.mix.once + self.mix.delete_once:
+            self._delete_once()
+        return self._mixed()
 
     def _mixed(self):
         index = self.chance.randrange(len(self.keys))
@@ -203,6 +206,7 @@ class Client(Caller):
         is_strong = self.chance.random() < STRONG_SHARE or (op != "get" and takes_strong_writes_only(index))
         request = Request(self.keys[index], self.number, self.node_number, op, "strong" if is_strong else "eventual")
         self._send(request)
+        return request
 
     def _put_once(self):
         request = Request(f"once-{self.number}-{self.sequence}", self.number, self.node_number, "put", "eventual")
@@ -241,23 +245,22 @@ class Client(Caller):
 
 def read_all_keys(cluster, history, last_generation):
     """Reads every shared key strongly through every node and records the reads. They end the history of each key."""
-    for number in cluster.numbers:
-        caller = Caller(FINAL_CLIENT + number, number, cluster.node(number), history)
+    for node in cluster.nodes:
+        number = int(node.node_id.removeprefix("node-"))
+        caller = Caller(FINAL_CLIENT + number, number, node, history)
         for generation in range(last_generation + 1):
             for key in keys_of(generation):
-                if not repeat(caller, "get", key, FINAL_TRIES).is_served:
+                if not read_until_served(caller, key):
                     history.add_unexpected(f"without any fault, a strong read of {key} through node-{number} fails")
         caller.close()
 
 
-def repeat(caller, op, key, tries):
-    """Sends a strong operation until it is served, at most `tries` times. Returns the last request."""
-    for turn in range(tries):
-        value = f"c{caller.number}-{key}-{turn}" if op == "put" else None
-        request = Request(key, caller.number, caller.node_number, op, "strong", value)
-        caller.perform(request, document(value, 1) if value else None)
+def read_until_served(caller, key):
+    for _ in range(FINAL_TRIES):
+        request = Request(key, caller.number, caller.node_number, "get", "strong")
+        caller.perform(request)
         caller.history.add(request)
         if request.is_served:
-            break
+            return True
         time.sleep(REPEAT_SECONDS)
-    return request
+    return False
