@@ -9,7 +9,7 @@ from collections import namedtuple
 
 from harness.dynamo_values import values
 from harness.transactions import get, update
-from workloads.workload import Goal, Workload, insist
+from workloads.workload import Goal, Need, Workload, insist
 
 TABLES = "checking", "savings"
 ACCOUNTS = [(table, f"account-{number}") for table in TABLES for number in range(6)]
@@ -22,7 +22,8 @@ State = namedtuple("State", "name balances counts least most", defaults=((), (),
 
 class Bank(Workload):
     promise = "every TransactGetItems sees the total, and each transfer counts once"
-    goals = {"transfer": Goal(10), "audit": Goal(2)}
+    # The receipt of a token expires, so it needs cluster time.
+    goals = {"transfer": Goal(10, Need.TIME), "audit": Goal(2)}
 
     def start(self):
         self.transfers = [0] * CLIENTS

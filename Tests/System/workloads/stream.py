@@ -15,7 +15,7 @@ from collections import Counter, namedtuple
 
 from harness.dynamo_values import item, puts, same_items, values
 from harness.streams import Consumer, misplaced, ranges, replay, stream
-from workloads.workload import Goal, Unserved, Workload, insist
+from workloads.workload import Goal, Need, Unserved, Workload, insist
 
 TABLE, KEYS, CLIENTS = "watched", [f"key-{number}" for number in range(40)], 5
 PERIOD = "--stream-shard-period"
@@ -28,7 +28,8 @@ Recorded = namedtuple("Recorded", "outcomes deleted records again items shards l
 
 class Stream(Workload):
     promise = "the stream has each change once and in order, and closed shards keep their ends"
-    goals = dict.fromkeys(["batch", "delete", "transaction", "update", "consume"], Goal(2))
+    goals = {"batch": Goal(2), "delete": Goal(2), "update": Goal(2), "transaction": Goal(2, Need.TIME),
+             "consume": Goal(2, Need.TIME)}
     intolerable = {"clocks-apart": "shards close only while the clocks agree"}
     flags = (PERIOD, "6s")
 
