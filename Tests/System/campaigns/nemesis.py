@@ -113,8 +113,10 @@ def change_faults(values, chance):
 
 
 def changes_faults(values, chance):
-    replace = chance.choice(["replace", "replace-dead"])
-    return brief(chance, ["feed"], ["kill", "freeze", "wipe", replace, "add", "remove"], values.faults)
+    plan = brief(chance, ["feed"], ["kill", "freeze", "wipe", "replace", "add", "remove"], values.faults)
+    plan.steps = [alone(chance.choice(["replace", "replace-dead"])) if step.name == "replace" else step
+                  for step in plan.steps]
+    return plan
 
 
 def index_faults(values, chance):

@@ -67,6 +67,14 @@ class Connection:
     def send(self, raw):
         self.socket.sendall(raw)
 
+    def wait_for_bytes(self):
+        """Returns whether a response has begun, or the connection has ended, within the timeout."""
+        try:
+            self.buffer += self.socket.recv(262144)
+        except TimeoutError:
+            return False
+        return True
+
     def receive(self, is_head=False):
         response = self._response(is_head)
         self.answers += 1

@@ -152,15 +152,12 @@ class Client:
 
     def _receive(self, node, connection):
         deadline = time.monotonic() + RESPONSE_SECONDS
-        while True:
-            try:
-                return connection.receive()
-            except Unanswered as error:
-                has_fault = any(node in fault.excused for fault in self.workload.campaign.nemesis.active)
-                if not isinstance(error.__context__, TimeoutError) or error.received or has_fault:
-                    raise
-                if time.monotonic() > deadline:
-                    raise
+        while not connection.wait_for_bytes():
+            has_fault = any(node in fault.excused for fault in self.workload.campaign.nemesis.active)
+            if has_fault or time.monotonic() > deadline:
+                raise Unanswered("timeout", 0)
+        connection.socket.settimeout(RESPONSE_SECONDS)
+        return connection.receive()
 
     def _send(self, node, request):
         is_sent = False
