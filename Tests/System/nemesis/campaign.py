@@ -135,7 +135,8 @@ class Campaign:
         if self.test.checks.expect(not found, f"{workload.promise} {found or ''}"):
             verdicts = {name: any(workload.violations(forged)) for name, forged in workload.forgeries(history)}
             accepted = [name for name, is_rejected in verdicts.items() if not is_rejected]
-            self.test.checks.expect(not accepted, f"the judge rejects {', '.join(verdicts)} {accepted or ''}")
+            self.test.checks.expect(verdicts and not accepted,
+                                    f"the judge rejects {', '.join(verdicts)} {accepted or ''}")
 
     def _print_counts(self):
         self.test.say("acknowledged operations\n" + " " * 15 + "".join(f"{name:>12}" for name in self.workloads))
