@@ -13,7 +13,8 @@ import math
 import os
 import time
 
-from faults.slow_parts import SlowDisk
+from drills.processes import killed
+from faults.sick_machines import disk_fault, prepare_disk
 from harness.archive_agent import Agent
 from harness.chart_queries import QUERIES
 from harness.checks import wait_until
@@ -21,6 +22,7 @@ from harness.control import delete_all, put_all
 from harness.database import Database
 from harness.http_client import Unanswered
 from harness.local_database import LocalDatabase
+from harness.node import PATIENT
 from harness.prometheus_server import PrometheusServer
 from harness.repetition import repeated
 from harness.tables import attempt, rows_of, seconds_of
@@ -31,16 +33,16 @@ from operations.console_tables import text_of
 from operations.telemetry.advice import paste, wait_for_finding
 
 PHASE_SECONDS = 60
+ZONES = {"node-1": "zone-a", "node-2": "zone-b", "node-3": "zone-c"}
 ORDERS = {f"order-{number}": {"status": "open" if number % 500 == 0 else "done"} for number in range(2000)}
 
 
 def run(test):
     def prepare(node):
-        node.flags += ["--zone", f"zone-{'abc'[len(disks)]}"]
-        disks.append(SlowDisk(node))
+        node.flags += ["--zone", ZONES[node.node_id]]
+        prepare_disk(node)
 
-    disks = []
-    flags = ["--operation-timeout-ms", "3000", "--trace-max-per-second", "0"]
+    flags = [*PATIENT, "--trace-max-per-second", "0"]
     cluster = LocalDatabase(test.folder, base_flags=flags, prepare=prepare)
     test.at_end(cluster.end)
     cluster.start()
@@ -60,19 +62,17 @@ def run(test):
         since = time.time() + 20
         time.sleep(PHASE_SECONDS)
         look_at_tables(test, user)
-        disks[1].slow_down()
-        time.sleep(PHASE_SECONDS / 2)
-        cluster.nodes[2].kill()
-        time.sleep(PHASE_SECONDS / 2)
-        look_at_faults(test, user, cluster)
-        disks[1].switch.unlink()
-        cluster.nodes[2].start()
+        with disk_fault("slow", cluster.nodes[1]):
+            time.sleep(PHASE_SECONDS / 2)
+            with killed(cluster, cluster.nodes[2]):
+                time.sleep(PHASE_SECONDS / 2)
+                look_at_faults(test, user, cluster)
         time.sleep(PHASE_SECONDS)
         compare(test, cluster, prometheus, round(time.time() - since))
         follow_incident(user)
     restore(test, user, cluster, agent)
-    disks[1].slow_down()
-    look_at_transaction(test, user, cluster)
+    with disk_fault("slow", cluster.nodes[1]), killed(cluster, cluster.nodes[2]):
+        look_at_transaction(test, user, cluster)
     test.checks.expect(not user.browser.complaints, f"the browser reports no error: {user.browser.complaints}")
 
 
@@ -114,7 +114,6 @@ def look_at_faults(test, user, cluster):
 
 def look_at_transaction(test, user, cluster):
     """Without node-3, each quorum waits for the slow disk."""
-    cluster.nodes[2].kill()
     operations = [{"op": "put", "table": "wrk", "key": key, "item": {}} for key in ("ann", "bob")]
     cluster.first.ask("POST", "/api/v1/transactions", json.dumps({"operations": operations}).encode(),
                       [f"traceparent: 00-{'7' * 32}-{'7' * 16}-01"])

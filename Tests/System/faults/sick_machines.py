@@ -33,14 +33,14 @@ def disk_fault(name: str, *nodes: Node) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def file_system(folder: Path, options: str) -> Iterator[None]:
+def file_system(folder: Path, options: str) -> Iterator[Path]:
     folder.mkdir()
     try:
         run("mount", "-t", "tmpfs", "-o", options, "hedgehog", str(folder))
     except OSError as error:
         raise NotPermitted("a file system of its own") from error
     try:
-        yield
+        yield folder
     finally:
         run("umount", "--lazy", str(folder))
 

@@ -1,4 +1,4 @@
-"""Three nodes with tokens, TLS and the default timeouts, each on a host of its own and with its own files."""
+"""Three nodes with the default timeouts, each on a host of its own and with its own files."""
 
 import os
 import shutil
@@ -19,17 +19,19 @@ DEFAULT_TIMES: list[str] = ["--operation-timeout-ms", "5000", "--replica-timeout
 
 
 class DrillCluster(CampaignDatabase):
-    """`start_used` needs a fourth host in the network."""
+    """If it `is_secured`, it has tokens and TLS. `start_used` needs a fourth host in the network."""
 
-    def __init__(self, test: TestRun, name: str, network: Network, flags: Sequence[str] = (),
-                 prepare: Callable[[Node], None] = lambda node: None) -> None:
+    def __init__(self, test: TestRun, name: str, network: Network | None, flags: Sequence[str] = (),
+                 prepare: Callable[[Node], None] = lambda node: None, is_secured: bool = True, **options) -> None:
         flags = [*DEFAULT_TIMES, "--access-log", "errors", "--trace-max-per-second", "100", *flags]
-        super().__init__(test, name, has_tokens=True, has_tls=True, flags=flags, network=network, prepare=prepare)
+        super().__init__(test, name, has_tokens=is_secured, has_tls=is_secured, flags=flags, network=network,
+                         prepare=prepare, **options)
 
     def _furnish(self, node: Node) -> None:
         super()._furnish(node)
-        node.flags += ["--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
-                       "--auth-token-file", shutil.copy(self.tokens, node.folder)]
+        if self.authority:
+            node.flags += ["--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
+                           "--auth-token-file", shutil.copy(self.tokens, node.folder)]
 
     def start_new(self) -> None:
         self.start()

@@ -2,11 +2,13 @@
 
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from harness.checks import PATIENCE, CheckFailed
 from harness.campaign_database import CampaignDatabase
+from harness.control import control
+from harness.node import Node
 
 Finding = dict[str, Any]
 
@@ -15,6 +17,7 @@ SPEED_CODES: set[str] = {"cpu_starved", "node_stalled", "disk_slow", "member_slo
                          "high_load", "disk_filling"}
 ANY_NODE: str = "any node"
 NO_VERDICT: str = "no verdict"
+SICK_VERDICTS: set[str] = {"degraded", "critical"}
 POLL_SECONDS: int = 2
 
 
@@ -41,9 +44,6 @@ class Report(NamedTuple):
     @property
     def is_clear(self) -> bool:
         return self.verdict != NO_VERDICT and not any(map(is_fault, self.judged))
-
-    def begins_with(self, cause: Cause) -> bool:
-        return bool(self.judged) and cause.matches(self.judged[0])
 
 
 def is_fault(finding: Finding) -> bool:
@@ -82,9 +82,11 @@ class Doctor:
         self.cluster: CampaignDatabase = cluster
         self.printed: tuple[str, list[Cause]] | None = None
 
-    def ask(self, expected: Cause | None = None) -> Report:
+    def ask(self, expected: Cause | None = None, through: Sequence[Node] = ()) -> Report:
+        """Gives doctor the addresses of the nodes `through`, or else of all."""
         test = self.cluster.test
-        done = self.cluster.command("doctor", "--json")
+        urls = ",".join(node.url for node in through or self.cluster.nodes)
+        done = control(None, "doctor", "--json", "--url", urls, *self.cluster.access_options)
         answer = json.loads(done.out or "{}")
         findings = answer.get("findings", [])
         judged = findings if test.values.strict else without_machine_speed(findings, expected)
@@ -95,19 +97,10 @@ class Doctor:
             test.say(f"    {time.strftime('%X')} doctor: {answer.get('verdict', done)}")
             for finding in findings:
                 test.say(f"      {'' if finding in judged else 'set aside: '}{described(finding)}")
+        has_fault = any(map(is_fault, findings))
+        if answer and (done.code != int(has_fault) or (report.verdict in SICK_VERDICTS) != has_fault):
+            raise CheckFailed(f"the exit code and the verdict of doctor follow from its findings: {done}")
         return report
 
-    def wait_for(self, cause: Cause) -> Report:
-        def report_with_cause() -> Report | None:
-            report = self.ask(cause)
-            return report if report.begins_with(cause) else None
-
-        return poll_until(report_with_cause, f"the first finding is {cause}", 75)
-
-    def wait_until_clear(self, past: Cause | None = None) -> None:
-        """Waits until there is no warning, and not even a notice of the `past` cause."""
-        def is_clear() -> bool:
-            report = self.ask(past)
-            return report.is_clear and not (past and any(map(past.matches, report.findings)))
-
-        poll_until(is_clear, "doctor gives no warning", 120)
+    def wait_until_clear(self) -> None:
+        poll_until(lambda: self.ask().is_clear, "doctor gives no warning", 120)

@@ -5,25 +5,28 @@ from harness.arguments import Parameter, flag, text
 from harness.rows import NEVER, Lane, Run, Test
 from make_targets.parameters import SEED, STRICT, count, rules
 
+SHARED = Parameter("SHARED", flag, True, "0: without the drills that check-monitoring has, too")
+
 DRILLS = [
     Test("drills", "campaigns.drills", "doctor, the console, an alert and a panel name what is slow, hung or refusing",
-         (STRICT, Parameter("PATIENT", flag, False, "1: the nodes have long timeouts, for a busy machine")),
+         (STRICT, Parameter("PATIENT", flag, False, "1: the nodes have long timeouts, for a busy machine"), SHARED),
          setup=("faults", "load", "monitoring", "pictures"), cuts_links=True, needs_packages=True,
          ci=[Run(Lane.WAITING, "PATIENT=1 CASE=other_secret,other_setting,old_authority", Area.TELEMETRY)],
-         is_alone=True),
+         full=["SHARED=0"], is_alone=True),
     Test("further-drills", "campaigns.further_drills",
          "doctor calls none of ten faults from public post-mortems healthy",
-         (count("SECONDS", 60, "how long each fault lasts at most"), STRICT),
-         setup=("faults", "load"), cuts_links=True, needs_packages=True, ci=NEVER, is_alone=True),
-    rules("doctor", "operations/telemetry/test_doctor.py",
+         (count("SECONDS", 60, "how long each fault lasts at most before a view shows it"), STRICT, SHARED),
+         setup=("faults", "load", "monitoring", "pictures"), cuts_links=True, needs_packages=True, ci=NEVER,
+         full=["SHARED=0"], is_alone=True),
+    rules("doctor", "operations/telemetry/test_doctor.py campaigns/doctor_drills.py",
           "hedgehogctl doctor and Prometheus name each failure of the manual's table",
           tools=["faults", "monitoring", "pictures"], cuts_links=True),
     Test("check-monitoring", "operations.check_monitoring",
          "every panel, rule and alert against a real Prometheus and faults",
          (count("QUIET", 30, "seconds without a fault at the start, in which no alert may fire", minimum=10),
           Parameter("PICTURES", text, "", "folder in which every dashboard is drawn from the data of this run"),
-          SEED),
-         setup=("faults", "monitoring"), needs_packages=True, cuts_links=True,
+          SEED, STRICT),
+         setup=("faults", "monitoring", "pictures"), needs_packages=True, cuts_links=True,
          ci=[Run(Lane.QUIET)], is_alone=True),
     Test("charts", "campaigns.charts",
          "under wrk, with a slow disk and a killed node, the console shows both faults, and agrees with Prometheus",

@@ -1,17 +1,23 @@
 """Clients of check-monitoring: valid and invalid requests, so that every panel has something to show."""
 
+import contextlib
+import itertools
 import os
 import random
-import threading
+import time
+from collections import Counter
 
 from harness.dynamo import CONTENT_TYPE, TARGET_PREFIX
 from harness.http_client import Connection, Malformed, Unanswered
+from harness.repetition import repeated
 
 CLIENTS_PER_NODE = 2
 THINK_SECONDS = 0.012
 INVALID_SECONDS = 0.5
 TABLES = ("users", "orders")
 KEYS = 500
+# The items that each table needs, so that reads do not answer 404.
+ITEMS = {f"k{key:04d}": {"n": 0} for key in range(KEYS)}
 # The kinds of requests that the test sends, and the share of each. The remaining requests read keys that exist.
 KINDS = [("put", 0.28), ("delete", 0.04), ("miss", 0.05), ("scan", 0.02), ("count", 0.02), ("list", 0.02),
          ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02), ("dynamodb", 0.02),
@@ -26,17 +32,12 @@ class LoadClient:
         self.address = address
         self.chance = random.Random(f"{seed}/{number}")
         self.sequence = 0
-        self.statuses = {}
+        self.statuses = Counter()
         self.traces = []  # ids of the sampled traces that this client started
         self.connection = None
-        self.is_stopped = threading.Event()
-        self.thread = threading.Thread(target=self._run, daemon=True)
 
-    def _run(self):
-        while not self.is_stopped.is_set():
-            self._ask(*self._next())
-            self.is_stopped.wait(self.chance.uniform(0, 2 * THINK_SECONDS))
-        self._close()
+    def send_next(self):
+        self._ask(*self._next())
 
     def _next(self):
         draw = self.chance.random()
@@ -93,26 +94,22 @@ class LoadClient:
 
     def _dynamodb(self):
         operation = self.chance.choice(("ListTables", "GetItem"))  # GetItem without a table is a ValidationException
-        return "POST", "/", b"{}", f"Content-Type: {CONTENT_TYPE}\r\nX-Amz-Target: {TARGET_PREFIX}{operation}\r\n"
+        return "POST", "/", b"{}", [f"Content-Type: {CONTENT_TYPE}", f"X-Amz-Target: {TARGET_PREFIX}{operation}"]
 
-    def _ask(self, method, target, body, fields=""):
+    def _ask(self, method, target, body, fields=()):
         trace = None
-        head = f"{method} {target} HTTP/1.1\r\nHost: hedgehog\r\n{fields}"
         if self.chance.random() < 0.1:
             trace = os.urandom(16).hex()
-            head += f"traceparent: 00-{trace}-{os.urandom(8).hex()}-01\r\n"
-        if body is not None:
-            head += f"Content-Length: {len(body)}\r\n"
+            fields = [*fields, f"traceparent: 00-{trace}-{os.urandom(8).hex()}-01"]
         try:
             if self.connection is None:
                 self.connection = Connection(self.address, 7)
-            self.connection.send(head.encode() + b"\r\n" + (body or b""))
-            response = self.connection.receive(is_head=method == "HEAD")
+            response = self.connection.ask(method, target, body, fields)
         except (OSError, Unanswered, Malformed):
             self._close()
-            self.is_stopped.wait(0.2)
+            time.sleep(0.2)
             return
-        self.statuses[response.status] = self.statuses.get(response.status, 0) + 1
+        self.statuses[response.status] += 1
         if trace:
             self.traces.append(trace)
         if (response.header("Connection") or "").lower() == "close":
@@ -124,55 +121,20 @@ class LoadClient:
             self.connection = None
 
 
-def put_all(node, table):
-    """Puts the keys that clients read, so that reads do not answer 404."""
-    connection = node.connect()
-    for key in range(KEYS):
-        if connection.ask("PUT", f"/api/v1/tables/{table}/items/k{key:04d}", b'{"n":0}').status != 200:
-            raise OSError(f"{node.node_id} refused an item that the load reads")
-    connection.close()
-
-
-class Load:
-    def __init__(self, nodes, seed):
-        self.clients = [LoadClient(number, nodes[number % len(nodes)].address, seed)
-                        for number in range(CLIENTS_PER_NODE * len(nodes))]
-        self.nodes = nodes
-        self.is_stopped = threading.Event()
-        self.invalid = threading.Thread(target=self._send_invalid, daemon=True)
-
-    def start(self):
-        for client in self.clients:
-            client.thread.start()
-        self.invalid.start()
-
-    def stop(self):
-        self.is_stopped.set()
-        for client in self.clients:
-            client.is_stopped.set()
-        for thread in [self.invalid, *(client.thread for client in self.clients)]:
-            thread.join(15)
-
-    @property
-    def traces(self):
-        return {trace for client in self.clients for trace in client.traces}
-
-    def statuses(self):
-        total = {}
-        for client in self.clients:
-            for status, count in client.statuses.items():
-                total[status] = total.get(status, 0) + count
-        return dict(sorted(total.items()))
-
-    def _send_invalid(self):
-        """Sends bytes that are not valid requests, each on a connection of its own."""
-        turn = 0
-        while not self.is_stopped.wait(INVALID_SECONDS):
-            turn += 1
-            try:
-                connection = Connection(self.nodes[turn % len(self.nodes)].address, 2)
-                connection.send(INVALID[turn % len(INVALID)])
+@contextlib.contextmanager
+def mixed_load(nodes, seed):
+    """Yields the clients. Beside them, bytes that are no valid requests arrive, each on a connection of its own."""
+    def send_invalid():
+        with contextlib.suppress(OSError, Unanswered, Malformed):
+            with contextlib.closing(Connection(next(addresses), 2)) as connection:
+                connection.send(next(texts))
                 connection.receive()
-                connection.close()
-            except (OSError, Unanswered, Malformed):
-                pass
+
+    addresses = itertools.cycle([node.address for node in nodes])
+    texts = itertools.cycle(INVALID)
+    clients = [LoadClient(number, node.address, seed) for number, node in enumerate(nodes * CLIENTS_PER_NODE)]
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(repeated(send_invalid, INVALID_SECONDS))
+        for client in clients:
+            stack.enter_context(repeated(client.send_next, THINK_SECONDS))
+        yield clients

@@ -65,7 +65,7 @@ def test_hung_disk_of_the_history_holds_up_no_request_and_no_stop(node):
 
 def test_full_disk_takes_the_space_of_old_samples(small_disk, node):
     node.flags += ["--history-size", "8MiB"]
-    node.store = f"{small_disk.folder}/store"
+    node.store = f"{small_disk}/store"
     Path(node.store, "history").mkdir(parents=True)
     for number in range(8):
         Path(node.store, "history", f"samples-{number}-0").write_bytes(bytes(512 << 10))
@@ -73,7 +73,7 @@ def test_full_disk_takes_the_space_of_old_samples(small_disk, node):
     use_table(node, "before")
     wait_until_stored(node, "before")
     assert len(files(node, "samples-*-0")) == 8
-    filler = Path(small_disk.folder, "filler")
+    filler = Path(small_disk, "filler")
     with filler.open("wb", buffering=0) as file, contextlib.suppress(OSError):
         while file.write(bytes(1 << 20)):
             pass
