@@ -194,13 +194,13 @@ class BulkImport:
     def _import_with_a_stalled_disk(self):
         """The disk stalls until the fourth line of the answer, which is after four seconds if no line fails. A write
         that waits for room at its replicas is refused after three seconds with these timeouts."""
-        library = fault_library("stalling_sync")
-        switch, path = (os.path.join(self.folder, name) for name in ("stalled", "short.gz"))
+        library = fault_library("sick_disk")
+        switch, path = (os.path.join(self.folder, name) for name in ("hung", "short.gz"))
         with gzip.open(path, "wt", encoding="ascii") as file:
             file.writelines(f'{{"key":"{number}","item":{{}}}}\n' for number in range(20000))
         cluster = Cluster(os.path.join(self.folder, "stalling"), count=1,
                           flags=["--operation-timeout-ms", "6000", "--replica-timeout-ms", "3000"],
-                          prefix=["env", f"LD_PRELOAD={library}", f"STALL_SYNCS_WHILE={switch}"])
+                          prefix=["env", f"LD_PRELOAD={library}", f"DISK_FAULTS_IN={self.folder}"])
         self.test.at_end(cluster.end)
         cluster.start_all()
         cluster.make_table("short")

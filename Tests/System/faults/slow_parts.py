@@ -1,4 +1,4 @@
-"""Disks that stall and links that delay, for nodes that are not started yet."""
+"""Disks that are slow and links that delay, for nodes that are not started yet."""
 
 import contextlib
 import socket
@@ -8,21 +8,6 @@ from pathlib import Path
 
 from harness.node import free_port
 from harness.programs import fault_library
-
-
-class StallingDisk:
-    def __init__(self, node):
-        library = fault_library("stalling_sync")
-        self.switch = Path(node.folder, "stalled")
-        node.command_prefix += ["env", f"LD_PRELOAD={library}", f"STALL_SYNCS_WHILE={self.switch}"]
-
-    @contextlib.contextmanager
-    def stalled(self):
-        self.switch.touch()
-        try:
-            yield
-        finally:
-            self.switch.unlink()
 
 
 class SlowDisk:

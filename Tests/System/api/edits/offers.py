@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from api.edits.counters import Counter
-from faults.slow_parts import StallingDisk
 from harness.node_queries import metric
 
 OFFERS = "hedgehog_conditional_offers_total"
@@ -14,10 +13,6 @@ OFFERS = "hedgehog_conditional_offers_total"
 HOLD_SECONDS = 0.1
 # Between two faults, the members need time for a heartbeat.
 REST_SECONDS = 0.3
-
-
-def attach_disk(node: Any) -> None:
-    node.disk = StallingDisk(node)
 
 
 @contextlib.contextmanager

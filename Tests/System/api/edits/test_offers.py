@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 from api.edits.counters import APIS, NATIVE, Counter, create_table
-from api.edits.offers import OFFERS, attach_disk, begun_increment
+from api.edits.offers import OFFERS, begun_increment
+from faults.sick_machines import disk_fault, prepare_disk
 from faults.slow_parts import frozen
 from harness.checks import wait_until
 from harness.node_queries import ask_json, item_target, metric
@@ -116,12 +117,12 @@ def test_an_eventual_read_finds_an_offered_edit_that_its_node_has_yet_to_store(f
             with begun_increment(counter, node, frozen(*peers)) as is_offered:
                 if not is_offered:
                     return None
-                stack.enter_context(node.disk.stalled())
+                stack.enter_context(disk_fault("hung", node))
             if metric(node, OFFERS, result="accepted") == accepted:
                 return None
             return ask_json(node, item_target(counter.table, counter.key, "eventual"))["item"]["n"]
 
-    cluster = fresh_cluster(prepare=attach_disk)
+    cluster = fresh_cluster(prepare=prepare_disk)
     node, *peers = cluster.nodes
     counter = new_counter(cluster, NATIVE)
     # On a busy machine the other replicas may miss heartbeats, and a read then rightly does without them.

@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 from api.edits.counters import NATIVE, Counter
-from api.edits.offers import attach_disk, begun_increment
+from api.edits.offers import begun_increment
+from faults.sick_machines import disk_fault, prepare_disk
 from faults.slow_parts import frozen
 from harness.checks import wait_until
 from harness.member_changes import begin_removing, wait_for_membership
@@ -25,7 +26,7 @@ class Scene:
     """`unanswered` has the identities of increments without a success."""
 
     def __init__(self, fresh_cluster: Any, count: int, fault: str) -> None:
-        self.cluster = fresh_cluster(count=count, flags=FLAGS, prepare=attach_disk)
+        self.cluster = fresh_cluster(count=count, flags=FLAGS, prepare=prepare_disk)
         self.fault = fault
         self.unanswered: list[str] = []
         first = self.cluster.first
@@ -42,7 +43,7 @@ class Scene:
 
     @contextlib.contextmanager
     def held_replicas(self) -> Iterator[None]:
-        with frozen(self.third), frozen(self.holder) if self.fault == "frozen" else self.holder.disk.stalled():
+        with frozen(self.third), frozen(self.holder) if self.fault == "frozen" else disk_fault("hung", self.holder):
             yield
 
     def kill_coordinator_during_offer(self, meanwhile: Callable[[], None]) -> None:

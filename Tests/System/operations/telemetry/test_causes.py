@@ -9,7 +9,8 @@ import time
 from pathlib import Path
 
 import pytest
-from faults.slow_parts import DelayingLink, StallingDisk, frozen
+from faults.sick_machines import disk_fault, prepare_disk
+from faults.slow_parts import DelayingLink, frozen
 from harness.checks import wait_until
 from harness.dynamo import result_of
 from harness.dynamo_values import index, item, where
@@ -30,9 +31,9 @@ LARGE = json.dumps({"n": 0, "text": "x" * 900_000}).encode()
 
 @pytest.fixture(scope="module")
 def used(request, module_cluster):
-    """Each node has a `disk` that can stall, and a `link` that can delay its answers to other members."""
+    """Each node has a disk that can stall, and a `link` that can delay its answers to other members."""
     def prepare(node):
-        node.disk = StallingDisk(node)
+        prepare_disk(node)
         node.link = DelayingLink(node)
         request.addfinalizer(node.link.end)
 
@@ -79,7 +80,7 @@ def test_slow_disk_is_named_in_every_view(used):
     requests = [named("disk"), named("batch", "POST", "/api/v1/tables/shop/batch?consistency=strong", batch),
                 dynamo(used, "put-item", "PutItem", Item=item(by="Ada", title="Engine", year=1843))]
     with frozen(third):
-        send_during(used, second.disk.stalled(), requests, see_it_running)
+        send_during(used, disk_fault("hung", second), requests, see_it_running)
     sentence = expect_cause(used, "disk", "disk_sync", second)["cause"]
     assert f"{second.node_id} (disk sync); {third.node_id} " in sentence
     expect_cause(used, "batch", "disk_sync", second)
@@ -101,8 +102,8 @@ def test_slow_disk_is_named_in_every_view(used):
 def test_third_replica_is_not_named_for_coming_last(used):
     """Both disks stall, and one of them ends its sync first."""
     def cause_of(name):
-        with third.disk.stalled():
-            send_during(used, second.disk.stalled(), [named(name)])
+        with disk_fault("hung", third):
+            send_during(used, disk_fault("hung", second), [named(name)])
         return expect_cause(used, name, "disk_sync", second)["cause"]
 
     _, second, third = used.nodes
@@ -161,7 +162,7 @@ def send_behind_large_writes(cluster, name, seconds):
     requests = [named(f"large-{number}", target=f"{ITEMS}/large-{number}?consistency=strong", body=LARGE)
                 for number in range(24)]
     with contextlib.closing(first.connect(120)) as last, frozen(third):
-        send_during(cluster, second.disk.stalled(), requests, send_last)
+        send_during(cluster, disk_fault("hung", second), requests, send_last)
         last.receive()
     cluster.settle()
 
