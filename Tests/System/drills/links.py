@@ -8,7 +8,7 @@ LOSS = "numgen random mod 100 < 20 drop"
 
 
 def on_all_links(cluster, node, rule):
-    return link_rule(cluster.host(node), cluster.other_hosts(node), rule)
+    return link_rule(cluster.host(node), [cluster.host(other) for other in cluster.nodes if other is not node], rule)
 
 
 def retransmissions(**labels):

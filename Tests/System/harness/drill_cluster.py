@@ -48,9 +48,6 @@ class DrillCluster(CampaignDatabase):
     def host(self, node: Node) -> Host:
         return next(host for host in self.network.hosts if host.address == node.address)
 
-    def other_hosts(self, node: Node) -> list[Host]:
-        return [self.host(other) for other in self.nodes if other is not node]
-
     def command(self, *words: object) -> Done:
         return control(None, *words, "--url", ",".join(node.url for node in self.nodes), *self.access_options)
 

@@ -1,7 +1,6 @@
 """Clients of check-monitoring: valid and invalid requests, so that every panel has something to show."""
 
 import contextlib
-import itertools
 import os
 import random
 import time
@@ -13,17 +12,18 @@ from harness.repetition import repeated
 
 CLIENTS_PER_NODE = 2
 THINK_SECONDS = 0.012
-INVALID_SECONDS = 0.5
 TABLES = ("users", "orders")
 KEYS = 500
 # The items that each table needs, so that reads do not answer 404.
 ITEMS = {f"k{key:04d}": {"n": 0} for key in range(KEYS)}
-# The kinds of requests that the test sends, and the share of each. The remaining requests read keys that exist.
-KINDS = [("put", 0.28), ("delete", 0.04), ("miss", 0.05), ("scan", 0.02), ("count", 0.02), ("list", 0.02),
-         ("bad_body", 0.01), ("unknown", 0.01), ("make_table", 0.002), ("head", 0.02), ("dynamodb", 0.02),
-         ("changes", 0.01)]
+# Doctor warns if 5 % of the requests are invalid. So these bytes are a share of the load, however slowly that runs.
+INVALID_SHARE = 0.005
 INVALID = [b"GET / HTTP/9.9\r\n\r\n", b"\x16\x03\x01 not http\r\n\r\n", b"GET /" + b"x" * 9000 + b" HTTP/1.1\r\n\r\n",
-         b"GET /livez HTTP/1.1\r\nHost: h\r\nX-Request-ID: not an id\r\nConnection: close\r\n\r\n"]
+           b"GET /livez HTTP/1.1\r\nHost: h\r\nX-Request-ID: not an id\r\nConnection: close\r\n\r\n"]
+
+
+def dynamodb_fields(operation):
+    return [f"Content-Type: {CONTENT_TYPE}", f"X-Amz-Target: {TARGET_PREFIX}{operation}"]
 
 
 class LoadClient:
@@ -37,66 +37,46 @@ class LoadClient:
         self.connection = None
 
     def send_next(self):
-        self._ask(*self._next())
+        if self.chance.random() < INVALID_SHARE:
+            self._send_invalid()
+        else:
+            self._ask(*self._choose_request())
 
-    def _next(self):
-        draw = self.chance.random()
-        for kind, share in KINDS:
-            if draw < share:
-                return getattr(self, "_" + kind)()
-            draw -= share
-        return "GET", self._item(self._known()), None
+    def _choose_request(self):
+        self.sequence += 1
+        table = f"/api/v1/tables/{self.chance.choice(TABLES)}"
+        query = f"?consistency={self.chance.choice(('strong', 'eventual'))}"
+        known = f"{table}/items/k{self.chance.randrange(KEYS):04d}{query}"
+        body = b'{"n":%d,"fill":"%s"}' % (self.sequence, b"x" * self.chance.choice((20, 200, 2000)))
+        # Each request follows its percentage.
+        mix = [
+            (50, "GET", known),
+            (2, "HEAD", known),
+            (8, "PUT", known, body),
+            # A node stores one hint per key, so a backlog needs new keys.
+            (20, "PUT", f"{table}/items/c{self.number}-{self.sequence}{query}", body),
+            (4, "DELETE", f"{table}/items/c{self.number}-{self.chance.randint(0, self.sequence)}{query}"),
+            (5, "GET", f"{table}/items/missing{query}"),
+            (2, "GET", f"{table}/items?limit=50"),
+            (2, "GET", f"{table}/count"),
+            (1, "GET", f"/api/v1/tables/{TABLES[0]}/changes?since=0&limit=50&wait=1"),
+            (3, "GET", "/api/v1/tables"),
+            (1.3, "POST", "/", b"{}", dynamodb_fields("ListTables")),
+            # These are mistakes. The table exists, and GetItem names none.
+            (0.2, "POST", "/api/v1/tables", b'{"name":"users"}'),
+            (0.5, "POST", "/", b"{}", dynamodb_fields("GetItem")),
+            (0.5, "PUT", f"{table}/items/bad{query}", b"this is not JSON"),
+            (0.5, "GET", "/no/such/place"),
+        ]
+        return self.chance.choices(mix, [row[0] for row in mix])[0][1:]
 
-    def _item(self, key):
-        consistency = self.chance.choice(("strong", "eventual"))
-        return f"/api/v1/tables/{self.chance.choice(TABLES)}/items/{key}?consistency={consistency}"
+    def _send_invalid(self):
+        with contextlib.suppress(OSError, Unanswered, Malformed):
+            with contextlib.closing(Connection(self.address, 2)) as connection:
+                connection.send(self.chance.choice(INVALID))
+                connection.receive()
 
-    def _known(self):
-        return f"k{self.chance.randrange(KEYS):04d}"
-
-    def _put(self):
-        key = self._known()
-        if self.chance.random() < 0.7:  # new keys: a node stores one hint per key, not per write
-            self.sequence += 1
-            key = f"c{self.number}-{self.sequence}"
-        fill = "x" * self.chance.choice((20, 200, 2000))
-        return "PUT", self._item(key), b'{"n":%d,"fill":"%s"}' % (self.sequence, fill.encode())
-
-    def _delete(self):
-        return "DELETE", self._item(f"c{self.number}-{self.chance.randint(0, self.sequence)}"), None
-
-    def _miss(self):
-        return "GET", self._item("missing"), None
-
-    def _head(self):
-        return "HEAD", self._item(self._known()), None
-
-    def _scan(self):
-        return "GET", f"/api/v1/tables/{self.chance.choice(TABLES)}/items?limit=50", None
-
-    def _count(self):
-        return "GET", f"/api/v1/tables/{self.chance.choice(TABLES)}/count", None
-
-    def _changes(self):
-        return "GET", f"/api/v1/tables/{TABLES[0]}/changes?since=0&limit=50&wait=1", None
-
-    def _list(self):
-        return "GET", "/api/v1/tables", None
-
-    def _bad_body(self):
-        return "PUT", self._item("bad"), b"this is not JSON"
-
-    def _unknown(self):
-        return "GET", "/no/such/place", None
-
-    def _make_table(self):
-        return "POST", "/api/v1/tables", b'{"name":"users"}'  # the table exists, so the response is 409
-
-    def _dynamodb(self):
-        operation = self.chance.choice(("ListTables", "GetItem"))  # GetItem without a table is a ValidationException
-        return "POST", "/", b"{}", [f"Content-Type: {CONTENT_TYPE}", f"X-Amz-Target: {TARGET_PREFIX}{operation}"]
-
-    def _ask(self, method, target, body, fields=()):
+    def _ask(self, method, target, body=None, fields=()):
         trace = None
         if self.chance.random() < 0.1:
             trace = os.urandom(16).hex()
@@ -123,18 +103,9 @@ class LoadClient:
 
 @contextlib.contextmanager
 def mixed_load(nodes, seed):
-    """Yields the clients. Beside them, bytes that are no valid requests arrive, each on a connection of its own."""
-    def send_invalid():
-        with contextlib.suppress(OSError, Unanswered, Malformed):
-            with contextlib.closing(Connection(next(addresses), 2)) as connection:
-                connection.send(next(texts))
-                connection.receive()
-
-    addresses = itertools.cycle([node.address for node in nodes])
-    texts = itertools.cycle(INVALID)
+    """Yields the clients, which send requests meanwhile."""
     clients = [LoadClient(number, node.address, seed) for number, node in enumerate(nodes * CLIENTS_PER_NODE)]
     with contextlib.ExitStack() as stack:
-        stack.enter_context(repeated(send_invalid, INVALID_SECONDS))
         for client in clients:
             stack.enter_context(repeated(client.send_next, THINK_SECONDS))
         yield clients
