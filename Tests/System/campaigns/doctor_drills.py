@@ -8,7 +8,6 @@ import pytest
 from drills import disks, links, processes
 from drills.scenes import MonitoredScene
 from faults.network import Network, isolated
-from faults.sick_machines import NotPermitted
 from operations.telemetry.conftest import drill_run  # noqa: F401 (pytest finds the fixture here)
 
 DRILLS = {
@@ -26,9 +25,7 @@ def test_views(drill_run, case):  # noqa: F811
         network = Network(4, can_cut)
         drill_run.at_end(network.end)
         scene = MonitoredScene(drill_run, network, seed=case)
-        try:
-            for drill in DRILLS[case]:
-                scene.carry_out(drill)
-        except NotPermitted as lack:
-            pytest.skip(f"the drill needs {lack}")
+        scene.run(*DRILLS[case])
     assert drill_run.checks.failures == []
+    if scene.skipped:
+        pytest.skip(scene.skipped[0])

@@ -15,4 +15,6 @@ from harness.node import PATIENT
 
 def run(test):
     flags = [*PATIENT, "--failure-timeout-ms", "30000"] if test.values.patient else []
-    SecuredScene(test, Network(4), is_used=True, flags=flags).run(selected(USED, test.values.shared))
+    scene = SecuredScene(test, Network(4), is_used=True, flags=flags)
+    for drill in selected(USED, test.values.shared):
+        scene.run(drill)

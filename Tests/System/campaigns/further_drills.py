@@ -14,4 +14,5 @@ from faults.network import Network
 def run(test):
     scene = SecuredScene(test, Network(3), is_used=False)
     scene.seconds = test.values.seconds
-    scene.run(selected(POST_MORTEMS, test.values.shared))
+    for drill in selected(POST_MORTEMS, test.values.shared):
+        scene.run(drill)

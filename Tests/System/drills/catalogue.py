@@ -2,9 +2,10 @@
 
 from drills import clients, disks, links, processes, settings
 
-# The target check-monitoring. No alert may fire before the drill that expects it, so each drill precedes those whose
-# faults cause its alerts, too.
-MONITORED = [
+# The target check-monitoring has two rounds. Doctor judges the last 30 s, so the recovery is awaited once for each
+# round, and so before all nodes restart. No alert may fire before the drill that expects it, so each drill precedes
+# those whose faults cause its alerts, too.
+FIRST_ROUND = [
     processes.stalled_node,
     clients.leaked_connections,
     processes.node_down,
@@ -13,6 +14,8 @@ MONITORED = [
     disks.full_disk,
     clients.many_tables,
     clients.hot_item,
+]
+SECOND_ROUND = [
     processes.most_nodes_down,
     links.split_off_node,
     clients.stopped_trigger,
@@ -55,4 +58,4 @@ POST_MORTEMS = [
 
 def selected(drills, is_repeating):
     """Unless `is_repeating`, this leaves out the drills that check-monitoring has, too."""
-    return [drill for drill in drills if is_repeating or drill not in MONITORED]
+    return [drill for drill in drills if is_repeating or drill not in FIRST_ROUND + SECOND_ROUND]

@@ -37,7 +37,8 @@ def leaked_connections(scene):
     leaked = []
     try:
         with repeated(leak, 2 / scene.max_connections), repeated(connect_as_other_client, 0.2):
-            scene.expect(Diagnosis("connections_refused", node.node_id),
+            # Malformed requests of other clients keep a notice with this code.
+            scene.expect(Diagnosis("connections_refused", node.node_id, lasts=True),
                          Alert("HedgehogRequestsShed", node_id=node.node_id, lasts=True),
                          Panel("Requests rejected under overload", lambda rate: rate > 0.1))
     finally:

@@ -20,7 +20,8 @@ def broken_link(scene):
     cluster = scene.cluster
     first, second, third = cluster.nodes
     with link_rule(cluster.host(second), [cluster.host(third)], "drop"):
-        scene.expect(*(Diagnosis("link_broken", "node-3", is_first=False, through=[node]) for node in (second, first)),
+        scene.expect(Diagnosis("link_broken", "node-3", is_first=False, through=[second]))
+        scene.expect(Diagnosis("link_broken", "node-3", is_first=False, through=[first]),
                      Alert("HedgehogLivenessMismatch", node_id="node-2"),
                      Alert("HedgehogLivenessMismatch", target_node="node-2"),
                      Panel("Broken links", lambda is_broken: is_broken == 1, node_id="node-2", target_node="node-3"),

@@ -1,7 +1,7 @@
 """A cluster with its clients and all views of an operator, on which drills are carried out one after the other.
 
 A drill is a function of a scene. It stages a fault in a `with` block, in which it calls `expect` with the signs that
-the views must show. When it has returned, the scene waits until the cluster is healthy and these signs are gone.
+the views must show. Afterwards the scene waits until the cluster is healthy and these signs are gone.
 """
 
 import contextlib
@@ -35,8 +35,9 @@ class Scene:
         # The folder of the sick node's own file system, if it has one.
         self.disk = None
         self.drill_began = 0
-        # The signs that the present drill has expected.
+        # The signs that have been expected since the last recovery.
         self.signs = []
+        self.skipped = []
         # What a drill enters here ends when the cluster has recovered from it.
         self.until_recovered = contextlib.ExitStack()
 
@@ -60,27 +61,27 @@ class Scene:
         self.console = Console(self.cluster)
         self.doctor.wait_until_clear()
 
-    def run(self, drills):
-        """Carries out those of the drills that CASE selects. One that fails does not stop the others."""
-        for drill in drills:
-            if not self.test.wants(drill.__name__):
-                continue
-            try:
-                self.carry_out(drill)
-            except NotPermitted as lack:
-                self.test.say(f"SKIPPED: {drill.__name__}, because it needs {lack}")
-
-    def carry_out(self, drill):
-        self.test.say(f"{drill.__name__}, from {time.strftime('%X')}: {drill.__doc__.splitlines()[0]}")
-        self._describe_clients("before")
-        self.drill_began = time.time()
+    def run(self, *drills):
+        """Carries out those of the drills that CASE selects, and then expects the recovery from all of them. One that
+        fails does not stop the others."""
+        wanted = [drill for drill in drills if self.test.wants(drill.__name__)]
         self.signs = []
         with self.until_recovered:
-            for step in drill, Scene._expect_recovery:
+            for step in [*wanted, Scene._expect_recovery] if wanted else []:
                 try:
-                    step(self)
+                    self._carry_out(step)
+                except NotPermitted as lack:
+                    self.skipped.append(f"{step.__name__}, because it needs {lack}")
+                    self.test.say(f"SKIPPED: {self.skipped[-1]}")
                 except CheckFailed as failure:
-                    self.check(False, f"{drill.__name__}: {failure}")
+                    self.check(False, f"{step.__name__}: {failure}")
+
+    def _carry_out(self, step):
+        self.cluster.settle()
+        self.test.say(f"{step.__name__.lstrip('_')}, from {time.strftime('%X')}: {step.__doc__}")
+        self._describe_clients("before")
+        self.drill_began = time.time()
+        step(self)
 
     def expect(self, *signs):
         """Waits until the views show all signs. Returns the report of doctor that had the last `Diagnosis`."""
@@ -130,7 +131,7 @@ class Scene:
         return report
 
     def _expect_recovery(self):
-        self.cluster.settle()
+        """No fault is left."""
         self.doctor.wait_until_clear()
         self.expect_soon({f"{sign} is gone": lambda sign=sign: sign.is_gone(self)
                           for sign in self.signs if not sign.lasts}, RECOVERY_SECONDS)

@@ -86,11 +86,12 @@ class MonitoredScene(Scene):
         done = self.cluster.command("backup", self.cluster.folder / "backup")
         self.check(done.code == 0, f"a backup is made: {done}")
 
-    def carry_out(self, drill):
-        super().carry_out(drill)
+    def expect(self, *signs):
+        report = super().expect(*signs)
         earlier = self.monitoring.fired(since=self.started, until=self.drill_began)
-        for alert in self.signs:
+        for alert in signs:
             if isinstance(alert, Alert) and alert.name not in BUSY_MACHINE_ALERTS:
                 early = list(filter(alert.matches, earlier))
                 self.check(not early, f"{alert} has not fired before its fault {early or ''}")
                 self.timely_alerts += not early and alert.is_shown(self)
+        return report

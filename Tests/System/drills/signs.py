@@ -59,7 +59,7 @@ class Alert:
         self.labels = labels
 
     def __str__(self):
-        return " ".join(["the alert", self.name, *self.labels.values()])
+        return f"the alert {self.name} {self.labels or ''}".strip()
 
     def matches(self, labels):
         return labels["alertname"] == self.name and self.labels.items() <= labels.items()
@@ -86,7 +86,7 @@ class Panel:
             raise CheckFailed(f'a dashboard has the panel "{title}"')
 
     def __str__(self):
-        return " ".join([f'a bad value in the panel "{self.title}"', *self.labels.values()])
+        return f"a bad value in the panel {self.title!r} {self.labels or ''}".strip()
 
     def is_shown(self, scene):
         return any(self.labels.items() <= series["metric"].items() and self.is_bad(float(series["value"][1]))

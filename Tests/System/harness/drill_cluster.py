@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from faults.network import Host, Network
+from harness.certificates import write_secret
 from harness.control import Done, control, delete_all, put_all
 from harness.campaign_database import CampaignDatabase
 from harness.http_client import Unanswered
@@ -19,7 +20,8 @@ DEFAULT_TIMES: list[str] = ["--operation-timeout-ms", "5000", "--replica-timeout
 
 
 class DrillCluster(CampaignDatabase):
-    """If it `is_secured`, it has tokens and TLS. `start_used` needs a fourth host in the network."""
+    """If it `is_secured`, it has tokens and TLS, and otherwise only a cluster secret, which lets commands in from
+    other hosts. `start_used` needs a fourth host in the network."""
 
     def __init__(self, test: TestRun, name: str, network: Network | None, flags: Sequence[str] = (),
                  prepare: Callable[[Node], None] = lambda node: None, is_secured: bool = True, **options) -> None:
@@ -32,6 +34,8 @@ class DrillCluster(CampaignDatabase):
         if self.authority:
             node.flags += ["--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
                            "--auth-token-file", shutil.copy(self.tokens, node.folder)]
+        else:
+            node.flags += ["--cluster-secret-file", write_secret(Path(node.folder, "secret"), "only-an-example")]
 
     def start_new(self) -> None:
         self.start()

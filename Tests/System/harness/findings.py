@@ -76,7 +76,7 @@ def poll_until(condition: Callable[[], Any], sentence: str, seconds: int = 60) -
 
 
 class Doctor:
-    """Prints each report whose verdict or codes differ from those of the one before."""
+    """Prints each report whose verdict or faults differ from those of the one before."""
 
     def __init__(self, cluster: CampaignDatabase) -> None:
         self.cluster: CampaignDatabase = cluster
@@ -91,7 +91,7 @@ class Doctor:
         findings = answer.get("findings", [])
         judged = findings if test.values.strict else without_machine_speed(findings, expected)
         report = Report(answer.get("verdict", NO_VERDICT), findings, judged)
-        outline = (report.verdict, [cause_of(finding) for finding in findings])
+        outline = (report.verdict, [cause_of(finding) for finding in findings if is_fault(finding)])
         if outline != self.printed:
             self.printed = outline
             test.say(f"    {time.strftime('%X')} doctor: {answer.get('verdict', done)}")

@@ -21,7 +21,7 @@ import time
 from collections import Counter
 
 from dashboard_queries import board_questions, filled, rule_questions
-from drills.catalogue import MONITORED
+from drills.catalogue import FIRST_ROUND, SECOND_ROUND
 from drills.scenes import MonitoredScene
 from faults.network import Network
 from harness.checks import require
@@ -50,7 +50,8 @@ class CheckMonitoring:
         self._check_quiet_time()
         self._check_scrapes()
         self._check_exemplars()
-        self.scene.run(MONITORED)
+        self.scene.run(*FIRST_ROUND)
+        self.scene.run(*SECOND_ROUND)
         self.checks.expect(self.scene.timely_alerts >= MINIMUM_ALERTS,
                            f"{self.scene.timely_alerts} alerts fired in their own fault (at least {MINIMUM_ALERTS})")
         self.say(f"  responses by status: {sum((client.statuses for client in self.scene.clients), Counter())}")
@@ -146,7 +147,7 @@ def run(test):
     # This also gives the lint a loopback, on which it starts a mock of Grafana.
     network = Network(4)
     if test.wanted_case:
-        MonitoredScene(test, network, test.values.seed).run(MONITORED)
+        MonitoredScene(test, network, test.values.seed).run(*FIRST_ROUND, *SECOND_ROUND)
         return
     lint = subprocess.run([os.path.join(ROOT, "monitoring/tools/lint-monitoring")], check=False)
     require(lint.returncode == 0, "lint-monitoring finds no fault")

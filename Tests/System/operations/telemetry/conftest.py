@@ -31,4 +31,4 @@ def drill_run(tmp_path):
     about its speed may be true."""
     with contextlib.ExitStack() as stack:
         yield SimpleNamespace(folder=tmp_path, stack=stack, at_end=stack.callback, checks=Checks(), say=print,
-                              values=SimpleNamespace(strict=PATIENCE == 1))
+                              wants=lambda name: True, values=SimpleNamespace(strict=PATIENCE == 1))

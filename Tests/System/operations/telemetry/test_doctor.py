@@ -26,7 +26,7 @@ DRILLS = {
 @pytest.mark.parametrize("case", DRILLS)
 @pytest.mark.xdist_group("doctor_drills")
 def test_views(drill_run, case):
-    IdleScene(drill_run).carry_out(DRILLS[case])
+    IdleScene(drill_run).run(DRILLS[case])
     assert drill_run.checks.failures == []
 
 
