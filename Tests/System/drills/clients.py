@@ -1,7 +1,6 @@
 """The drills in which clients, consumers and agents misbehave or stop."""
 
 import contextlib
-import time
 
 from drills.processes import send_edits
 from drills.signs import Alert, Diagnosis, Metric, Panel
@@ -69,16 +68,15 @@ def too_many_scans(scene):
 
 
 def hot_item(scene):
-    """More clients change one item than may wait for it, while the other replicas stand still."""
+    """More clients change one item at once than may wait for it."""
     def contend():
-        with frozen(*others):
+        with frozen(first):
             connections = [send_edits(first, ["hot"] * 3) for _ in range(EDITORS)]
-            time.sleep(0.2)
         for connection in connections:
             connection.receive()
             connection.close()
 
-    first, *others = scene.cluster.nodes
+    first = scene.cluster.first
     with repeated(contend, 1):
         scene.expect(Alert("HedgehogContention", node_id="node-1", lasts=True),
                      Panel("Conditional writes by result", lambda rate: rate > 0, result="contended"))
@@ -131,13 +129,13 @@ def stopped_trigger(scene):
 
 def stopped_archive(scene):
     """No restore point follows the first."""
-    done = scene.cluster.command("archive", scene.cluster.folder / "archive", "--once", "--every", "2s")
-    require(done.code == 0, f"the first restore point is made: {done}")
+    folder = scene.cluster.folder / "archive"
+    require(scene.cluster.administer("archive", folder, "--once", "--every", "2s"), "the first restore point is made")
     try:
         scene.expect(Diagnosis("archive_late", None, is_first=False), Alert("HedgehogArchiveLate"),
                      Panel("Newest restore point", lambda seconds: seconds > 40))
     finally:
-        scene.cluster.command("archive", "stop")
+        scene.cluster.administer("archive", "stop")
 
 
 def stopped_collector(scene):

@@ -168,7 +168,7 @@ def dead_candidate(scene):
         # The exit status does not decide: a new node may not be known yet, and a command that has timed out may still
         # take effect.
         def has_epoch():
-            cluster.command(*words)
+            cluster.administer(*words)
             return metric(cluster.first, "hedgehog_cluster_epoch") == epoch
 
         poll_until(has_epoch, f"node-1 has epoch {epoch} after hedgehogctl {words[0]}")

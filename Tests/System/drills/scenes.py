@@ -7,6 +7,7 @@ from drills.scene import Scene
 from drills.signs import Alert
 from faults.sick_machines import prepare_disk
 from harness.alertmanager import Alertmanager
+from harness.checks import require
 from harness.control import put_all
 from harness.drill_cluster import DrillCluster
 from harness.feed import wait_for_feed_level
@@ -83,8 +84,7 @@ class MonitoredScene(Scene):
             put_all(self.cluster.first, table, ITEMS)
         wait_for_feed_level(self.cluster.nodes)
         call(self.cluster.first, "PATCH", TABLES[0], {"changes": True})
-        done = self.cluster.command("backup", self.cluster.folder / "backup")
-        self.check(done.code == 0, f"a backup is made: {done}")
+        require(self.cluster.administer("backup", self.cluster.folder / "backup"), "a backup is made")
 
     def expect(self, *signs):
         report = super().expect(*signs)

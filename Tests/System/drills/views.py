@@ -15,6 +15,8 @@ from prometheus_api import QueryFailed
 from prometheus_config import committed, native_config
 
 WINDOW = "30s"
+# A scrape may take no longer than its interval. [Otherwise, with one second, a busy machine makes nodes count as down.]
+INTERVAL = "3s"
 SHORTEST_FOR_SECONDS = 2
 SECONDS = {"s": 1, "m": 60, "h": 3600}
 RULE_FILES = ["recording.yml", "slo.yml", "alerts.yml"]
@@ -80,15 +82,15 @@ class Monitoring:
         if self.cluster.authority:
             job |= {"scheme": "https", "tls_config": {"ca_file": self.cluster.authority},
                     "authorization": {"credentials": BEARER}}
-        intervals = {"scrape_interval": "3s", "evaluation_interval": "3s"}
+        intervals = {"scrape_interval": INTERVAL, "evaluation_interval": INTERVAL}
         self._start(json.dumps({"global": intervals, "rule_files": RULE_FILES, "scrape_configs": [job]}))
 
     def start_as_shipped(self, alertmanager):
-        """Uses the shipped configuration, with a scrape each second. It names two nodes, which tell of the third."""
+        """Uses the shipped configuration, with shorter intervals. It names two nodes, which tell of the third."""
         self._write_rules(minute="1m")
         seeds = [node.host_port for node in self.cluster.nodes[:2]]
         config = native_config(seeds, self.prometheus.folder, self.prometheus.port, alertmanager.address)
-        self._start(re.sub(r"(interval|timeout): \d+s", r"\1: 1s", config))
+        self._start(re.sub(r"(interval|timeout): \d+s", rf"\1: {INTERVAL}", config))
 
     def _write_rules(self, minute):
         for name in RULE_FILES:

@@ -2,16 +2,16 @@
 
 import os
 import shutil
+import subprocess
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from faults.network import Host, Network
-from harness.certificates import write_secret
 from harness.control import Done, control, delete_all, put_all
 from harness.campaign_database import CampaignDatabase
 from harness.http_client import Unanswered
-from harness.node import Node
+from harness.node import CONTROL, Node
 from harness.runner import TestRun
 from harness.tables import attempt
 
@@ -20,8 +20,7 @@ DEFAULT_TIMES: list[str] = ["--operation-timeout-ms", "5000", "--replica-timeout
 
 
 class DrillCluster(CampaignDatabase):
-    """If it `is_secured`, it has tokens and TLS, and otherwise only a cluster secret, which lets commands in from
-    other hosts. `start_used` needs a fourth host in the network."""
+    """If it `is_secured`, it has tokens and TLS. `start_used` needs a fourth host in the network."""
 
     def __init__(self, test: TestRun, name: str, network: Network | None, flags: Sequence[str] = (),
                  prepare: Callable[[Node], None] = lambda node: None, is_secured: bool = True, **options) -> None:
@@ -34,8 +33,6 @@ class DrillCluster(CampaignDatabase):
         if self.authority:
             node.flags += ["--tls-peer-ca-file", shutil.copy(self.authority, node.folder),
                            "--auth-token-file", shutil.copy(self.tokens, node.folder)]
-        else:
-            node.flags += ["--cluster-secret-file", write_secret(Path(node.folder, "secret"), "only-an-example")]
 
     def start_new(self) -> None:
         self.start()
@@ -54,6 +51,11 @@ class DrillCluster(CampaignDatabase):
 
     def command(self, *words: object) -> Done:
         return control(None, *words, "--url", ",".join(node.url for node in self.nodes), *self.access_options)
+
+    def administer(self, *words: object) -> bool:
+        """Runs hedgehogctl on the host of the first node, where it needs no token. Returns whether it has succeeded."""
+        command = [*self.host(self.first).prefix, CONTROL, *map(str, words), "--url", self.url]
+        return subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
 
     def fill_write_buffers(self, megabytes: int) -> None:
         """Writes large items, so that RocksDB has to flush. A staged fault may make these writes fail."""
