@@ -38,7 +38,7 @@ class Scene:
         # The signs that have been expected since the last recovery.
         self.signs = []
         self.skipped = []
-        # What a drill enters here ends when the cluster has recovered from it.
+        # A drill enters here what must go on until the cluster has recovered.
         self.until_recovered = contextlib.ExitStack()
 
     @property
