@@ -62,7 +62,7 @@ def run(test):
         since = time.time() + 20
         time.sleep(PHASE_SECONDS)
         look_at_tables(test, user)
-        with disk_fault("slow", cluster.nodes[1]):
+        with disk_fault("slower", cluster.nodes[1]):
             time.sleep(PHASE_SECONDS / 2)
             with killed(cluster, cluster.nodes[2]):
                 time.sleep(PHASE_SECONDS / 2)
@@ -71,7 +71,7 @@ def run(test):
         compare(test, cluster, prometheus, round(time.time() - since))
         follow_incident(user)
     restore(test, user, cluster, agent)
-    with disk_fault("slow", cluster.nodes[1]), killed(cluster, cluster.nodes[2]):
+    with disk_fault("slower", cluster.nodes[1]), killed(cluster, cluster.nodes[2]):
         look_at_transaction(test, user, cluster)
     test.checks.expect(not user.browser.complaints, f"the browser reports no error: {user.browser.complaints}")
 

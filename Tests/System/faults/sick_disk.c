@@ -3,11 +3,14 @@
 //   hung         no sync ends
 //   hung-history no write to the folder `history` ends
 //   slow         each sync takes 300 ms
+//   slower       each sync takes 450 ms
+//   counted      each sync appends a byte to that file
 //   slow-tables  table files are written at 10 kB a second, so that flushes fall behind while the log stays fast
 //   slow-reads   each read of a table file takes 8 s
 //   read-only    writes and syncs of the files in the data directory fail with EROFS
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -62,10 +65,21 @@ ssize_t pread64(int descriptor, void *bytes, size_t count, off_t offset) {
     return pread(descriptor, bytes, count, offset);
 }
 
+static void count_sync(void) {
+    char path[PATH_MAX];
+    snprintf(path, sizeof path, "%s/counted", getenv("DISK_FAULTS_IN"));
+    int counter = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
+    if (counter < 0) return;
+    if (syscall(SYS_write, counter, ".", 1) != 1) abort();
+    close(counter);
+}
+
 int fsync(int descriptor) {
+    if (has_fault("counted")) count_sync();
     if (is_refused(descriptor)) return -1;
     while (has_fault("hung")) usleep(10000);
     if (has_fault("slow")) usleep(300000);
+    if (has_fault("slower")) usleep(450000);
     return syscall(SYS_fsync, descriptor);
 }
 

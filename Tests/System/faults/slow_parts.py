@@ -1,31 +1,11 @@
-"""Disks that are slow and links that delay, for nodes that are not started yet."""
+"""Links that delay, and nodes that are frozen."""
 
 import contextlib
 import socket
 import threading
 import time
-from pathlib import Path
 
 from harness.node import free_port
-from harness.programs import fault_library
-
-
-class SlowDisk:
-    """Counts the syncs of a node. After `slow_down`, each takes 450 ms."""
-
-    def __init__(self, node):
-        library = fault_library("slow_sync")
-        self.switch = Path(node.folder, "slow")
-        self.counter = Path(node.folder, "syncs")
-        node.command_prefix += ["env", f"LD_PRELOAD={library}", f"SLOW_SYNCS_WHILE={self.switch}",
-                                f"COUNT_SYNCS_IN={self.counter}"]
-
-    @property
-    def syncs(self):
-        return self.counter.stat().st_size
-
-    def slow_down(self):
-        self.switch.touch()
 
 
 class DelayingLink:

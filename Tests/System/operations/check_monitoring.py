@@ -80,8 +80,7 @@ class CheckMonitoring:
                        "hedgehog_replication_received_duration_seconds_bucket"):
             found = self.prometheus.ask("query_exemplars", query=family, start=self.started, end=time.time())
             traces = {exemplar["labels"].get("trace_id", "") for series in found for exemplar in series["exemplars"]}
-            of_clients = traces & {trace for client in self.scene.clients for trace in client.traces}
-            self.checks.expect(traces, f"{family} has exemplars of {len(traces)} traces, {len(of_clients)} of clients")
+            self.checks.expect(traces, f"{family} has exemplars of {len(traces)} traces")
             # Spans are exported in batches.
             self.scene.expect_soon({"all reach the collector": lambda traces=traces: traces <= self._collected()})
 

@@ -33,7 +33,6 @@ class LoadClient:
         self.chance = random.Random(f"{seed}/{number}")
         self.sequence = 0
         self.statuses = Counter()
-        self.traces = []  # ids of the sampled traces that this client started
         self.connection = None
 
     def send_next(self):
@@ -77,10 +76,8 @@ class LoadClient:
                 connection.receive()
 
     def _ask(self, method, target, body=None, fields=()):
-        trace = None
         if self.chance.random() < 0.1:
-            trace = os.urandom(16).hex()
-            fields = [*fields, f"traceparent: 00-{trace}-{os.urandom(8).hex()}-01"]
+            fields = [*fields, f"traceparent: 00-{os.urandom(16).hex()}-{os.urandom(8).hex()}-01"]
         try:
             if self.connection is None:
                 self.connection = Connection(self.address, 7)
@@ -90,8 +87,6 @@ class LoadClient:
             time.sleep(0.2)
             return
         self.statuses[response.status] += 1
-        if trace:
-            self.traces.append(trace)
         if (response.header("Connection") or "").lower() == "close":
             self._close()
 

@@ -3,9 +3,11 @@
 import shutil
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
-from faults.slow_parts import SlowDisk, frozen
+from faults.sick_machines import disk_fault, prepare_disk
+from faults.slow_parts import frozen
 from harness.checks import wait_until
 from harness.control import delete_all, put_all
 from harness.feed import make_feed
@@ -21,26 +23,24 @@ LEAST_SHARE = 0.8
 @pytest.fixture
 def start(fresh_cluster):
     def with_disks(members, flags):
-        disks = []
-        cluster = fresh_cluster(count=members, base_flags=flags, sampler=None,
-                                prepare=lambda node: disks.append(SlowDisk(node)))
+        cluster = fresh_cluster(count=members, base_flags=flags, sampler=None, prepare=prepare_disk)
         wait_for_options_level(cluster.nodes)
-        return cluster.processes, disks
+        return cluster.processes
 
     return with_disks
 
 
 @pytest.mark.parametrize("members", [3, 7])
 def test_background_syncs_are_fewer_than_two_a_second(start, members):
-    cluster, disks = start(members, [*FAST_HEARTBEATS, *PATIENT])
+    cluster = start(members, [*FAST_HEARTBEATS, *PATIENT])
     make_feed(cluster.nodes, "shop")
     began = time.monotonic()
-    before = [disk.syncs for disk in disks]
     writes = 40
-    for _ in range(writes):
-        call(cluster.node(1), "PUT", "shop/items/a?consistency=strong", {})
-        time.sleep(0.15)
-    syncs = sorted(disk.syncs - earlier for disk, earlier in zip(disks, before, strict=True))
+    with disk_fault("counted", *cluster.nodes):
+        for _ in range(writes):
+            call(cluster.node(1), "PUT", "shop/items/a?consistency=strong", {})
+            time.sleep(0.15)
+        syncs = sorted(Path(node.folder, "counted").stat().st_size for node in cluster.nodes)
     seconds = time.monotonic() - began
     # Three members hold the key, and the others store nothing for the client.
     background = syncs[:-3] + [count - writes for count in syncs[-3:]]
@@ -49,7 +49,7 @@ def test_background_syncs_are_fewer_than_two_a_second(start, members):
 
 
 def test_purges_after_restart_sync_seldom_and_blame_no_live_member(start):
-    cluster, disks = start(3, [*PATIENT, "--failure-timeout-ms", "60000"])
+    cluster = start(3, [*PATIENT, "--failure-timeout-ms", "60000"])
     first = cluster.node(1)
     cluster.make_table("shop")
     keys = [f"old-{number}" for number in range(500)]
@@ -57,11 +57,11 @@ def test_purges_after_restart_sync_seldom_and_blame_no_live_member(start):
     delete_all(first, "shop", keys)
     cluster.terminate(1)
     began = time.monotonic()
-    before = disks[1].syncs
-    first.start_and_wait()
-    # A purge that is blocked is tried again after 10 s.
-    time.sleep(15)
-    syncs, seconds = disks[1].syncs - before, time.monotonic() - began
+    with disk_fault("counted", cluster.node(2)):
+        first.start_and_wait()
+        # A purge that is blocked is tried again after 10 s.
+        time.sleep(15)
+        syncs, seconds = Path(cluster.node(2).folder, "counted").stat().st_size, time.monotonic() - began
     assert 0 < syncs < 2 * seconds
     assert not first.has_logged("tombstone purge blocked")
 
@@ -77,7 +77,7 @@ def successes(nodes, name, writers, writes_each):
 
 @pytest.mark.parametrize("members", [3, 5])
 def test_slow_writes_succeed_beside_purges_and_backfills(start, members):
-    cluster, disks = start(members, ["--gc-grace", "8s", "--hint-window", "4s"])
+    cluster = start(members, ["--gc-grace", "8s", "--hint-window", "4s"])
     first = cluster.node(1)
     cluster.make_table("shop")
     # The first index of a store adds a column family, for which RocksDB syncs several files in a row.
@@ -85,20 +85,19 @@ def test_slow_writes_succeed_beside_purges_and_backfills(start, members):
     for page in range(6):
         put_all(first, "shop", {f"old-{page}-{number}": {"n": number} for number in range(500)})
     delete_all(first, "shop", [f"old-0-{number}" for number in range(500)])
-    for disk in disks:
-        disk.slow_down()
-    call(first, "PUT", "shop/indexes/by-n", {"fields": ["/n"]})
-    assert successes(cluster.nodes, "steady", writers=3, writes_each=18) >= LEAST_SHARE * 54
-    successes(cluster.nodes, "burst", writers=100, writes_each=3)
-    assert successes(cluster.nodes, "after", writers=10, writes_each=1) >= LEAST_SHARE * 10
-    wait_until(lambda: sum(metric(node, "hedgehog_tombstones_purged_total") for node in cluster.nodes) > 0,
-               "tombstones are purged on the slow disks")
-    wait_for_index(cluster.nodes, "shop", "by-n", ["/n"])
+    with disk_fault("slower", *cluster.nodes):
+        call(first, "PUT", "shop/indexes/by-n", {"fields": ["/n"]})
+        assert successes(cluster.nodes, "steady", writers=3, writes_each=18) >= LEAST_SHARE * 54
+        successes(cluster.nodes, "burst", writers=100, writes_each=3)
+        assert successes(cluster.nodes, "after", writers=10, writes_each=1) >= LEAST_SHARE * 10
+        wait_until(lambda: sum(metric(node, "hedgehog_tombstones_purged_total") for node in cluster.nodes) > 0,
+                   "tombstones are purged on the slow disks")
+        wait_for_index(cluster.nodes, "shop", "by-n", ["/n"])
 
 
 def test_rollback_within_one_run_is_noticed_after_a_crash_of_the_peers(start):
     """The boot counter of the copy is the present one, so only the stored sequence numbers reveal it."""
-    cluster, _ = start(3, [*FAST_HEARTBEATS, *PATIENT])
+    cluster = start(3, [*FAST_HEARTBEATS, *PATIENT])
     first, *peers = cluster.nodes
     cluster.make_table("shop")
     copy = first.store + "-copy"

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from faults.slow_parts import SlowDisk
+from faults.sick_machines import prepare_disk
 from harness.dynamo_values import item
 from harness.findings import poll_until
 from harness.http_client import Unanswered
@@ -120,14 +120,13 @@ def test_client_that_gives_up_is_named_and_a_longer_timeout_helps(fresh_cluster,
             put(timeout_seconds=0.05)
 
     keys = itertools.count()
-    disks = []
-    cluster = fresh_cluster(count=1, prepare=lambda node: disks.append(SlowDisk(node)))
+    cluster = fresh_cluster(count=1, prepare=prepare_disk)
     node = cluster.first
     if operation == "put_item":
         call(node, "POST", "", {"name": "carts"})
     else:
         cluster.create("carts", id="S")
-    disks[0].slow_down()
+    Path(node.folder, "slower").touch()
     with repeating(give_up):
         found = wait_for_finding(cluster, "requests_abandoned")
     assert f"{operation} on the table carts from 127.0.0.1" in found["summary"]
