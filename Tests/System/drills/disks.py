@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from drills.signs import Alert, Diagnosis, Metric, Panel
-from faults.sick_machines import disk_fault
+from faults.sick_machines import NotPermitted, disk_fault
 from faults.slow_parts import frozen
 from harness.checks import wait_until
 from harness.findings import ANY_NODE, Cause
@@ -60,9 +60,11 @@ def expect_refused_writes(scene, **details):
 
 
 @contextlib.contextmanager
-def other_program(disk):
-    """Yields a folder on the disk, which is deleted afterwards."""
-    folder = disk / "other-program"
+def other_program(scene):
+    """Yields a folder on the disk of the sick node, which is deleted afterwards."""
+    if not scene.disk:
+        raise NotPermitted("a file system of its own")
+    folder = scene.disk / "other-program"
     folder.mkdir()
     try:
         yield folder
@@ -82,7 +84,7 @@ def full_disk(scene):
         return re.search(rf"Critical: ({sick} refuses writes|\d+ faults)", text) and "unknown" in text
 
     sick = scene.sick.node_id
-    with other_program(scene.require_disk()) as folder:
+    with other_program(scene) as folder:
         with (folder / "filler").open("wb", buffering=0) as file, contextlib.suppress(OSError):
             while True:
                 file.write(bytes(65536))
@@ -96,7 +98,7 @@ def full_disk(scene):
 
 def no_inodes(scene):
     """Small files of another program have used all inodes of the disk, which still has free space."""
-    with other_program(scene.require_disk()) as folder:
+    with other_program(scene) as folder:
         with contextlib.suppress(OSError):
             for number in range(os.statvfs(folder).f_files):
                 (folder / f"small-{number}").touch()

@@ -52,11 +52,6 @@ class Scene:
             self.disk = self.test.stack.enter_context(file_system(self.cluster.folder / "disk", options))
             self.sick.store = f"{self.disk}/store"
 
-    def require_disk(self):
-        if not self.disk:
-            raise NotPermitted("a file system of its own")
-        return self.disk
-
     def open_views(self):
         self.console = Console(self.cluster)
         self.doctor.wait_until_clear()

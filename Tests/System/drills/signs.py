@@ -71,22 +71,18 @@ class Alert:
         return not any(self.matches(series["metric"]) for series in scene.monitoring.query("ALERTS"))
 
 
-class Panel:
-    """A panel of a shipped dashboard, in which a series with these labels has a value that `is_bad`."""
+class Metric:
+    """An expression of PromQL with a series that has these labels, and a value that `is_bad`."""
 
-    def __init__(self, title, is_bad, *, lasts=False, **labels):
-        self.title = title
+    def __init__(self, query, is_bad=lambda value: True, *, lasts=False, **labels):
+        self.name = query
+        self.queries = [query]
         self.is_bad = is_bad
         self.lasts = lasts
         self.labels = labels
-        self.queries = [filled(target["expr"], rate_interval=WINDOW, job="hedgehogdb", node=".*", table=".*")
-                        for _, board in boards() for shipped in panels(board) if shipped["title"] == title
-                        for target in shipped["targets"]]
-        if not self.queries:
-            raise CheckFailed(f'a dashboard has the panel "{title}"')
 
     def __str__(self):
-        return f"a bad value in the panel {self.title!r} {self.labels or ''}".strip()
+        return f"{self.name} {self.labels or ''}".strip()
 
     def is_shown(self, scene):
         return any(self.labels.items() <= series["metric"].items() and self.is_bad(float(series["value"][1]))
@@ -96,18 +92,13 @@ class Panel:
         return not self.is_shown(scene)
 
 
-class Metric:
-    """An expression of PromQL that has a result."""
+class Panel(Metric):
+    """The expressions of the panels with this title in the shipped dashboards."""
 
-    def __init__(self, query, *, lasts=False):
-        self.query = query
-        self.lasts = lasts
-
-    def __str__(self):
-        return self.query
-
-    def is_shown(self, scene):
-        return bool(scene.monitoring.query(self.query))
-
-    def is_gone(self, scene):
-        return not self.is_shown(scene)
+    def __init__(self, title, is_bad, **options):
+        super().__init__(f'a bad value in the panel "{title}"', is_bad, **options)
+        self.queries = [filled(target["expr"], rate_interval=WINDOW, job="hedgehogdb", node=".*", table=".*")
+                        for _, board in boards() for shipped in panels(board) if shipped["title"] == title
+                        for target in shipped["targets"]]
+        if not self.queries:
+            raise CheckFailed(f'a dashboard has the panel "{title}"')
