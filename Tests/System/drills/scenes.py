@@ -1,5 +1,6 @@
 """The clusters on which drills are carried out. Each has three nodes."""
 
+import contextlib
 import os
 import time
 
@@ -70,7 +71,8 @@ class MonitoredScene(Scene):
         self.alertmanager = Alertmanager(self.cluster.folder / "alertmanager")
         test.at_end(self.alertmanager.end)
         self.alertmanager.start()
-        self.clients = test.stack.enter_context(mixed_load(self.cluster.nodes, seed))
+        self.load = test.stack.enter_context(contextlib.ExitStack())
+        self.clients = self.load.enter_context(mixed_load(self.cluster.nodes, seed))
         self.monitoring.start_as_shipped(self.alertmanager)
         self.started = time.time()
         self.open_views()

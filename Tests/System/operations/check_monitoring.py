@@ -30,7 +30,7 @@ from harness.prometheus_server import BUSY_MACHINE_ALERTS
 from prometheus_api import QueryFailed, series_over
 
 MINIMUM_ALERTS = 8
-STEP_SECONDS = 2
+STEP_SECONDS = 3
 RATE_SECONDS = 20
 # The alert that fires always, which shows that alerting works.
 ALWAYS_FIRING = {"HedgehogWatchdog"}
@@ -54,6 +54,7 @@ class CheckMonitoring:
         self.scene.run(*SECOND_ROUND)
         self.checks.expect(self.scene.timely_alerts >= MINIMUM_ALERTS,
                            f"{self.scene.timely_alerts} alerts fired in their own fault (at least {MINIMUM_ALERTS})")
+        self.scene.load.close()
         self.say(f"  responses by status: {sum((client.statuses for client in self.scene.clients), Counter())}")
         self._check_questions()
         self._check_texts()
