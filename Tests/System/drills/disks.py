@@ -7,6 +7,7 @@ import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from drills.processes import killed
 from drills.signs import Alert, Diagnosis, Metric, Panel
 from faults.sick_machines import NotPermitted, disk_fault
 from faults.slow_parts import frozen
@@ -123,13 +124,16 @@ def deleted_directory(scene):
         scene.sick.start_and_wait()
 
 
+def restart_with_empty_disk(cluster, node):
+    with killed(cluster, node):
+        shutil.rmtree(node.store)
+
+
 def lost_disk(scene):
     """A node starts with an empty disk, and cannot finish its recovery while another one is frozen."""
     first, second, third = scene.cluster.nodes
-    third.kill()
-    scene.cluster.processes.lose_disk(3)
     with frozen(second):
-        third.start()
+        restart_with_empty_disk(scene.cluster, third)
         scene.expect(Diagnosis("recovering", third.node_id, is_first=False, through=[first]),
                      Panel("Nodes recovering", lambda count: count == 1),
                      Metric('hedgehog_recovering{node_id="node-3"} == 1'))
@@ -152,3 +156,6 @@ def changed_bits(scene):
                      Alert("HedgehogDataDamaged", node_id=third.node_id, lasts=True),
                      Panel("Damaged places", lambda count: count > 0),
                      Metric("hedgehog_storage_damage_found_total > 0", lasts=True))
+    # The rows are repaired, but the file stays damaged until a compaction meets it. So the disk is replaced.
+    wait_until(lambda: metric(third, "hedgehog_storage_damaged_rows") == 0, "the rows are repaired")
+    restart_with_empty_disk(scene.cluster, third)
