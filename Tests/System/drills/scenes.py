@@ -41,10 +41,10 @@ class SecuredScene(Scene):
 
 
 class IdleScene(Scene):
-    """A cluster without clients, with items in the table `t`."""
+    """A cluster with items in the table `t`, no clients, and the default timeouts, which a recovery waits out."""
 
     def __init__(self, test):
-        super().__init__(DrillCluster(test, "idle", None, [*PATIENT, *QUICK_REPAIR], is_secured=False, sampler=None))
+        super().__init__(DrillCluster(test, "idle", None, QUICK_REPAIR, is_secured=False, sampler=None))
         self.cluster.start().processes.make_table("t")
         put_all(self.cluster.first, "t", {f"k{number}": {"text": os.urandom(300).hex()} for number in range(500)})
         self.monitoring.start_with_targets()
