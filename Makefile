@@ -12,6 +12,7 @@ others = $(if $(word 2,$(MAKECMDGOALS)),,$(filter-out $(1) $(read_from_environme
 arguments = $(call given,$(1),command% environment%) $(call given,$(call others,$(1)),command%)
 forward = @$(1) $@ $(call arguments,$(shell $(1) $@ --parameters))
 SEEDS ?= 1000
+SITUATION_SEEDS ?= 1
 RUN_SECONDS = $(if $(filter command% environment%,$(origin SECONDS)),$(SECONDS),60)
 
 # The runners name the tests and benchmarks. They need Python, so they are asked only for a goal that has no description
@@ -163,10 +164,10 @@ check-all: ## run every test and campaign, which takes hours (RESUME=1 continues
 	@scripts/setup --with checks
 	@scripts/check-all
 
-simulate: ## run the code of the cluster under simulated faults and check its promises (SEEDS=1000)
+simulate: ## run the cluster's code under simulated faults and check its promises (SEEDS=1000 SITUATION_SEEDS=1)
 	@scripts/simulate --seeds $(SEEDS)
 	@.build/release/simulate --situation offers --without-pauses --seeds $$((($(SEEDS) + 4) / 5))
-	@.build/release/simulate --situations --seeds 1
+	@.build/release/simulate --situations --seeds $(SITUATION_SEEDS)
 
 compare-builds: ### check that the debug and the release build of the simulation give the same transcripts
 	@scripts/compare-builds

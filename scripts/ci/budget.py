@@ -34,8 +34,9 @@ COSTS: dict[str, Cost] = {
     "build release b9ab4e13": Cost(1.7, 1.5),
     "build release 70028732": Cost(2, 1.5),
     "build release d8804d19": Cost(2.3, 1.5),
-    "mutants": Cost(24, 2),
-    "simulate": Cost(13, 2),
+    "mutants": Cost(13, 2),
+    "simulate": Cost(24, 2),
+    "compare-builds": Cost(1, 1),
     "lint": Cost(2, 1),
     # Unit tests, rules and scripts.
     "test": Cost(10, 2),

@@ -38,7 +38,7 @@ TARGETS: list[Target] = [
     Target("package-test", [Run(Lane.BUSY, "", Area.PACKAGING)]),
     Target("package-check", [Run(Lane.WAITING, "", Area.PACKAGING)]),
     Target("lint"),
-    Target("simulate", [Run(Lane.BUILDS, "", Area.SIMULATION, Area.QUORUMS, Area.MEMBERS)],
+    Target("simulate", [Run(Lane.BUILDS, "", Area.SIMULATION, Area.QUORUMS, Area.MEMBERS)], ["SITUATION_SEEDS=20"],
            command=f"{IDLE} scripts/simulate --seeds 1000"),
     Target("compare-builds", [Run(Lane.LAST)]),
     Target("test", full=["ALL=1"], is_alone=True),

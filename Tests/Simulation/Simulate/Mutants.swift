@@ -3,7 +3,7 @@ import Foundation
 import Simulation
 
 /// The mutation test of the simulation. It enables deliberate bugs in the database, one at a time, and the simulation
-/// must detect each within a hundred random seeds. With no bug enabled, the same build must pass.
+/// must detect each within a hundred random seeds. Without the bug, the seed that has failed must pass.
 struct Mutants {
     /// For each deliberately planted bug that random simulation runs detect too rarely, the scenario that exposes it.
     private static let situations: [PlantedFault: Situation] = [
@@ -268,14 +268,12 @@ struct Mutants {
     ]
     private static let seedsAllowed = 100
     private static let seedsPerSituation = 20
-    private static let unmodifiedSeeds = 200
 
     let jobs: Int
-    /// Picks a quarter of the faults that only random runs expose. Nil takes all, and also runs without a fault.
+    /// Picks a quarter of the faults that only random runs expose. Nil takes all.
     let sample: Int?
 
-    /// Runs the mutation test of the simulation. Returns false if a planted fault was not detected, or if a run without
-    /// a planted fault failed.
+    /// Runs the mutation test of the simulation. Returns false if a planted fault was not detected.
     func run() throws -> Bool {
         var allCaught = true
         print(Self.row("fault", "within", "caught at", "violation"))
@@ -284,33 +282,27 @@ struct Mutants {
             let isRandom = Scenario(seed: 1, situation: situation).script == nil
             if isRandom, let sample, index % 4 != sample & 3 { continue }
             let allowed = isRandom ? Self.seedsAllowed : Self.seedsPerSituation
-            let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1
-            let pool = pool(from: first, seeds: allowed, fault: fault.rawValue, situation: situation)
-            let caught = try pool.run().failures.first
-            if caught == nil { allCaught = false }
-            let violation = caught?.sentence.split(separator: "\n").first.map(String.init) ?? "NOT DETECTED"
-            print(Self.row(fault.rawValue, "\(allowed)", caught.map { "seed \($0.seed)" } ?? "-", violation))
+            if try !isDetected(fault, in: situation, withinSeeds: allowed) { allCaught = false }
             fflush(nil)
         }
-        if sample != nil { return try runUnmodified(seeds: Self.seedsPerSituation, situation: nil) && allCaught }
-        var passes = try runUnmodified(seeds: Self.unmodifiedSeeds, situation: nil)
-        for situation in Situation.allCases {
-            passes = try runUnmodified(seeds: Self.seedsPerSituation, situation: situation) && passes
+        return allCaught
+    }
+
+    /// Prints the row of one fault. A seed that fails with it must pass without it, or its failure proves nothing.
+    private func isDetected(_ fault: PlantedFault, in situation: Situation?, withinSeeds allowed: Int) throws -> Bool {
+        let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1
+        let planted = pool(from: first, seeds: allowed, fault: fault.rawValue, situation: situation)
+        guard let caught = try planted.run().failures.first else {
+            print(Self.row(fault.rawValue, "\(allowed)", "-", "NOT DETECTED"))
+            return false
         }
-        return allCaught && passes
+        let other = try pool(from: caught.seed, seeds: 1, fault: nil, situation: situation).run().failures.first
+        let sentence = other.map { "FAILS WITHOUT THE FAULT, TOO: \($0.sentence)" } ?? caught.sentence
+        print(Self.row(fault.rawValue, "\(allowed)", "seed \(caught.seed)", String(sentence.prefix { $0 != "\n" })))
+        return other == nil
     }
 
-    /// Runs the simulation with none of the deliberate bugs of mutation testing switched on. Returns true if no run
-    /// violated a guarantee of the database.
-    private func runUnmodified(seeds: Int, situation: Situation?) throws -> Bool {
-        let failure = try pool(seeds: seeds, fault: nil, situation: situation).run().failures.first
-        let name = situation.map { "none: \($0.rawValue)" } ?? "none"
-        print(Self.row(name, "\(seeds)", failure.map { "seed \($0.seed)" } ?? "-", failure?.sentence ?? "no violation"))
-        fflush(nil)
-        return failure == nil
-    }
-
-    private func pool(from first: UInt64 = 1, seeds: Int, fault: String?, situation: Situation?) -> WorkerPool {
+    private func pool(from first: UInt64, seeds: Int, fault: String?, situation: Situation?) -> WorkerPool {
         let variant = Variant(fault: fault, situation: situation)
         return WorkerPool(first: first, seeds: seeds, jobs: jobs, variant: variant, stopsAtFailure: true)
     }
