@@ -35,7 +35,7 @@ class JobTests(unittest.TestCase):
         return {row.name for row in chosen if row.name.startswith("bench")}
 
     def test_every_check_of_ci_runs_unless_it_is_a_preset_of_a_larger_run(self):
-        presets = {row.name for row in [*NEMESIS, *DRILLS] if row.full == []}
+        presets = {row.name for row in [*NEMESIS, *DRILLS] if row.full is not None and not row.full}
         in_ci = {check.target for lane in Lane for check in LANES[lane]}
         self.assertEqual(in_ci - presets - {job.name.split()[0] for job in JOBS}, set())
 
