@@ -89,6 +89,9 @@ class Feed(Workload):
             raise Unserved from None
 
     def before_fault(self, number):
+        # Clocks may still be apart, and a consumer then cannot pass an item that seems due.
+        if self.campaign.nemesis.available < Need.TIME:
+            return
         self.behind.update(self.copies)
         self.wait_until(lambda: not self.behind, "the consumers catch up")
         if number == 1 or number > len(self.plan.steps) - LATE_SLEEPERS:
