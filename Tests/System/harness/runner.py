@@ -185,6 +185,9 @@ def run(test, values):
         with test_run.stack:
             importlib.import_module(test.module).run(test_run)
     except EXPECTED_FAILURES as error:
+        # These two do not say which request has failed.
+        if isinstance(error, (Unanswered, Malformed)):
+            traceback.print_exc()
         failure = error
     except Exception as error:  # an error of the machine or of the test code
         traceback.print_exc()
