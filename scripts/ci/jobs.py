@@ -131,7 +131,8 @@ def checks(rows: Iterable[Row], old: str) -> Iterator[Job]:
 
 def builds() -> Iterator[Job]:
     names = " ".join(program.name for program in PROGRAMS)
-    copying = f"mkdir -p {shlex.quote(str(FOLDER / 'bin'))} && cd .build/release && cp -f {names} ../check-all/bin"
+    copies = shlex.quote(str(FOLDER / "bin"))
+    copying = f"mkdir -p {copies} && cd .build/release && cp -f {names} {copies}"
     # The programs contain the name of their commit. So RESUME=1 keeps them for as long as their sources are the same.
     yield Job(BUILD_PROGRAMS, f"scripts/build {names} simulate && {copying}", cost_of(BUILD_PROGRAMS), Sharing.ALONE,
               inputs=program_inputs)
