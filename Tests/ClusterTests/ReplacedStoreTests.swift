@@ -72,6 +72,25 @@ import Testing
         guard case .found? = answer.value else { return _ = Issue.record("\(String(describing: answer.value))") }
     }
 
+    @Test("[Only A sends its log, A's disk is replaced, the round times out] A's log counts for nothing")
+    func logAtTimeout() throws {
+        for isReplaced in [false, true] {
+            let group = try ReplicaGroup(4, replicas: 3, quorums: (read: 1, write: 3))
+            group.held = { _ in true }
+            let answer = Answer<Coordinator.LogPages>()
+            group.nodes[3].coordinator.logs(
+                of: ReplicaGroup.table, trace: .none, request: { _ in LogRequest(after: 0, limit: 1) },
+                completion: answer.set)
+            try #require(group.underWay.first { $0.to == 0 }).completion(.success(.log(LogPage(entries: nil, end: 1))))
+            group.advance(4_000)
+            #expect(answer.value == nil)
+            if isReplaced { group.nodes[3].calls.replaced[0] = StoreID(high: 7, low: 7) }
+            group.advance(1_000)
+            let result = try #require(answer.value)
+            #expect(((try? result.get()) == nil) == isReplaced)
+        }
+    }
+
     @Test("A strong delete that finds a tombstone does not count a disk that was replaced since")
     func reportedTombstone() {
         group.plant(nil, clock: 2, on: [0])

@@ -146,6 +146,8 @@ final class MemberRound<Value> {
     /// Stops waiting for responses to the request that was sent to all members, because the timeout has passed. The
     /// request still succeeds if at least one replica of every partition has responded.
     func expire(afterMilliseconds timeout: UInt64) {
+        guard completion != nil else { return }
+        dropAnswersOfReplacedDisks()
         finish(unanswered == nil ? .covered : .uncovered(.timedOut(afterMilliseconds: timeout)))
     }
 
@@ -181,7 +183,7 @@ final class MemberRound<Value> {
 
     private func finishIfDecided() {
         precondition(awaited.count + spares.count <= pending.count, "a round waits for a member that it has not asked")
-        for holder in holders where !context.isCurrent(holder) { answers[holder.member] = nil }
+        dropAnswersOfReplacedDisks()
         guard pending.isEmpty || isAllOrNothing || awaited.isEmpty else { return }
         if pending.isEmpty || isAllOrNothing, let lost {
             finish(.uncovered(reason(lost)))
@@ -192,6 +194,10 @@ final class MemberRound<Value> {
         } else if endsAtWriteQuorum, unanswered == nil, firstPartition(lacking: .write, hasAnswered) == nil {
             finish(.covered)
         }
+    }
+
+    private func dropAnswersOfReplacedDisks() {
+        for holder in holders where !context.isCurrent(holder) { answers[holder.member] = nil }
     }
 
     /// `unanswered` is the first partition for which too few replicas have answered the table-wide request yet. `lost`
