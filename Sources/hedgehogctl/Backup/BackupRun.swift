@@ -142,7 +142,7 @@ final class BackupRun {
                 copied = try wanted.map { try copy($0, reading: snapshot.page, to: writer, difference) }
             }
         } catch {
-            _ = try? snapshot.end()
+            snapshot.abandon()
             throw error
         }
         let end = try snapshot.end()

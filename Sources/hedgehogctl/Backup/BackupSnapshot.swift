@@ -37,6 +37,8 @@ final class BackupSnapshot {
     private let secret: ClusterSecret?
     private let name: String
     private var readAt: ContinuousClock.Instant = .now
+    /// Whether a request about this snapshot has got no answer.
+    private(set) var isNodeSilent = false
 
     /// Throws an `Obstacle` if the node answers, but takes no snapshot.
     convenience init(_ session: Session, at node: ServerAddress, secret: ClusterSecret?) throws {
@@ -110,6 +112,12 @@ final class BackupSnapshot {
     /// Frees the snapshot, and returns the members that were read to their end.
     func end() throws -> End { try End(decodingJSON: ask("end") { _ in }) }
 
+    /// Frees the snapshot after a failure. A silent node is not asked, because that would take another timeout, and the
+    /// members end a snapshot that nobody reads.
+    func abandon() {
+        if !isNodeSilent { _ = try? end() }
+    }
+
     func ask(_ action: String, _ more: (inout JSONWriter) -> Void) throws -> [UInt8] {
         let call = Call.snapshot(action, secret: secret) {
             $0.member("snapshot", name)
@@ -118,6 +126,7 @@ final class BackupSnapshot {
         do {
             return try session.patientAnswer(to: call, at: node).body
         } catch let failure as ControlFailure {
+            if case .noAnswer = failure { isNodeSilent = true }
             throw Self.loss(failure)
         }
     }

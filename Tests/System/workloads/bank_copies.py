@@ -11,7 +11,7 @@ from workloads.bank import CLIENTS, TABLES, Bank
 from workloads.mixed_workload import now
 from workloads.workload import Goal, Unserved, Workload
 
-# By default, the commands wait for 30 s for each request to a frozen node.
+# A fault lasts until a copy is made, and by default the commands wait for 30 s before they leave a frozen node.
 TIMEOUT = "--timeout", "8s"
 
 

@@ -31,6 +31,9 @@ final class ArchiveAgent {
     /// The node that has served the last point; nil before the first. Only its cluster gets reports.
     private var server: ServerAddress?
     private var members: [ServerAddress] = []
+    /// The nodes that have left a request unanswered, and have taken no snapshot since; the latest is last. [Otherwise:
+    /// a frozen node costs one timeout for the point that it serves, one for the report, and one for the next point.]
+    private var silentNodes: [ServerAddress] = []
     /// The monotonic time before which no point begins, because the last ones have read all items.
     private var pauseEndMilliseconds: UInt64 = 0
 
@@ -114,6 +117,8 @@ final class ArchiveAgent {
         let began = monotonicMilliseconds()
         if shared.withLock({ exchange(&$0.hasNewDamage, with: false) }) { maker.forgetListing() }
         let snapshot = try takeSnapshot()
+        members = snapshot.addresses.compactMap { try? ServerAddress(parsing: snapshot.node.scheme + "://" + $0) }
+        silentNodes.removeAll { $0 == snapshot.node }
         let progress = TransferProgress()
         defer { progress.end() }
         do {
@@ -133,7 +138,6 @@ final class ArchiveAgent {
                 point = try maker.make(from: changes)
             }
             server = snapshot.node
-            members = snapshot.addresses.compactMap { try? ServerAddress(parsing: snapshot.node.scheme + "://" + $0) }
             status.durationMilliseconds = monotonicMilliseconds() - began
             status.comparisons = point.manifest.comparisons
             progress.end()
@@ -143,7 +147,8 @@ final class ArchiveAgent {
             }
             shared.withLock { $0.newPoints.append(point.link) }
         } catch {
-            _ = try? snapshot.end()
+            snapshot.abandon()
+            if snapshot.isNodeSilent { noteSilence(of: snapshot.node) }
             throw error
         }
     }
@@ -155,12 +160,19 @@ final class ArchiveAgent {
         shared.withLock { $0.state = state }
     }
 
-    /// Asks the node of the last point, then those that the user has named, and then the other members.
+    private func noteSilence(of node: ServerAddress) {
+        silentNodes = silentNodes.filter { $0 != node } + [node]
+    }
+
+    /// Asks the node of the last point, then those that the user has named, and then the other members. Silent nodes
+    /// come last.
     private func takeSnapshot() throws -> BackupSnapshot {
         let cluster = maker.newestManifest?.cluster
         var asked: [ServerAddress] = []
         var reasons: [String] = []
-        for node in [server].compactMap(\.self) + session.addresses + members where !asked.contains(node) {
+        let known = [server].compactMap(\.self) + session.addresses + members
+        silentNodes.removeAll { !known.contains($0) }
+        for node in known.filter({ !silentNodes.contains($0) }) + silentNodes where !asked.contains(node) {
             if Interruption.hasCome { throw ControlFailure.interrupted }
             asked.append(node)
             let call = Call.snapshot("point", secret: secret) {
@@ -175,6 +187,7 @@ final class ArchiveAgent {
             } catch ControlFailure.refused(let refusal) where [400, 404].contains(refusal.status) {
                 reasons.append("\(node): the node is older than version 0.4.0; upgrade all members first")
             } catch let failure as ControlFailure where !failure.isDenial {
+                if case .noAnswer = failure { noteSilence(of: node) }
                 reasons.append("\(node): \(failure)")
             }
         }
@@ -212,7 +225,7 @@ final class ArchiveAgent {
     }
 
     func report() {
-        guard let server else { return }
+        guard let server, !silentNodes.contains(server) else { return }
         let state = shared.withLock { $0 }
         status.damagedFiles = UInt64(state.damagedFiles)
         if let stored = state.stored {
@@ -229,6 +242,7 @@ final class ArchiveAgent {
         do {
             try report(problems, to: server)
         } catch {
+            if case ControlFailure.noAnswer = error { noteSilence(of: server) }
             Output.complain("the cluster has not noted the newest point: \(error)")
         }
     }

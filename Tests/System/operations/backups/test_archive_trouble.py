@@ -2,11 +2,13 @@
 
 import resource
 import subprocess
+import threading
 import time
 
 import pytest
 
-from harness.archive_agent import listed
+from faults.slow_parts import DelayingLink
+from harness.archive_agent import Agent, listed
 from harness.checks import wait_until
 from harness.control import control, put_all
 from harness.node import CONTROL
@@ -63,6 +65,38 @@ def test_mistakes_that_fill_the_disk_for_a_while_cost_no_item(db, agent):
     agent.stop()
     assert restored(db, agent.folder, "crowded") == ITEMS | {"meanwhile": {}}
     assert control(None, "verify", agent.folder).code == 0
+
+
+class FreezingLink(DelayingLink):
+    """Passes nothing more once a request contains `trigger`, as if its node froze there."""
+
+    def __init__(self, node):
+        self.trigger = None
+        self.unanswered = []
+        self.thaw = threading.Event()
+        super().__init__(node, is_advertised=False)
+        self.url = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
+
+    def passes(self, piece):
+        if not self.unanswered and not (self.trigger and self.trigger in piece):
+            return True
+        self.unanswered.append(piece)
+        self.thaw.wait()
+        return False
+
+
+@pytest.mark.parametrize("action", ["point", "intents", "report"])
+def test_the_agent_waits_only_once_for_a_node_that_freezes(request, db, action):
+    link = FreezingLink(db.first)
+    request.addfinalizer(link.end)
+    request.addfinalizer(link.thaw.set)
+    folder = db.folder / f"archive-{next(db.turns)}"
+    agent = Agent(request.addfinalizer, folder, [link], "--every", "1s", "--timeout", "5s", *token_of(db, "backup"))
+    agent.start().next_point()
+    link.trigger = f'"action":"{action}"'.encode()
+    wait_until(lambda: link.unanswered, f"the agent sends {action}")
+    agent.next_point()
+    assert len(link.unanswered) == 1, link.unanswered
 
 
 def test_damage_is_reported_and_followed_by_a_full_backup(request, db):
