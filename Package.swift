@@ -192,7 +192,7 @@ let package = Package(
             swiftSettings: edgeSettings),
         .target(
             name: "HTTPServer", dependencies: ["Base", "HTTP", "Reactor"], swiftSettings: edgeSettings),
-        .target(name: "HTTPClient", dependencies: ["Base", "Reactor", "CCurl"], swiftSettings: edgeSettings),
+        .target(name: "HTTPClient", dependencies: ["Base", "HTTP", "Reactor", "CCurl"], swiftSettings: edgeSettings),
         .target(name: "TLS", dependencies: ["Base", "Reactor", "CSSL"], swiftSettings: edgeSettings),
 
         // A node and its APIs
@@ -379,7 +379,7 @@ let package = Package(
             name: "TLSTests", dependencies: ["Base", "HTTP", "Reactor", "HTTPServer", "HTTPClient", "TLS"],
             swiftSettings: compositionSettings),
         .testTarget(
-            name: "HTTPClientTests", dependencies: ["Base", "Reactor", "HTTPClient"],
+            name: "HTTPClientTests", dependencies: ["Base", "HTTP", "Reactor", "HTTPClient"],
             swiftSettings: compositionSettings),
         .testTarget(
             name: "HedgehogctlTests",

@@ -77,6 +77,12 @@ static inline CURLcode hedgehog_curl_get_long(CURL *easy, CURLINFO name, long *v
     return curl_easy_getinfo(easy, name, value);
 }
 
+/// Returns the socket of a connection that the handle has opened, or -1.
+static inline curl_socket_t hedgehog_curl_active_socket(CURL *easy) {
+    curl_socket_t descriptor = CURL_SOCKET_BAD;
+    return curl_easy_getinfo(easy, CURLINFO_ACTIVESOCKET, &descriptor) == CURLE_OK ? descriptor : CURL_SOCKET_BAD;
+}
+
 static inline CURLMcode hedgehog_curl_multi_set_long(CURLM *multi, CURLMoption option, long value) {
     return curl_multi_setopt(multi, option, value);
 }
@@ -108,6 +114,10 @@ static inline curl_socket_t hedgehog_curl_open_socket(const struct curl_sockaddr
 
 static inline int hedgehog_curl_close_socket(curl_socket_t descriptor) {
     return close(descriptor);
+}
+
+static inline void hedgehog_curl_shut_down(curl_socket_t descriptor) {
+    shutdown(descriptor, SHUT_RDWR);
 }
 
 /// Reads how many segments with data a connection has sent, and how many segments it has retransmitted. Returns 0, or

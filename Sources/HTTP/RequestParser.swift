@@ -28,10 +28,7 @@ package struct RequestParser: Sendable {
     private enum State {
         case requestLine, fields, beforeBody
         case body(remaining: Int)
-        case chunkSize
-        case chunk(remaining: Int)
-        case chunkEnd(sawCarriageReturn: Bool)
-        case trailers
+        case chunks
         case complete
         case refused(Refusal)
     }
@@ -40,7 +37,7 @@ package struct RequestParser: Sendable {
     private var state = State.requestLine
     private var emptyLines = 0
     private var lines = LineScan()
-    private var chunks = ChunkFraming()
+    private var chunks = ChunkedBody()
 
     package init(limits: HTTPLimits = .standard) {
         limits.validate()
@@ -78,11 +75,7 @@ package struct RequestParser: Sendable {
         case .fields: return try readFields(input, &offset)
         case .beforeBody: return try beginBody()
         case .body(let remaining): return readBody(input, &offset, remaining: remaining)
-        case .chunkSize: return try readChunkSize(input, &offset)
-        case .chunk(let remaining): return readChunk(input, &offset, remaining: remaining)
-        case .chunkEnd(let sawCarriageReturn):
-            return try readChunkEnd(input, &offset, sawCarriageReturn: sawCarriageReturn)
-        case .trailers: return try readTrailer(input, &offset)
+        case .chunks: return try readChunks(input, &offset)
         case .complete:
             begin()
             return nil
@@ -212,72 +205,32 @@ extension RequestParser {
             state = .body(remaining: length)
         case .chunked:
             chunks.reset()
-            state = .chunkSize
+            state = .chunks
         }
         return nil
     }
 
     private mutating func readBody(_ input: Span<UInt8>, _ offset: inout Int, remaining: Int) -> Event? {
         guard remaining > 0 else { return complete() }
-        guard let taken = take(remaining, of: input, &offset) else { return .needsInput }
+        guard let taken = input.take(remaining, from: &offset) else { return .needsInput }
         state = .body(remaining: remaining - taken.count)
         return .body(taken)
     }
 
-    private mutating func readChunkSize(_ input: Span<UInt8>, _ offset: inout Int) throws(Refusal) -> Event? {
-        let limit = limits.maximumChunkLineBytes
-        let line = try chunks.nextLine(
-            input, &offset, limit: limit, tooLong: .chunk(.chunkLineTooLong(limitBytes: limit)))
-        guard let line else { return .needsInput }
-        let size = try ChunkSize(parsing: chunks.line.span.extracting(line))
-        let bytes = try chunks.add(size, maximumBodyBytes: maximumBodyBytes, limits: limits)
-        state = bytes == 0 ? .trailers : .chunk(remaining: bytes)
-        return nil
-    }
-
-    private mutating func readChunk(_ input: Span<UInt8>, _ offset: inout Int, remaining: Int) -> Event? {
-        guard let taken = take(remaining, of: input, &offset) else { return .needsInput }
-        let rest = remaining - taken.count
-        state = rest > 0 ? .chunk(remaining: rest) : .chunkEnd(sawCarriageReturn: false)
-        return .body(taken)
-    }
-
-    private mutating func readChunkEnd(
-        _ input: Span<UInt8>, _ offset: inout Int, sawCarriageReturn: Bool
-    ) throws(Refusal) -> Event? {
-        guard offset < input.count else { return .needsInput }
-        guard input[offset] == (sawCarriageReturn ? .lineFeed : .carriageReturn) else {
-            throw .chunk(.malformedChunkEnd)
+    private mutating func readChunks(_ input: Span<UInt8>, _ offset: inout Int) throws(Refusal) -> Event? {
+        switch try chunks.advance(input, from: &offset, maximumBodyBytes: maximumBodyBytes, limits: limits) {
+        case .needsInput: return .needsInput
+        case .bytes(let range): return .body(range)
+        case .trailer:
+            // A trailer field never counts as a field of the head.
+            if limits.keepsTrailers { head.bytes += chunks.trailerLine }
+            return nil
+        case .complete: return complete()
         }
-        offset += 1
-        state = sawCarriageReturn ? .chunkSize : .chunkEnd(sawCarriageReturn: true)
-        return nil
-    }
-
-    /// Checks a trailer field like any other field. It never counts as a field of the head.
-    private mutating func readTrailer(_ input: Span<UInt8>, _ offset: inout Int) throws(Refusal) -> Event? {
-        let line = try chunks.nextLine(
-            input, &offset, limit: limits.maximumHeadBytes - chunks.trailerBytes,
-            tooLong: .field(.headTooLarge(limitBytes: limits.maximumHeadBytes)))
-        guard let line else { return .needsInput }
-        guard !line.isEmpty else { return complete() }
-        _ = try FieldLine(parsing: chunks.line.span, in: line)
-        try chunks.addTrailer(limits: limits)
-        if limits.keepsTrailers { head.bytes += chunks.line }
-        return nil
     }
 
     private mutating func complete() -> Event {
         state = .complete
         return .complete
-    }
-
-    /// Consumes up to `wanted` bytes of a request's body and returns their range in the input, or nil when no input is
-    /// left.
-    private func take(_ wanted: Int, of input: Span<UInt8>, _ offset: inout Int) -> Range<Int>? {
-        guard offset < input.count else { return nil }
-        let start = offset
-        offset += min(wanted, input.count - start)
-        return start..<offset
     }
 }

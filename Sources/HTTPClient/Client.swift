@@ -10,9 +10,14 @@ package final class Client {
     package static var libraryVersion: String { CurlLoop.libraryVersion }
 
     package let loop: EventLoop
-    private let limits: HTTPClientLimits
-    private let curl: CurlLoop
+    let limits: HTTPClientLimits
+    let curl: CurlLoop
     private var running: [UnsafeMutableRawPointer: Transfer] = [:]
+    /// The open connections of all pools, by their easy handles, and the number of their requests.
+    private var lasting: [UnsafeMutableRawPointer: LastingConnection] = [:]
+    private var pooledRequestCount = 0
+    /// All lasting connections read into this buffer, and parse its bytes at once.
+    let readBuffer = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: HTTPClientLimits.readBytes)
     private var streamCount = 0
     private var idleHandles: [EasyHandle] = []
     package private(set) var isOpen = true
@@ -24,9 +29,13 @@ package final class Client {
         curl.onProgress = progress
     }
 
+    deinit {
+        readBuffer.deallocate()
+    }
+
     /// The number of requests that this client has sent and that are not answered yet. Tests check with it that no
     /// request is left over.
-    package var inFlightCount: Int { running.count }
+    package var inFlightCount: Int { running.count + pooledRequestCount }
     /// The number of this client's connections, those in use and those kept for reuse. Tests check with it that
     /// connections are reused and closed.
     package var openConnectionCount: Int { curl.openSocketCount }
@@ -58,8 +67,7 @@ extension Client {
     }
 
     private func start(_ transfer: Transfer, _ request: ClientRequest) throws(ClientError) {
-        guard isOpen else { throw .closed }
-        guard running.count < limits.maximumInFlight else { throw .tooManyInFlight(limit: limits.maximumInFlight) }
+        try requireRoom()
         try request.check()
         let handle = idleHandles.popLast() ?? EasyHandle(curl: curl)
         handle.configure(request, transfer: transfer)
@@ -67,6 +75,11 @@ extension Client {
         running[handle.raw] = transfer
         if transfer.isStreaming { streamCount += 1 }
         curl.add(handle)
+    }
+
+    private func requireRoom() throws(ClientError) {
+        guard isOpen else { throw .closed }
+        guard inFlightCount < limits.maximumInFlight else { throw .tooManyInFlight(limit: limits.maximumInFlight) }
     }
 
     /// Cancels a request of this HTTP client: its completion runs later with the error `cancelled`. No effect if the
@@ -89,8 +102,33 @@ extension Client {
             release(handle)
             enqueueCompletion(transfer, .closed)
         }
+        for connection in lasting.values { connection.close() }
         idleHandles = []
         curl.close()
+    }
+}
+
+// MARK: The requests and connections of pools
+
+extension Client {
+    func admitPooledRequest() throws(ClientError) {
+        try requireRoom()
+        pooledRequestCount += 1
+    }
+
+    func endPooledRequest() {
+        precondition(pooledRequestCount > 0, "more requests of pools have ended than begun")
+        pooledRequestCount -= 1
+    }
+
+    func add(_ connection: LastingConnection) {
+        lasting[connection.handle.raw] = connection
+        curl.add(connection.handle)
+    }
+
+    func remove(_ connection: LastingConnection) {
+        lasting[connection.handle.raw] = nil
+        curl.remove(connection.handle)
     }
 }
 
@@ -103,6 +141,7 @@ extension Client {
     }
 
     private func finish(_ raw: UnsafeMutableRawPointer, _ code: CURLcode) {
+        if let connection = lasting[raw] { return connection.didConnect(code) }
         guard let transfer = running[raw], case .running(let handle) = transfer.phase else {
             preconditionFailure("curl ended a transfer that was not running")
         }

@@ -79,12 +79,15 @@ extension ClientRequest {
         guard Self.starts(text, with: "http://") || Self.starts(text, with: "https://"),
             text.count <= HTTPClientLimits.urlBytes, text.allSatisfy({ (0x21...0x7E).contains($0) })
         else { throw .badURL(url) }
-        for line in headerLines {
-            let text = Array(line.utf8)
+        for line in headerLines where !Self.isHeaderLine(line) { throw .badHeaderLine(line) }
+    }
+
+    /// Whether the line is a name, a colon and printable text.
+    static func isHeaderLine(_ line: String) -> Bool {
+        var line = line
+        return line.withUTF8 { text in
             let isPrintable = text.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == UInt8(ascii: "\t") }
-            guard isPrintable, let colon = text.firstIndex(of: UInt8(ascii: ":")), colon > 0 else {
-                throw .badHeaderLine(line)
-            }
+            return isPrintable && text.firstIndex(of: UInt8(ascii: ":")) ?? 0 > 0
         }
     }
 

@@ -1,3 +1,5 @@
+internal import HTTP
+
 /// A complete response to a request of the HTTP client, with any status.
 package struct ClientResponse: Equatable, Sendable {
     package let status: Int
@@ -18,14 +20,24 @@ package struct ClientHeaders: Equatable, Sendable {
 
     /// The value of the response's first header field with this name, ignoring case.
     package subscript(_ name: String) -> String? {
-        for line in bytes.split(separator: UInt8(ascii: "\n")) {
-            guard let colon = line.firstIndex(of: UInt8(ascii: ":")) else { continue }
-            if String(decoding: line[..<colon], as: UTF8.self).lowercased() == name.lowercased() {
-                return String(decoding: line[(colon + 1)...].trimmingSpace(), as: UTF8.self)
+        let nameBytes = name.utf8.count
+        var start = 0
+        while start < bytes.count {
+            let end = bytes.span.firstIndex(of: UInt8(ascii: "\n"), in: start..<bytes.count) ?? bytes.count
+            let colon = start + nameBytes
+            if colon < end, bytes[colon] == UInt8(ascii: ":"),
+                bytes[start..<colon].elementsEqual(name.utf8, by: { $0.lowercaseLetter == $1.lowercaseLetter })
+            {
+                return String(decoding: bytes[(colon + 1)..<end].trimmingSpace(), as: UTF8.self)
             }
+            start = end + 1
         }
         return nil
     }
+}
+
+extension UInt8 {
+    fileprivate var lowercaseLetter: UInt8 { UInt8(ascii: "A")...UInt8(ascii: "Z") ~= self ? self | 0x20 : self }
 }
 
 extension ArraySlice<UInt8> {

@@ -86,6 +86,31 @@ extension CurlLoop {
     }
 }
 
+// MARK: Sockets of lasting connections, which curl no longer watches
+
+extension CurlLoop {
+    func hasConnected(_ socket: curl_socket_t) -> Bool { sockets.hasConnected(socket) }
+
+    /// `onClose` is called if curl closes the socket before `giveBack`, from a callback of curl.
+    func lend(_ socket: curl_socket_t, account: String?, onClose: @escaping () -> Void) {
+        sockets.lend(socket, account: account, onClose: onClose)
+    }
+
+    /// Returns false if the loop cannot watch the socket.
+    func watchLent(
+        _ socket: curl_socket_t, for interest: SocketEvents,
+        _ handler: @escaping (Result<SocketEvents, ReactorError>) -> Void
+    ) -> Bool {
+        (try? sockets.watchLent(socket, for: interest, on: loop, handler)) != nil
+    }
+
+    /// Ends the connection. Before 7.85, curl closes such a socket only when it finds it dead in its cache.
+    func giveBack(_ socket: curl_socket_t) {
+        sockets.giveBack(socket)
+        hedgehog_curl_shut_down(socket)
+    }
+}
+
 // MARK: Calls into curl
 
 extension CurlLoop {

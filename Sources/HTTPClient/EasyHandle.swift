@@ -10,6 +10,8 @@ final class EasyHandle {
     private let curl: CurlLoop
     /// The account of the latest request.
     private var account: String?
+    /// The socket that curl has last opened for this handle. It may be closed, and its number taken by another.
+    private var lastSocket: curl_socket_t?
 
     init(curl: CurlLoop) {
         guard let raw = curl_easy_init() else { preconditionFailure("curl cannot allocate an easy handle") }
@@ -26,22 +28,11 @@ final class EasyHandle {
     /// Sets all options of this curl handle for `request`. `transfer` receives the response, and must live until the
     /// request has ended.
     func configure(_ request: ClientRequest, transfer: Transfer) {
-        account = request.account
-        configureConnection()
-        configure(request.certificates)
-        set(CURLOPT_URL, request.url)
-        if !request.checksServerName { set(CURLOPT_SSL_VERIFYHOST, 0) }
-        if let address = request.connectAddress {
-            // Curl's option CONNECT_TO has the form `host:port:address`: for URLs with this host and port, curl
-            // connects to the address. Without a host and port, it does so for every URL.
-            connectList = curl_slist_append(nil, "::" + address)
-            set(CURLOPT_CONNECT_TO, connectList.map { UnsafeRawPointer($0) })
-        }
+        configureDestination(request)
         if request.usesOwnConnection {
             set(CURLOPT_FRESH_CONNECT, 1)
             set(CURLOPT_FORBID_REUSE, 1)
         }
-        set(CURLOPT_CONNECTTIMEOUT_MS, request.connectTimeoutMilliseconds)
         set(CURLOPT_TIMEOUT_MS, request.timeoutMilliseconds)
         setMethod(request)
         setHeaderLines(request)
@@ -57,6 +48,29 @@ final class EasyHandle {
         set(CURLOPT_HEADERDATA, borrowedPointer(to: transfer))
     }
 
+    /// Makes this handle only open a connection to the server of `request`, for `send` and `receive`.
+    func configureConnectionOnly(_ request: ClientRequest) {
+        configureDestination(request)
+        set(CURLOPT_CONNECT_ONLY, 1)
+        // curl reads at most this much at once, also into the buffer of a caller.
+        set(CURLOPT_BUFFERSIZE, HTTPClientLimits.readBytes)
+    }
+
+    private func configureDestination(_ request: ClientRequest) {
+        account = request.account
+        configureConnection()
+        configure(request.certificates)
+        set(CURLOPT_URL, request.url)
+        if !request.checksServerName { set(CURLOPT_SSL_VERIFYHOST, 0) }
+        if let address = request.connectAddress {
+            // Curl's option CONNECT_TO has the form `host:port:address`: for URLs with this host and port, curl
+            // connects to the address. Without a host and port, it does so for every URL.
+            connectList = curl_slist_append(nil, "::" + address)
+            set(CURLOPT_CONNECT_TO, connectList.map { UnsafeRawPointer($0) })
+        }
+        set(CURLOPT_CONNECTTIMEOUT_MS, request.connectTimeoutMilliseconds)
+    }
+
     /// Releases the body, the header lines and all options of the last request of this curl handle. Must be called only
     /// after the handle was removed from curl's multi handle, which runs the requests.
     func reset() {
@@ -68,7 +82,9 @@ final class EasyHandle {
     }
 
     private func open(_ address: UnsafeMutablePointer<curl_sockaddr>?) -> curl_socket_t {
-        curl.open(address, account: account)
+        let socket = curl.open(address, account: account)
+        lastSocket = socket
+        return socket
     }
 
     private func configureConnection() {
@@ -134,6 +150,43 @@ final class EasyHandle {
             headerList = longer
         }
         set(CURLOPT_HTTPHEADER, headerList.map { UnsafeRawPointer($0) })
+    }
+}
+
+// MARK: The bytes of a connection that curl has only opened
+
+extension EasyHandle {
+    enum Progress: Equatable {
+        case moved(bytes: Int)
+        case blocked
+        /// The server has closed its sending side.
+        case ended
+        case failed
+    }
+
+    /// Whether TCP has connected, while curl may still be in the handshake of TLS.
+    var hasReachedServer: Bool { lastSocket.map(curl.hasConnected) ?? false }
+
+    var activeSocket: curl_socket_t? {
+        let socket = hedgehog_curl_active_socket(raw)
+        return socket < 0 ? nil : socket
+    }
+
+    func send(_ bytes: [UInt8], from offset: Int) -> Progress {
+        var count = 0
+        let code = bytes[offset...].withUnsafeBytes { curl_easy_send(raw, $0.baseAddress, $0.count, &count) }
+        return progress(code, count)
+    }
+
+    func receive(into buffer: UnsafeMutableBufferPointer<UInt8>) -> Progress {
+        var count = 0
+        let code = curl_easy_recv(raw, buffer.baseAddress, buffer.count, &count)
+        return progress(code, count)
+    }
+
+    private func progress(_ code: CURLcode, _ count: Int) -> Progress {
+        guard code == CURLE_OK else { return code == CURLE_AGAIN ? .blocked : .failed }
+        return count > 0 ? .moved(bytes: count) : .ended
     }
 }
 

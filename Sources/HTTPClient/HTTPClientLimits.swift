@@ -12,6 +12,16 @@ package struct HTTPClientLimits: Sendable {
     static let idleHandles = 32
     /// The most bytes that the URL of a request may have.
     static let urlBytes = 64 * 1024
+    /// How long a lasting connection may take to open, also if its first request gives up earlier.
+    static let handshakeMilliseconds = 10_000
+    /// How many such handshakes without a request a pool keeps.
+    static let lateHandshakes = 2
+    /// How long a lasting connection may be idle. A server usually closes it earlier, unless its machine has vanished.
+    static let idleMilliseconds: UInt64 = 120_000
+    /// The most bytes that a lasting connection reads at once.
+    static let readBytes = 64 * 1024
+    /// The room that a pool reserves for the head of a request.
+    static let usualHeadBytes = 320
 
     package init() {}
 }

@@ -24,6 +24,8 @@ struct SocketTable {
         /// notice when the server closes it. Set when curl first asks for read events, because while connecting curl
         /// asks only for write events.
         var hasConnected = false
+        /// Set while a `LastingConnection` watches the socket in place of curl.
+        var onClose: (() -> Void)?
     }
 
     private var sockets: [Int32: Socket] = [:]
@@ -45,7 +47,36 @@ struct SocketTable {
     /// the descriptor is closed.
     mutating func willClose(_ descriptor: Int32) {
         segments.willClose(descriptor)
-        sockets.removeValue(forKey: descriptor)?.poller?.close()
+        let socket = sockets.removeValue(forKey: descriptor)
+        socket?.poller?.close()
+        socket?.onClose?()
+    }
+
+    func hasConnected(_ descriptor: Int32) -> Bool { sockets[descriptor]?.hasConnected == true }
+
+    /// Requires: the socket is connected. Without TLS, curl has never asked to read it, so the table has dropped it.
+    mutating func lend(_ descriptor: Int32, account: String?, onClose: @escaping () -> Void) {
+        var socket = sockets[descriptor] ?? Socket(isConnection: true, account: account)
+        if !socket.hasConnected { segments.didConnect(descriptor, account: account) }
+        socket.hasConnected = true
+        socket.onClose = onClose
+        sockets[descriptor] = socket
+    }
+
+    mutating func watchLent(
+        _ descriptor: Int32, for interest: SocketEvents, on loop: EventLoop,
+        _ handler: @escaping (Result<SocketEvents, ReactorError>) -> Void
+    ) throws(ReactorError) {
+        precondition(sockets[descriptor]?.onClose != nil, "a socket that is not lent was watched as such")
+        // The handler replaces that of curl, also for the same events.
+        sockets[descriptor]?.interest = []
+        try watch(descriptor, for: interest, on: loop, handler)
+    }
+
+    /// Stops watching a lent socket, which curl is about to close.
+    mutating func giveBack(_ descriptor: Int32) {
+        sockets[descriptor]?.onClose = nil
+        willClose(descriptor)
     }
 
     /// Begins to watch a socket of curl for the events in `interest`, and passes them to `handler`. If the socket is

@@ -17,6 +17,38 @@ import Testing
         #expect(try answers.map { try $0.get().body } == [body, Array(body.reversed())])
     }
 
+    @Test("A pool sends all sizes over one encrypted connection, and requires the server's name")
+    func pool() throws {
+        let run = try TLSRun()
+        let pool = run.pool(to: "node-1")
+        for count in [0, 1, 16_383, 16_384, 16_385, 200_000, 4_000_000, 1] {
+            let body = (0..<count).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8) }
+            let isEqual = try run.send(body, over: pool).get().body == body
+            #expect(isEqual, "\(count) bytes")
+        }
+        #expect(run.acceptedConnections == 1)
+        #expect(run.handler.names.allSatisfy { $0 == ["node-1"] })
+        pool.retire()
+        #expect(run.send([1], over: run.pool(to: "node-1")).map(\.status) == .success(200))
+        #expect(run.failures == [])
+        #expect(run.send([1], over: run.pool(to: "node-2")) == .failure(.untrustedCertificate))
+    }
+
+    @Test("A handshake that has outlasted its request serves the next one")
+    func lateHandshake() throws {
+        let run = try TLSRun()
+        let pool = run.pool(to: "node-1")
+        // On a busy machine, an attempt may end before its handshake has begun.
+        for _ in 0..<100 where run.client.openConnectionCount == 0 {
+            run.stallNextHandshake(milliseconds: 300)
+            #expect(run.send([1], over: pool, waitMilliseconds: 200) == .failure(.connectTimedOut(milliseconds: 200)))
+        }
+        try #require(run.client.openConnectionCount == 1)
+        run.runLoop { run.tls.counters.handshakes == 1 || run.client.openConnectionCount == 0 }
+        #expect(try run.send([2], over: pool).get().body == [2])
+        #expect(run.tls.counters.handshakes == 1)
+    }
+
     @Test("A client with a certificate of the trusted authority proves the names in it, one without proves none")
     func names() throws {
         let run = try TLSRun()
@@ -111,7 +143,7 @@ private final class TLSRun {
     let port: UInt16
     private(set) var failures: [String] = []
     private let server: Server
-    private let client: Client
+    let client: Client
 
     init(allowsPlain: Bool = false) throws {
         files = try TLSFiles()
@@ -136,6 +168,49 @@ private final class TLSRun {
         var request = ClientRequest(.post, url: "https://127.0.0.1:\(port)/", body: body)
         request.certificates.authorities = .file(files.path("authority"))
         return request
+    }
+
+    var acceptedConnections: Int { Int(server.counters.acceptedConnections) }
+
+    /// The pool presents the certificate of node-1.
+    func pool(to name: String) -> ConnectionPool {
+        var destination = Destination(authority: name)
+        destination.connectAddress = "127.0.0.1:\(port)"
+        destination.certificates = ClientCertificates(
+            authorities: .file(files.path("authority")), own: .file(files.path("node")),
+            key: .file(files.path("node.key")))
+        return ConnectionPool(client, to: destination)
+    }
+
+    /// Blocks the loop, which the server and the client share, when the server accepts its next connection.
+    func stallNextHandshake(milliseconds: UInt64) {
+        let end = EventLoop.monotonicNanoseconds() + milliseconds * 1_000_000
+        server.makeCipher = { [tls] in
+            while EventLoop.monotonicNanoseconds() < end {}
+            return tls.makeSession()
+        }
+    }
+
+    func runLoop(until isDone: @escaping () -> Bool) {
+        let timer = Reactor.Timer(loop: loop)
+        timer.start(afterMilliseconds: 10, repeatMilliseconds: 10) { if isDone() { self.loop.stop() } }
+        loop.run()
+        timer.close()
+    }
+
+    func send(
+        _ body: [UInt8], over pool: ConnectionPool, waitMilliseconds: UInt64 = 60_000
+    ) -> Result<ClientResponse, ClientError> {
+        var post = ConnectionPool.Post(path: "/", body: body)
+        post.connectTimeoutMilliseconds = waitMilliseconds
+        post.timeoutMilliseconds = 60_000
+        var answer = Result<ClientResponse, ClientError>.failure(.cancelled)
+        pool.send(post) {
+            answer = $0
+            self.loop.stop()
+        }
+        loop.run()
+        return answer
     }
 
     func send(_ requests: [ClientRequest]) -> [Result<ClientResponse, ClientError>] {

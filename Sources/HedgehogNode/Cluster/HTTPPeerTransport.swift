@@ -4,7 +4,7 @@ internal import HTTPClient
 /// answer is the response's body. Only the event loop may use it.
 ///
 /// `PeerNames` resolves host names, and curl gets only IP addresses: curl would block the event loop if a request ended
-/// during its DNS look-up. If a persistent connection turns out to be closed, curl sends the message again. So a
+/// during its DNS look-up. If a persistent connection turns out to be closed, its pool sends the message again. So a
 /// message may arrive twice, which is safe because all requests between nodes are idempotent.
 final class HTTPPeerTransport: PeerTransport {
     private static let headerLines = ["Content-Type: application/octet-stream"]
@@ -27,6 +27,8 @@ final class HTTPPeerTransport: PeerTransport {
     var plainSecret: (() -> ClusterSecret?)?
     /// The parsed addresses of peers, at most `TransportLimits.countedAddresses` of them.
     private var endpoints: [String: Endpoint] = [:]
+    /// The connections for messages to each peer, by its address.
+    private var pools: [String: ConnectionPool] = [:]
     private var requestsByPeer: [String: Int] = [:]
     private(set) var bytesInFlight = 0
     /// The bytes sent to and received from each peer, by its address. The number of addresses is limited by
@@ -131,7 +133,11 @@ final class HTTPPeerTransport: PeerTransport {
         completion: @escaping (Result<[UInt8], PeerFailure>) -> Void
     ) {
         let signed = signer?.sign(message.body, path: message.lane.path, to: address)
-        client.send(request(message, address, signed)) { [self] result in
+        pool(to: message.peer, at: address).send(request(message, signed)) { [self] result in
+            // The peer may have executed the first post before a restart, and have refused only its repetition.
+            if isSecond, case .failure(let error) = result, !error.mayHaveBeenSent {
+                return completion(.failure(.broken("\(error)")))
+            }
             guard case .success(let response) = result else { return completion(result.peerResult) }
             note(message.peer) { $0.receivedBytes += UInt64(response.body.count) }
             guard let signer, let signed else { return completion(result.peerResult) }
@@ -163,11 +169,8 @@ final class HTTPPeerTransport: PeerTransport {
         names.findAddress(of: endpoint, within: UInt64(TransportLimits.viewMilliseconds)) { [self] result in
             switch result {
             case .success(let address):
-                var request = ClientRequest(.get, url: "http://\(address)\(target)")
-                if let certificates = trial ?? certificates {
-                    encrypt(&request, with: certificates, to: peer, at: "\(address)", target)
-                }
-                request.account = peer
+                let destination = destination(of: peer, at: "\(address)", trial ?? certificates)
+                var request = ClientRequest(.get, target, at: destination)
                 request.headerLines = authorization.map { [$0] } ?? []
                 request.timeoutMilliseconds = milliseconds
                 // A report matters most from a member that is slow, even in its handshakes.
@@ -185,34 +188,45 @@ final class HTTPPeerTransport: PeerTransport {
     /// Cancels all requests to peers. Must be called before the loop is closed.
     func close() { client.close() }
 
-    private func request(_ message: Message, _ address: String, _ signed: MessageSigner.Signed?) -> ClientRequest {
-        var request = ClientRequest(.post, url: "http://\(address)\(message.lane.path)", body: message.body)
-        if let certificates { encrypt(&request, with: certificates, to: message.peer, at: address, message.lane.path) }
-        request.headerLines = Self.headerLines + message.traceHeaderLines
-        request.account = message.peer
+    private func request(_ message: Message, _ signed: MessageSigner.Signed?) -> ConnectionPool.Post {
+        var request = ConnectionPool.Post(path: message.lane.path, body: message.body)
+        request.headerLines = Self.headerLines
+        if !message.traceHeaderLines.isEmpty { request.headerLines += message.traceHeaderLines }
         if message.lane == .gossip, let line = heartbeatHeaderLine?(message.peer) { request.headerLines.append(line) }
         if let signed { request.headerLines.append(signed.headerLine) }
         if let secret = plainSecret?() { request.headerLines.append(secret.plainHeaderLine) }
         let now = client.loop.nowMilliseconds
-        let timeout = message.endMilliseconds > now ? message.endMilliseconds - now : 1
-        request.timeoutMilliseconds = Int(clamping: timeout)
-        request.connectTimeoutMilliseconds = min(request.timeoutMilliseconds, TransportLimits.connectMilliseconds)
+        request.timeoutMilliseconds = message.endMilliseconds > now ? message.endMilliseconds - now : 1
+        request.connectTimeoutMilliseconds = TransportLimits.connectMilliseconds
         request.maximumResponseBytes = TransportLimits.messageBytes
         return request
     }
 
-    /// Configures TLS for a request to a peer. The peer's certificate names its node id, so the URL has that id as its
-    /// host, and the address to connect to is set separately. If the peer is a seed node whose id is not known yet, the
-    /// name in its certificate is not checked.
-    private func encrypt(
-        _ request: inout ClientRequest, with certificates: ClientCertificates, to peer: String, at address: String,
-        _ target: String
-    ) {
+    /// Returns the connections to a peer. New ones replace them when its IP address, its node id or the certificates
+    /// have changed.
+    private func pool(to peer: String, at address: String) -> ConnectionPool {
+        let destination = destination(of: peer, at: address, certificates)
+        if let pool = pools[peer], pool.destination == destination { return pool }
+        if pools.count >= TransportLimits.countedAddresses {
+            for pool in exchange(&pools, with: [:]).values { pool.retire() }
+        }
+        let pool = ConnectionPool(client, to: destination)
+        pools.updateValue(pool, forKey: peer)?.retire()
+        return pool
+    }
+
+    /// With TLS, the peer's certificate names its node id, so that id is the host, and the address to connect to is set
+    /// separately. If the peer is a seed node whose id is not known yet, the name in its certificate is not checked.
+    private func destination(of peer: String, at address: String, _ certificates: ClientCertificates?) -> Destination {
+        var destination = Destination(authority: address)
+        destination.account = peer
+        guard let certificates else { return destination }
         let id = nodeID?(peer)
-        request.url = "https://\(id.map { "\($0)" } ?? "seed")\(target)"
-        request.connectAddress = address
-        request.checksServerName = id != nil
-        request.certificates = certificates
+        destination.authority = id?.description ?? "seed"
+        destination.connectAddress = address
+        destination.checksServerName = id != nil
+        destination.certificates = certificates
+        return destination
     }
 
     /// Returns the parsed address of a peer. Throws the reason if a message cannot be sent to it now, such as an

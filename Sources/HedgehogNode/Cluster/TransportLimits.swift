@@ -11,12 +11,12 @@ enum TransportLimits {
     /// The maximum number of peer addresses whose traffic is counted. It is higher than the maximum number of members,
     /// because heartbeats may name further addresses.
     static let countedAddresses = 1_024
-    /// The most bytes of messages to all peers that wait for an answer. Each message is in memory twice: in the node
-    /// and in the HTTP library curl.
+    /// The most bytes of messages to all peers that wait for an answer. Each message is in memory twice: by itself,
+    /// and behind the head of its request.
     static let bytesInFlight = 128 << 20
-    /// The timeout of an attempt to connect to a peer, in milliseconds. A healthy peer accepts in less than a
+    /// How long a message waits for a new connection to a peer, in milliseconds. A healthy peer accepts in less than a
     /// millisecond.
-    static let connectMilliseconds = 1_000
+    static let connectMilliseconds: UInt64 = 1_000
     /// Limits of the lookup of a peer's host name, in milliseconds: how long a message waits while no address of the
     /// name is known, and the shortest time between two lookups of the same name.
     static let lookupMilliseconds: UInt64 = 1_000
