@@ -14,7 +14,27 @@ extension Array where Element == UInt8 {
     }
 }
 
+extension Span where Element == UInt8 {
+    /// Compares eight bytes at a time.
+    package func hasSameBytes(as other: Span<UInt8>) -> Bool {
+        guard count == other.count else { return false }
+        var offset = 0
+        while let word = bigEndian(at: offset, as: UInt64.self) {
+            guard word == other.bigEndian(at: offset) else { return false }
+            offset += 8
+        }
+        for index in offset..<count where self[index] != other[index] { return false }
+        return true
+    }
+}
+
 extension String {
+    /// Returns nil unless the bytes are UTF-8. `String(validating:as:)` is not specialized, and costs five times more.
+    package init?(validating bytes: Span<UInt8>) {
+        guard (try? UTF8Span(validating: bytes)) != nil else { return nil }
+        self.init(repairing: bytes)
+    }
+
     /// Makes text from UTF-8. Invalid bytes become U+FFFD.
     package init(repairing bytes: Span<UInt8>) {
         self = unsafe bytes.withUnsafeBufferPointer { unsafe String(decoding: $0, as: UTF8.self) }

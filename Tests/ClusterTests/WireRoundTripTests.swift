@@ -27,6 +27,29 @@ import Testing
         #expect(try AnswerBatch(decoding: answers.encoded) == answers)
     }
 
+    @Test("A table that an earlier message has carried is reused only if all its bytes are the same")
+    func knownTables() throws {
+        var known = DecodedTables()
+        for call in WireSamples.calls + WireSamples.calls {
+            let batch = CallBatch(WireSamples.envelope, calls: [call])
+            let message = batch.encoded
+            #expect(try CallBatch(decoding: message, known: &known) == batch)
+        }
+        // Each byte of the tables is changed in turn, under a valid checksum.
+        let calls = WireSamples.calls.filter { CallBatch(WireSamples.envelope, calls: [$0]).encoded.count < 400 }
+        for call in calls {
+            let message = CallBatch(WireSamples.envelope, calls: [call]).encoded
+            let body = Array(message.dropFirst(WireFormat.headerBytes).dropLast(WireFormat.checksumBytes))
+            for index in body.indices {
+                var changed = body
+                changed[index] ^= 1
+                let other = WireFormat.message(.calls, reserving: changed.count) { $0 += changed }
+                _ = try CallBatch(decoding: message, known: &known)
+                #expect((try? CallBatch(decoding: other, known: &known)) == (try? CallBatch(decoding: other)))
+            }
+        }
+    }
+
     @Test("Empty batches are valid")
     func empty() throws {
         let calls = CallBatch(WireSamples.envelope, calls: [])

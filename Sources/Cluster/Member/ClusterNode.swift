@@ -15,6 +15,7 @@ package final class ClusterNode {
     private let bootstrap: Bootstrap
     private let gossip: Gossip
     private var isReplacingStore = false
+    private var decodedTables = DecodedTables()
     /// The components that run only while this node is a cluster member, such as its coordinator and its replica; nil
     /// until the cluster is bootstrapped.
     private(set) var active: ActiveMember?
@@ -213,7 +214,7 @@ extension ClusterNode {
     ) {
         do throws(WireError) {
             guard lane == .gossip else {
-                let batch = try CallBatch(decoding: message)
+                let batch = try CallBatch(decoding: message, known: &decodedTables)
                 guard isSender(batch.envelope.sender) else { return rejectSender(batch.envelope.sender, completion) }
                 return receive(batch, arrivedAt: arrival, completion: completion)
             }

@@ -3,6 +3,7 @@
 /// first use, so the encoding is deterministic.
 struct BatchTables {
     private var states: [TableState] = []
+    /// The positions of all tables but the first. Most messages have only one, and hashing its options is costly.
     private var indices: [TableState: UInt16] = [:]
     /// The position of the most recently used table in the message's list of tables. A lookup tries it first, because
     /// consecutive operations in a message between nodes usually concern the same table.
@@ -13,7 +14,8 @@ struct BatchTables {
     @discardableResult
     mutating func index(of state: TableState) -> UInt16 {
         if last < states.count, states[last] == state { return UInt16(last) }
-        if let known = indices[state] {
+        if states.isEmpty { states.append(state) }
+        if let known = states[0] == state ? 0 : indices[state] {
             last = Int(known)
             return known
         }
@@ -39,12 +41,18 @@ struct ReadBatchTables {
     private var used = 0
 
     init(reading reader: inout WireReader) throws(WireError) {
+        try self.init(reading: &reader) { reader throws(WireError) in try TableState(reading: &reader) }
+    }
+
+    init(
+        reading reader: inout WireReader, table: (inout WireReader) throws(WireError) -> TableState
+    ) throws(WireError) {
         let start = reader.offset
         let count = try reader.count(
             UInt16.self, .tables, limit: WireLimits.callsPerBatch, eachBytes: TableState.minimumWireBytes)
         var states: [TableState] = []
         states.reserveCapacity(count)
-        for _ in 0..<count { states.append(try TableState(reading: &reader)) }
+        for _ in 0..<count { states.append(try table(&reader)) }
         guard count < 2 || Set(states).count == count else { throw .invalid(.tables, offset: start) }
         self.states = states
     }

@@ -12,10 +12,12 @@ extension CallBatch {
     /// Decodes a message with a batch of requests from another node. One malformed request makes the whole message
     /// invalid.
     @export(interface)
-    package init(decoding bytes: [UInt8]) throws(WireError) {
+    package init(decoding bytes: [UInt8], known: inout DecodedTables) throws(WireError) {
         var reader = try WireFormat.open(bytes, as: .calls)
         let envelope = try Envelope(reading: &reader)
-        var tables = try ReadBatchTables(reading: &reader)
+        var tables = try ReadBatchTables(reading: &reader) { reader throws(WireError) in
+            try known.table(reading: &reader)
+        }
         let count = try reader.count(
             UInt16.self, .calls, limit: WireLimits.callsPerBatch, eachBytes: PeerCall.minimumWireBytes)
         var calls: [PeerCall] = []
@@ -24,6 +26,12 @@ extension CallBatch {
         try tables.finish(reader)
         try reader.finish()
         self.init(envelope, calls: calls)
+    }
+
+    @export(interface)
+    package init(decoding bytes: [UInt8]) throws(WireError) {
+        var known = DecodedTables()
+        try self.init(decoding: bytes, known: &known)
     }
 }
 

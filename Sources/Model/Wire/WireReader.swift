@@ -31,6 +31,24 @@ struct WireReader {
         return Array(copying: bytes.span.extracting(offset..<(offset + count)))
     }
 
+    /// Returns the bytes that were read from the offset `start` on.
+    func bytes(since start: Int) -> [UInt8] { Array(copying: bytes.span.extracting(start..<offset)) }
+
+    /// Moves past the next bytes if they are exactly `expected`, and returns whether they are.
+    mutating func skip(_ expected: [UInt8]) -> Bool {
+        guard expected.count <= remaining else { return false }
+        guard bytes.span.extracting(offset..<(offset + expected.count)).hasSameBytes(as: expected.span) else {
+            return false
+        }
+        offset += expected.count
+        return true
+    }
+
+    /// A hash of the text with a 1-byte length prefix that comes next, as far as the message has it.
+    var hashOfNextText: UInt64 {
+        xxh3(bytes.span.extracting(offset..<min(offset + 1 + Int(nextByte ?? 0), end)))
+    }
+
     /// Reads the number of elements that follow in the message. Each element takes at least `eachBytes`, so a count
     /// that cannot fit is rejected.
     mutating func count<Integer: FixedWidthInteger & UnsignedInteger>(
@@ -63,11 +81,16 @@ extension WireReader {
         let start = offset
         let length = Int(try integer(UInt8.self, field))
         guard length <= limit else { throw .tooMany(field, count: length, limit: limit, offset: start) }
-        return try text(bytes(length, field), field, from: start)
+        guard length <= remaining else { throw .cutShort(field, offset: offset) }
+        guard let text = String(validating: bytes.span.extracting(offset..<(offset + length))) else {
+            throw .invalid(field, offset: start)
+        }
+        offset += length
+        return text
     }
 
     func text(_ bytes: [UInt8], _ field: WireField, from start: Int) throws(WireError) -> String {
-        guard let text = String(validating: bytes, as: UTF8.self) else { throw .invalid(field, offset: start) }
+        guard let text = String(validating: bytes.span) else { throw .invalid(field, offset: start) }
         return text
     }
 

@@ -5,7 +5,7 @@ extension [UInt8] {
     mutating func appendText(_ text: String, limit: Int) {
         precondition(text.utf8.count <= limit, "a text is longer than the wire format allows")
         append(UInt8(text.utf8.count))
-        append(contentsOf: text.utf8)
+        append(text.utf8.span)
     }
 
     mutating func appendNodeID(_ nodeID: NodeID?) {

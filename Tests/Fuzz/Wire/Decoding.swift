@@ -18,6 +18,10 @@ private func checkMessage(_ message: [UInt8]) {
     if let batch = try? CallBatch(decoding: message) {
         require(batch.encoded == message, "a batch of calls has two encodings")
         for call in batch.calls { checkWeight(of: call, in: batch.envelope) }
+        var known = DecodedTables()
+        for _ in 0..<2 {
+            require((try? CallBatch(decoding: message, known: &known)) == batch, "a known table is decoded otherwise")
+        }
     }
     if let batch = try? AnswerBatch(decoding: message) {
         require(batch.encoded == message, "a batch of answers has two encodings")
