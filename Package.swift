@@ -50,7 +50,7 @@ let notOptimized: [SwiftSetting] = [
 /// of these modules optimizes again all that it can reach, so large functions are kept out with `@export(interface)`.
 let inlinedElsewhere: [SwiftSetting] = [.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release))]
 
-/// Bytes and values: no C beyond xxHash in Base, no Foundation, no clock, every pointer marked.
+/// Bytes and values: no C beyond xxHash and the threads in Base, no Foundation, no clock, every pointer marked.
 let pureSettings: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
@@ -144,10 +144,11 @@ let package = Package(
         .target(name: "CBuild", cSettings: revision),
         .target(name: "CConsole", exclude: ["page"]),
         .target(name: "CProcess"),
+        .target(name: "CThread"),
         .target(name: "CChecksum", dependencies: ["CZlib"]),
 
         // Values, protocols and libraries
-        .target(name: "Base", dependencies: ["CXXHash"], swiftSettings: pureSettings),
+        .target(name: "Base", dependencies: ["CXXHash", "CThread"], swiftSettings: pureSettings),
         .target(name: "HTTP", dependencies: ["Base"], swiftSettings: pureSettings),
         .target(name: "Document", dependencies: ["Base", "CRapidJSON"], swiftSettings: edgeSettings),
         .target(

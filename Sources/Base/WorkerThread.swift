@@ -10,8 +10,8 @@ internal import Darwin
 
     /// Starts a thread that runs `work`. From then on, only that thread may use `work` and everything that it captures.
     /// Returns nil when the system cannot create a thread.
-    package init?(_ work: sending @escaping () -> Void) {
-        let context = unsafe Unmanaged.passRetained(ThreadBody(work))
+    package init?(role: ThreadRole? = nil, _ work: sending @escaping () -> Void) {
+        let context = unsafe Unmanaged.passRetained(ThreadBody(role, work))
         #if canImport(Glibc)
         var thread = pthread_t()
         #else
@@ -41,16 +41,23 @@ internal import Darwin
 }
 
 private final class ThreadBody {
-    let work: () -> Void
+    private let role: ThreadRole?
+    private let work: () -> Void
 
-    init(_ work: @escaping () -> Void) {
+    init(_ role: ThreadRole?, _ work: @escaping () -> Void) {
+        self.role = role
         self.work = work
+    }
+
+    func run() {
+        role?.enter()
+        work()
     }
 }
 
 /// Runs the work of a new thread. `context` points to that work, which is released afterwards.
 private func run(_ context: UnsafeMutableRawPointer?) -> UnsafeMutableRawPointer? {
     guard let context = unsafe context else { preconditionFailure("a thread started without its work") }
-    unsafe Unmanaged<ThreadBody>.fromOpaque(context).takeRetainedValue().work()
+    unsafe Unmanaged<ThreadBody>.fromOpaque(context).takeRetainedValue().run()
     return nil
 }

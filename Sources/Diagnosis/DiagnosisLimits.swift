@@ -21,6 +21,8 @@ enum DiagnosisLimits {
     static let lostTimeShare: Double = 0.2
     /// A node that uses this share of a core is busy. It is low, because nodes often share their cores.
     static let busyProcessorShare: Double = 0.3
+    /// A thread that computes for this share of the time is full: its queue grows with any further load.
+    static let fullThreadShare: Double = 0.8
     /// A busy node's own work explains its stalls if its processor time is this share of them. It may share its core.
     static let workingStallShare: Double = 0.5
     /// A member is an outlier if it is this many times slower than others.

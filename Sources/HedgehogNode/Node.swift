@@ -125,6 +125,7 @@ package final class Node {
         stoppingOn signals: [ProcessSignal] = [], reloadingOn reloadSignal: ProcessSignal? = nil
     ) throws {
         guard case .created = state else { preconditionFailure("a node was run twice") }
+        ThreadRole.loop.enter()
         observeLoop()
         do {
             for signal in signals {
@@ -531,6 +532,7 @@ extension Node {
             }
             samples.counter(.logLinesDropped, value: log.droppedLines)
             samples.system(process.systemReading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
+            samples.threads()
             samples.process(process.reading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
         }
     }

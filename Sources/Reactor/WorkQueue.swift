@@ -1,3 +1,4 @@
+internal import Base
 internal import CLibuv
 internal import Synchronization
 
@@ -198,7 +199,7 @@ private class Job {
         request.pointee.data = retainedPointer(to: self)
         let status = uv_queue_work(
             loop.raw, request,
-            { owner($0?.pointee.data, as: Job.self).perform() },
+            { owner($0?.pointee.data, as: Job.self).performOnWorker() },
             { request, status in takeOwner(request?.pointee.data, as: Job.self).finish(wasReclaimed: status != 0) })
         precondition(status == 0, "queueing a job fails only without a work function")
     }
@@ -206,6 +207,11 @@ private class Job {
     /// Removes the job from the queue of the threads and returns true, unless one of them has begun it.
     final func reclaim() -> Bool {
         uv_cancel(UnsafeMutableRawPointer(request).assumingMemoryBound(to: uv_req_t.self)) == 0
+    }
+
+    private func performOnWorker() {
+        ThreadRole.worker.enter()
+        perform()
     }
 
     private func finish(wasReclaimed: Bool) {

@@ -35,7 +35,7 @@ struct ParentProcess {
 
     /// Sends SIGTERM to this process once the parent has ended.
     func terminateAtItsEnd() throws(ConfigurationError) {
-        let thread = WorkerThread { [self] in
+        let thread = WorkerThread(role: .watch) { [self] in
             while isRunning { usleep(Self.pollMicroseconds) }
             kill(getpid(), SIGTERM)
         }

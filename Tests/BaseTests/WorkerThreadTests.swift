@@ -12,6 +12,23 @@ import Testing
         #expect(batch == [42])
     }
 
+    #if os(Linux)
+    @Test("A thread counts for its role while it runs, and its processor time stays after its end")
+    func role() throws {
+        let before = ThreadRole.watch.use.nanoseconds
+        let seen = Mailbox<Int>(capacity: 10)
+        let thread = WorkerThread(role: .watch) {
+            while ThreadRole.watch.use.nanoseconds == before {}
+            _ = seen.post(ThreadRole.watch.use.threads, weight: 1)
+        }
+        try #require(thread).join()
+        var threads: [Int] = []
+        #expect(seen.takeAll(into: &threads))
+        #expect(threads[0] >= 1)
+        #expect(ThreadRole.watch.use.nanoseconds > before)
+    }
+    #endif
+
     @Test("A sleeping consumer is woken by a post and by close")
     func wakes() throws {
         let requests = Mailbox<Int>(capacity: 10)

@@ -54,6 +54,27 @@ struct ChangeRulesTests {
         #expect(scene.first.summary.hasSuffix("81 % of the work was Scan orders, from reports"))
     }
 
+    @Test(
+        "The load names the thread that is full, and the remedy that fits it",
+        arguments: [
+            ("loop", 1, 18, "The event loop of node-1 is full: it computed for 90 %", "do not help one thread."),
+            ("commit", 1, 18, "The commit thread of node-1 is full", "do not help one thread."),
+            ("worker", 4, 72, "The worker threads of node-1 are full: they computed for 90 %", "add cores or members."),
+            ("worker", 4, 18, nil, "add capacity."),
+            ("loop", 1, 10, nil, "add capacity."),
+        ] as [(String, Double, Double, String?, String)])
+    func fullThread(role: String, threads: Double, seconds: Double, state: String?, remedy: String) {
+        let scene = Scene {
+            $0[1].delay(500, in: "event_loop", at: "node-1")
+            $0[1].set(.processCPU, to: seconds)
+            $0[1].set(.threadCPU, role, to: seconds)
+            $0[1].set(.threads, role, to: threads)
+        }
+        #expect(scene.first.code == "high_load")
+        #expect(scene.first.impact.contains(state ?? " full") == (state != nil), "\(scene.first.impact)")
+        #expect(scene.first.advice.hasSuffix(remedy))
+    }
+
     @Test("Space that runs out is a warning")
     func space() {
         let scene = Scene {

@@ -11,7 +11,7 @@ from linting.swift_source import functions
 PURE = {"Base", "HTTP", "Cluster", "Observability", "Document", "Compression", "Importing", "Model", "Replication",
         "Attributes", "Maintenance", "Transactions", "Items", "Diagnosis", "Recording", "Workload", "Triggers"}
 C_MODULES = {"CLibuv", "CCurl", "CRocksDB", "CXXHash", "CCrypto", "CSSL", "CRapidJSON", "CZlib", "CBuild", "CConsole",
-             "CProcess", "CTableFile", "CMemtable", "CRecovery", "CRapidJSONHeaders", "CChecksum"}
+             "CProcess", "CTableFile", "CMemtable", "CRecovery", "CRapidJSONHeaders", "CChecksum", "CThread"}
 SYSTEM = {"Foundation", "FoundationEssentials", "Glibc", "Darwin", "Musl", "Dispatch"}
 # The files that may import the C library, because they need locks or threads, although their modules must not use the
 # operating system otherwise.

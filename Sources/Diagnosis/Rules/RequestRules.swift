@@ -72,12 +72,13 @@ struct RequestRules {
         let rate = Double(survey.traffic.all.total) / max(member.seconds, 1)
         // The client with the most requests may be the victim of one with few and costly ones.
         let origin = survey.traffic.leadingWork
+        let full = FullThread(at: member)
         return Finding(
             .warning, .highLoad, at: nil,
             "the load makes requests wait: \(rate.whole) arrive in a second" + (origin.map { ", and " + $0 } ?? ""),
-            impact: "Requests are slow.",
+            impact: "Requests are slow." + (full.map { " " + $0.state } ?? ""),
             advice: "`hedgehogctl patterns` shows the requests with the most work, and `top --by work` their keys. "
-                + "Make them cheaper, slow them down, or add capacity."
+                + "Make them cheaper, slow them down, or \(full?.remedy ?? "add capacity")."
         ).naming(origin, magnitude: Double(survey.traffic.all.slow))
     }
 }

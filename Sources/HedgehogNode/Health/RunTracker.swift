@@ -24,7 +24,7 @@ final class RunTracker {
     init(dataDirectory: String, boot: UInt64, log: NodeLog) {
         self.log = log
         let now = EventLoop.wallMilliseconds()
-        thread = WorkerThread { [records, running] in
+        thread = WorkerThread(role: .watch) { [records, running] in
             var file = RunFile(dataDirectory: dataDirectory)
             let record = RunRecord(boot: boot, wallMilliseconds: now, after: file.load())
             file.replace(with: record)

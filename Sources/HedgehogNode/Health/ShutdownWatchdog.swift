@@ -9,7 +9,7 @@ final class ShutdownWatchdog {
     /// called on the watchdog's own thread.
     init(milliseconds: Int, onTimeout: @escaping @Sendable () -> Void) {
         let ended = ended
-        thread = WorkerThread {
+        thread = WorkerThread(role: .watch) {
             var answer: [Bool] = []
             if ended.takeAll(into: &answer, waitingAtMostMilliseconds: milliseconds) == .timedOut { onTimeout() }
         }

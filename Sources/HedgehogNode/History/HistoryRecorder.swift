@@ -62,13 +62,14 @@ final class HistoryRecorder {
         let writer = HistoryWriter(
             archive: archive, folder: HistoryFolder(dataDirectory: configuration.dataDirectory),
             configuredBytes: configuration.historyBytes, settled: listener.wakeup)
-        let writerThread = WorkerThread { [writing] in
+        let writerThread = WorkerThread(role: .history) { [writing] in
             writer.run()
             writing.close()
         }
         guard let writerThread else { return false }
         threads.append(writerThread)
-        let encoderThread = WorkerThread { [records, archive, showsKeys = configuration.tracing.showsKeys] in
+        let encoderThread = WorkerThread(role: .history) {
+            [records, archive, showsKeys = configuration.tracing.showsKeys] in
             PendingRecord.encodeAll(from: records, into: archive, showsKeys: showsKeys)
         }
         guard let encoderThread else { return false }

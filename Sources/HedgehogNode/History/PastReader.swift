@@ -52,7 +52,7 @@ final class PastReader {
         let results = Mailbox<Value>(capacity: 1)
         let body: @Sendable () -> Void = { _ = results.post(work(), weight: 1) }
         isAbandoned.withLock { $0 = false }
-        guard timer.isOpen, exchange?.isAwaited != false, let thread = WorkerThread(body) else {
+        guard timer.isOpen, exchange?.isAwaited != false, let thread = WorkerThread(role: .history, body) else {
             startNext()
             return complete(nil)
         }

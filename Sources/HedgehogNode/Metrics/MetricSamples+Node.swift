@@ -14,6 +14,15 @@ extension MetricSamples {
             Client.libraryVersion, value: 1)
     }
 
+    mutating func threads() {
+        guard includes(.threadCPU) || includes(.threads) else { return }
+        for role in ThreadRole.allCases {
+            let use = role.use
+            counter(.threadCPU, role.name, value: use.nanoseconds)
+            gauge(.threads, role.name, value: Int64(use.threads))
+        }
+    }
+
     mutating func server(_ counters: ServerCounters) {
         gauge(.httpConnections, "open", value: Int64(counters.openConnections))
         counter(.httpConnectionsAccepted, value: counters.acceptedConnections)

@@ -5,7 +5,7 @@ extension MetricFamily {
     static let scrapes = [metricsScrapes, metricsScrapesInFlight, metricsRender, metricsSeries]
     static let process = [
         processCPU, processOpenFDs, processMaxFDs, processVirtualMemory, processVirtualMemoryMax,
-        processResidentMemory, processStartTime, processThreads,
+        processResidentMemory, processStartTime, processThreads, threadCPU, threads,
     ]
 }
 
@@ -50,4 +50,11 @@ extension MetricFamily {
     package static let processStartTime = gauge(
         "process_start_time_seconds", "Unix time at which the process started.", unit: .seconds)
     package static let processThreads = gauge("process_threads", "Threads of this process.")
+    package static let threadCPU = counter(
+        "hedgehog_thread_cpu_seconds_total",
+        "Processor time by the role of the thread: loop, commit, lookup, worker, log, history or watch. The rest of "
+            + "process_cpu_seconds_total is nearly all that of flushes and compactions.",
+        labels: ["role"], unit: .seconds)
+    package static let threads = gauge(
+        "hedgehog_threads", "Threads by role. A worker counts from its first job on.", labels: ["role"])
 }

@@ -57,7 +57,7 @@ final class LookupThreads {
 
     private func startReader() -> Reader? {
         let backlogs = Mailbox<Backlog>(capacity: .max)
-        let thread = WorkerThread { [engine, finished] in
+        let thread = WorkerThread(role: .lookup) { [engine, finished] in
             stopTimingRocksCallsOfThisThread()
             var taken: [Backlog] = []
             while backlogs.takeAll(into: &taken) {

@@ -32,7 +32,7 @@ struct OpenedStore {
             uptime: uptime, options: options)
         let committer = Committer(shared, loaded: loaded)
         state = committer.checkDisk()
-        guard let thread = WorkerThread({ committer.run() }) else {
+        guard let thread = WorkerThread(role: .commit, { committer.run() }) else {
             throw .inputOutput(directory: engine.directory, why: "the system could not start a thread")
         }
         self.thread = thread

@@ -30,7 +30,7 @@ final class LogWriter {
     /// Starts the thread that writes the log. Returns nil if the system cannot create a thread.
     init?(descriptor: Int32, file: LogFile? = nil) {
         let (lines, written, ended, unwritten) = (lines, written, ended, unwritten)
-        let thread = WorkerThread {
+        let thread = WorkerThread(role: .log) {
             var output = LogOutput(descriptor: descriptor, file: file)
             var batches: [[UInt8]] = []
             while lines.takeAll(into: &batches) {

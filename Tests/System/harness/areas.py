@@ -12,7 +12,7 @@ class Area(Enum):
     COMMANDS = r"^Sources/(Control|hedgehogctl)/"
     DYNAMO = r"^Sources/(Attributes|DynamoAPI)/"
     FEED = r"^Sources/.*(Feed|Watch)"
-    FOUNDATIONS = r"^Package\.swift|^Sources/(Base|CBuild|CXXHash|HedgehogNode|Model)/"
+    FOUNDATIONS = r"^Package\.swift|^Sources/(Base|CBuild|CThread|CXXHash|HedgehogNode|Model)/"
     HISTORY = r"^Sources/(Recording|HedgehogNode/History)/"
     HTTP = r"^Sources/(CCurl|CLibuv|HTTP|HTTPClient|HTTPServer|Reactor)/"
     IMPORTS = r"^Sources/(Compression/|CChecksum/|CZlib/|.*(Import|Export))"
