@@ -179,7 +179,7 @@ fuzz: ### fuzz the parser, percent coding, records and import readers under Addr
 	@scripts/fuzz $(RUN_SECONDS)
 
 race-build: setup ### build hedgehogdb with ThreadSanitizer, into .build/tsan (OPTIMIZE=0 compiles faster)
-	@ONLY_TARGETS=hedgehogdb scripts/compile .build/tsan release --sanitize=thread \
+	@SYSTEM_ALLOCATOR=1 ONLY_TARGETS=hedgehogdb scripts/compile .build/tsan release --sanitize=thread \
 		$(if $(filter 0,$(OPTIMIZE)),-Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo)
 
 test-rocksdb: ### the storage tests against conda-forge's newest RocksDB (VERSION=...)

@@ -17,6 +17,7 @@ package final class Node {
     private let partitions: Int
     private let metrics: NodeMetrics
     private let ticker: Timer
+    private let heap = Heap()
     private let runs: RunTracker
     let history: HistoryRecorder
     private let events: NodeEvents
@@ -482,6 +483,7 @@ extension Node {
             services.scrubber.tick(nowNanoseconds: nowNanoseconds)
             quorums.tick(services, nowNanoseconds: nowNanoseconds)
             runs.tick()
+            heap.tick(services.workers)
             collector?.tick(nowNanoseconds: nowNanoseconds)
         }
         warnOfFewDescriptors(nowNanoseconds)
@@ -533,6 +535,7 @@ extension Node {
             samples.counter(.logLinesDropped, value: log.droppedLines)
             samples.system(process.systemReading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
             samples.threads()
+            samples.heap()
             samples.process(process.reading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
         }
     }

@@ -4,7 +4,8 @@
 # The compiler is the one that packaging/swift-version names.
 FROM swift:6.3.1-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    libcurl4-openssl-dev librocksdb-dev libssl-dev libuv1-dev libxxhash-dev pkg-config rapidjson-dev zlib1g-dev
+    libcurl4-openssl-dev libgoogle-perftools-dev librocksdb-dev libssl-dev libuv1-dev libxxhash-dev pkg-config \
+    rapidjson-dev zlib1g-dev
 COPY . /source
 WORKDIR /source
 RUN scripts/build && mkdir /data && chmod 0700 /data
@@ -13,6 +14,7 @@ FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends \
     ca-certificates curl libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/.build/release/hedgehogdb /source/.build/release/hedgehogctl /usr/bin/
+COPY --from=build /usr/share/doc/libgoogle-perftools-dev/copyright /usr/share/doc/hedgehogdb/copyright-tcmalloc
 COPY --from=build --chown=65534:65534 /data /data
 USER 65534:65534
 ENV HEDGEHOG_DATA_DIR=/data HEDGEHOG_URL=http://127.0.0.1:8081

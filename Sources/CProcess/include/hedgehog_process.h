@@ -1,5 +1,7 @@
 #pragma once
 
+#include <stddef.h>
+
 /* The number of command-line arguments of this process, the name of the program included. */
 int hedgehog_argument_count(void);
 
@@ -22,6 +24,12 @@ void hedgehog_keep_no_large_blocks(void);
 
 /* Makes the threads that start later share the heap of the first one. */
 void hedgehog_share_one_heap(void);
+
+/* Returns a number of tcmalloc, such as "tcmalloc.pageheap_free_bytes"; 0 with another allocator. */
+size_t hedgehog_heap_property(const char *name);
+
+/* Makes tcmalloc return about this much free memory to the system. */
+void hedgehog_release_heap(size_t bytes);
 
 /* The number of cores on which this process may run. */
 int hedgehog_usable_cores(void);

@@ -23,6 +23,12 @@ extension MetricSamples {
         }
     }
 
+    mutating func heap() {
+        let used = Heap.usedBytes
+        gauge(.heapBytes, "used", value: Int64(used))
+        gauge(.heapBytes, "spare", value: Int64(max(Heap.heldBytes - used, 0)))
+    }
+
     mutating func server(_ counters: ServerCounters) {
         gauge(.httpConnections, "open", value: Int64(counters.openConnections))
         counter(.httpConnectionsAccepted, value: counters.acceptedConnections)

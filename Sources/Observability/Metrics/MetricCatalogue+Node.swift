@@ -5,7 +5,7 @@ extension MetricFamily {
     static let scrapes = [metricsScrapes, metricsScrapesInFlight, metricsRender, metricsSeries]
     static let process = [
         processCPU, processOpenFDs, processMaxFDs, processVirtualMemory, processVirtualMemoryMax,
-        processResidentMemory, processStartTime, processThreads, threadCPU, threads,
+        processResidentMemory, processStartTime, processThreads, threadCPU, threads, heapBytes,
     ]
 }
 
@@ -57,4 +57,8 @@ extension MetricFamily {
         labels: ["role"], unit: .seconds)
     package static let threads = gauge(
         "hedgehog_threads", "Threads by role. A worker counts from its first job on.", labels: ["role"])
+    package static let heapBytes = gauge(
+        "hedgehog_heap_bytes",
+        "Memory of the allocator by state: used by the program, or spare. Both are 0 in a build without tcmalloc.",
+        labels: ["state"])
 }
