@@ -113,6 +113,7 @@ let fuzzers: [Target] = isFuzzing ? [
         name: "FuzzHarness", dependencies: ["FuzzDriver"], path: "Tests/Fuzz/Harness",
         swiftSettings: compositionSettings),
     fuzzer("Parser", checks: ["Base", "HTTP"]),
+    fuzzer("Response", checks: ["Base", "HTTP"]),
     fuzzer("Percent", checks: ["Base", "HTTP"]),
     fuzzer("Records", checks: ["Base", "Document", "Model", "Storage"]),
     fuzzer("Import", checks: ["Base", "Document", "Compression", "Importing"]),

@@ -54,7 +54,7 @@ REQUESTS = [
                "ROUNDS=1 SECONDS_EACH=1 CASES=application ORDERS=5000"], is_alone=True),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
-    Test("request-cost", "request_cost", "instructions, allocations and system calls of eight kinds of requests",
+    Test("request-cost", "request_cost", "instructions, allocations and system calls of nine kinds of requests",
          (count("REQUESTS", 1008, "requests of each kind"),
           count("TOLERANCE", 3, "by how many percent a number may exceed the one in request_cost.json"),
           Parameter("WRITE", flag, False, "1: store the numbers in request_cost.json")), setup=("profile",),

@@ -1,7 +1,9 @@
 """Counts what one request costs a node, in numbers that do not depend on how busy the machine is.
 
 The node runs under callgrind, which counts the instructions outside the kernel, and then under strace, which counts the
-system calls. A strong PUT is counted on its coordinator, one of three nodes, and all other requests on a single node.
+system calls. A strong PUT is counted on its coordinator, one of three nodes. A "lone GetItem" shows the cost of a
+message: one client reads orders from two members, of which both are counted, so each request has a message of its own.
+All other requests are counted on a single node.
 The transaction is a TransactWriteItems that updates two items. The Query returns 25 of the orders of application.py,
 and PutItem replaces one and moves it in a global index. 16 connections send their requests while the node is
 paused, so that it handles all of them in one iteration of its event loop. Periodic work is left out, and traces and the
@@ -38,6 +40,8 @@ from traffic import import_lines
 
 KNOWN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "request_cost.json")
 CONNECTIONS = 16
+# The size of the cluster whose members are all counted, and which has one client.
+PAIR = 2
 ITEMS = 1008
 LARGE_ITEM = "/api/v1/tables/load/items/large"
 # The threads of a node share their work a little differently each time, so the least of several counts is taken.
@@ -45,7 +49,8 @@ COUNTS = 3
 # strace is fast, and fewer requests would give too much weight to the calls of periodic work.
 FEWEST_TRACED_REQUESTS = 144
 STALLS = 10
-ALLOCATIONS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc"}
+# With tcmalloc, each of these functions also has a name that begins with tc_, and callgrind may show either.
+ALLOCATIONS = {"malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc", "memalign"}
 TYPED_TABLE = "typed"
 CUSTOMERS = 16
 SELLERS = itertools.count()
@@ -106,6 +111,10 @@ def query(node, number):
     return order_request(node, "query", number % CUSTOMERS * order_book().shape.orders_each)
 
 
+def get_order(node, number):
+    return order_request(node, "get", number)
+
+
 def put_item(node, number):
     return order_request(node, "put", number, next(SELLERS))
 
@@ -130,6 +139,7 @@ KINDS = {
     1: [Kind("GET", native("GET")), Kind("PUT", native("PUT")), Kind("UpdateItem", update_item, 3, TYPED_TABLE),
         Kind("GetItem", get_item, 3, TYPED_TABLE), Kind("transaction", transfer, 7, TYPED_TABLE),
         Kind("Query", query, 31, ORDERS, profiles=2), Kind("PutItem", put_item, 12, ORDERS, profiles=2)],
+    PAIR: [Kind("lone GetItem", get_order, 12, ORDERS)],
     3: [Kind("strong PUT", native("PUT", "?consistency=strong"))],
 }
 
@@ -149,9 +159,9 @@ def without_stall(count, *arguments):
 class Clients:
     """Sends requests over all connections at once, and waits for all answers before the next ones."""
 
-    def __init__(self, node):
-        self.node = node
-        self.connections = [node.connect() for _ in range(CONNECTIONS)]
+    def __init__(self, cluster):
+        self.node = cluster.nodes[0]
+        self.connections = [self.node.connect() for _ in range(1 if len(cluster.nodes) == PAIR else CONNECTIONS)]
         self.number = 0
 
     def seem_busy(self):
@@ -166,7 +176,7 @@ class Clients:
 
     def perform(self, kind, count):
         """Returns how many requests it has sent."""
-        rounds = max(1, count // kind.divisor // CONNECTIONS)
+        rounds = max(1, count // kind.divisor // len(self.connections))
         for _ in range(rounds):
             self.node.pause()
             for connection in self.connections:
@@ -177,19 +187,23 @@ class Clients:
                 if answer.status != 200:
                     failure = Stalled if b"this node was stalled" in answer.body else CheckFailed
                     raise failure(f"a request was answered with {answer.status} {answer.body[:200]!r}")
-        return rounds * CONNECTIONS
+        return rounds * len(self.connections)
+
+
+def counted_nodes(cluster):
+    return cluster.nodes if len(cluster.nodes) == PAIR else cluster.nodes[:1]
 
 
 def start(test, name, count, prefix):
-    """Starts a cluster of `count` nodes, the first of them under the command `prefix`, and stores the items."""
+    """Starts a cluster of `count` nodes, the counted ones under the command `prefix`, and stores the items."""
     cluster = Cluster(os.path.join(test.folder, f"{name}-{count}"), count=count, flags=QUIET,
                       prefix=["env", "OTEL_TRACES_SAMPLER=always_off"])
     test.at_end(cluster.end)
-    first = cluster.nodes[0]
-    first.command_prefix += prefix
-    # Valgrind 3.19 gives up on the debug information that Swift writes.
-    first.binary = os.path.join(first.folder, "hedgehogdb")
-    subprocess.run(["objcopy", "--strip-debug", BINARY, first.binary], check=True)
+    for node in counted_nodes(cluster):
+        node.command_prefix += prefix
+        # Valgrind 3.19 gives up on the debug information that Swift writes.
+        node.binary = os.path.join(node.folder, "hedgehogdb")
+        subprocess.run(["objcopy", "--strip-debug", BINARY, node.binary], check=True)
     cluster.start_all()
     cluster.make_table("load")
     put_items(cluster.nodes[-1], ITEMS)
@@ -209,7 +223,7 @@ def read_profile(path):
             found = re.match(r"(c?)fn=\((\d+)\)(?: (.*))?", line)
             if found:
                 if found.group(3):
-                    names[found.group(2)] = found.group(3).split("'")[0]
+                    names[found.group(2)] = found.group(3).split("'")[0].removeprefix("tc_")
                 if found.group(1):
                     called = names[found.group(2)]
                 else:
@@ -234,15 +248,16 @@ def count_instructions(test, count, kinds):
     """Returns the instructions, allocations and retains of each kind of request to a cluster of `count` nodes."""
     profile = os.path.join(test.folder, f"profile-{count}")
     cluster = start(test, "callgrind", count, [
-        "valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={profile}",
+        "valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={profile}.%p",
         "--dump-instr=yes", "--dump-line=no", "--compress-pos=no",
         *(f"--toggle-collect={pattern}" for pattern in PERIODIC + MEMBER_TICK), "--collect-atstart=yes"])
     node = cluster.nodes[0]
     node.ask("PUT", LARGE_ITEM, json.dumps({"text": "x" * 900_000}).encode())
-    clients = Clients(node)
+    clients = Clients(cluster)
 
     def control(*arguments):
-        subprocess.run(["callgrind_control", *arguments, str(node.process.pid)], check=True, capture_output=True)
+        for each in counted_nodes(cluster):
+            subprocess.run(["callgrind_control", *arguments, str(each.process.pid)], check=True, capture_output=True)
 
     def counted(kind):
         control("-z")
@@ -257,8 +272,11 @@ def count_instructions(test, count, kinds):
         sent = without_stall(counted, kind)
         control("-d")
         control("-i", "off")
-        new, = set(glob.glob(f"{profile}.*")) - before
-        instructions, calls = read_profile(new)
+        profiles = [read_profile(path) for path in set(glob.glob(f"{profile}.*")) - before]
+        if len(profiles) != len(counted_nodes(cluster)):
+            raise CheckFailed(f"callgrind has written {len(profiles)} profiles of {kind.name}")
+        instructions = sum(executed for executed, _ in profiles)
+        calls = sum((called for _, called in profiles), Counter())
         totals = instructions, sum(calls[name] for name in ALLOCATIONS), calls["swift_retain"]
         return [total / sent for total in totals]
 
@@ -273,14 +291,15 @@ def count_instructions(test, count, kinds):
 
 def count_system_calls(test, count, kinds):
     cluster = start(test, "strace", count, [])
-    node = cluster.nodes[0]
-    clients = Clients(node)
+    processes = [f"--attach={node.process.pid}" for node in counted_nodes(cluster)]
+    clients = Clients(cluster)
 
     def traced(kind):
         output = os.path.join(test.folder, "system-calls")
-        command = ["strace", "-f", "-c", "-e", f"trace=!{UNCOUNTED_CALLS}", "-o", output, "-p", str(node.process.pid)]
+        command = ["strace", "-f", "-c", "-e", f"trace=!{UNCOUNTED_CALLS}", "-o", output, *processes]
         with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
-            tracer.stderr.readline()  # "Process ... attached"
+            for _ in processes:
+                tracer.stderr.readline()  # "Process ... attached"
             try:
                 sent = clients.perform(kind, max(test.values.requests, FEWEST_TRACED_REQUESTS * kind.divisor))
             finally:

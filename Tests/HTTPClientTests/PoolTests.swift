@@ -66,7 +66,7 @@ private func post(_ path: String, body: [UInt8] = [1]) -> ConnectionPool.Post {
         #expect(server.requests == Array(repeating: Peer.Request(head: head, body: [1]), count: 20))
         #expect(server.connectionCount == 1)
         #if os(Linux)
-            #expect(pool.run.client.readSegments()["server"]?.sent ?? 0 >= 20)
+        #expect(pool.run.client.readSegments()["server"]?.sent ?? 0 >= 20)
         #endif
     }
 
@@ -91,7 +91,8 @@ private func post(_ path: String, body: [UInt8] = [1]) -> ConnectionPool.Post {
     func large() throws {
         let server = ScriptedServer { peer, _ in
             while let request = peer.readRequest() {
-                peer.write(Array("HTTP/1.1 200 OK\r\nContent-Length: \(request.body.count)\r\n\r\n".utf8) + request.body)
+                peer.write("HTTP/1.1 200 OK\r\nContent-Length: \(request.body.count)\r\n\r\n")
+                peer.write(request.body)
             }
         }
         defer { server.stopListening() }
@@ -218,19 +219,18 @@ private func post(_ path: String, body: [UInt8] = [1]) -> ConnectionPool.Post {
         #expect(pool.run.client.openConnectionCount == 0)
     }
 
-    @Test("Requests that give up share one slow handshake of TLS")
-    func slowHandshake() throws {
+    @Test("Two slow handshakes of TLS outlast their requests, until the pool is retired")
+    func slowHandshakes() throws {
         let server = ScriptedServer { peer, _ in peer.waitForEnd() }
         defer { server.stopListening() }
         let pool = try PoolRun(port: server.port, isEncrypted: true)
-        // On a busy machine, the first attempts may end before their handshakes have begun.
-        for _ in 0..<100 where pool.run.client.openConnectionCount == 0 {
-            _ = pool.send { $0.connectTimeoutMilliseconds = 100 }
+        // On a busy machine, some attempts may end before their handshakes have begun.
+        for _ in 0..<100 where server.connectionCount < 4 || pool.run.client.openConnectionCount < 2 {
+            #expect(pool.send { $0.connectTimeoutMilliseconds = 100 }.error == .connectTimedOut(milliseconds: 100))
         }
-        for _ in 0..<3 {
-            #expect(pool.send { $0.connectTimeoutMilliseconds = 1 }.error == .connectTimedOut(milliseconds: 1))
-            #expect(pool.run.client.openConnectionCount == 1)
-        }
+        #expect(pool.run.client.openConnectionCount == 2)
+        pool.pool.retire()
+        #expect(pool.run.client.openConnectionCount == 0)
     }
 
     @Test("A retired pool lets its requests end, and keeps no connection")
@@ -249,7 +249,8 @@ private func post(_ path: String, body: [UInt8] = [1]) -> ConnectionPool.Post {
         defer { server.stopListening() }
         let pool = try PoolRun(port: server.port)
         #expect(pool.send().body == "ok")
-        #expect(pool.send([post("/"), post("/")], meanwhile: pool.run.client.close).map(\.error) == [.closed, .closed])
+        let answers = pool.send([post("/"), post("/")], meanwhile: pool.run.client.close)
+        #expect(answers.map(\.error) == [.closed, .closed])
         #expect(pool.send().error == .closed)
     }
 

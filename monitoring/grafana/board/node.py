@@ -74,6 +74,8 @@ def summary(board):
 def process(board):
     board.row("Process", leads_to="storage")
     open_share = "process_open_fds{@} / process_max_fds{@}"
+    roles = '{@, role=~"loop|commit|worker"}'
+    busy_share = rate("hedgehog_thread_cpu_seconds_total", roles) + f" / clamp_min(hedgehog_threads{roles}, 1)"
     board.add(
         6,
         7,
@@ -96,6 +98,25 @@ def process(board):
             "The event loop, its workers, the commit thread, the log thread and the threads of RocksDB.",
             "short",
             per_node("process_threads{@}"),
+        ),
+    )
+    board.add(
+        12,
+        7,
+        series(
+            "Busy time by thread",
+            "Share of the time in which the threads of a role compute, on average. One that is near 100 % limits the "
+            "node.",
+            "percentunit",
+            per("node_id, role", busy_share),
+            limit=0.8,
+        ),
+        series(
+            "Allocator",
+            "Memory that the program uses, and spare memory that its allocator holds. Free pages return to the system "
+            "within seconds.",
+            "bytes",
+            per("node_id, state", "hedgehog_heap_bytes{@}"),
         ),
     )
 
