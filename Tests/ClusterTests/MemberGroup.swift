@@ -78,6 +78,8 @@ final class MemberGroup {
     var loses: (_ from: String, _ to: String) -> Bool = { _, _ in false }
     /// Decides by the bytes of a message and the address of its receiver whether the test network loses it.
     var losesMessage: (_ to: String, _ bytes: [UInt8]) -> Bool = { _, _ in false }
+    /// Decides whether the test network damages a heartbeat, so that its receiver rejects it.
+    var damagesHeartbeat: (_ from: String, _ to: String) -> Bool = { _, _ in false }
 
     @discardableResult
     func add(_ settings: MemberSettings, store: UInt64, address: String? = nil) -> Node {
@@ -171,7 +173,8 @@ final class MemberGroup {
         else { return completion(.failure(.refused)) }
         guard !loses(from, to), !losesMessage(to, message) else { return completion(.failure(.timedOut)) }
         arrived.append(Arrived(from: from, to: to, lane: lane, bytes: message))
-        member.receive(message, over: lane) { [unowned self] answer in
+        let isDamaged = lane == .gossip && damagesHeartbeat(from, to)
+        member.receive(isDamaged ? message + [0] : message, over: lane) { [unowned self] answer in
             pending.append {
                 if self.loses(to, from) { return completion(.failure(.timedOut)) }
                 completion(answer.mapError { .rejected($0.reason, reason: $0.kind) })

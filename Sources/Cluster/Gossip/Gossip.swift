@@ -35,9 +35,9 @@ final class Gossip {
     private var ownNames: Set<String> = []
     /// The reason why the latest heartbeat to an address failed, by address, for operators.
     private var failures: [String: String] = [:]
-    /// The addresses whose nodes rejected the latest heartbeat, or sent a response that this node rejects. Operators
-    /// are told of them.
-    private var rejecting: Set<String> = []
+    /// The addresses whose nodes rejected the latest heartbeat, or sent a response that this node rejects, each with
+    /// the number of such heartbeats in a row. Operators are told of them.
+    private var rejecting: [String: Int] = [:]
     private var digests: [NodeID: UInt64] = [:]
     /// The version number (epoch) of the cluster configuration that each member reported in its latest message. It
     /// shows whether all members use the current configuration.
@@ -80,7 +80,9 @@ final class Gossip {
 
     /// The error texts of heartbeats that failed although the peer was reachable: either the peer rejected the
     /// heartbeat, or this node rejected the response.
-    var rejections: [String] { rejecting.sorted().compactMap { failures[$0] } }
+    func rejections(inARow least: Int) -> [String] {
+        rejecting.filter { $0.value >= least }.keys.sorted().compactMap { failures[$0] }
+    }
 
     /// Whether no majority has answered the heartbeats of this process, and some of the first are still on their way.
     var lacksFirstAnswers: Bool {
@@ -261,15 +263,16 @@ extension Gossip {
         _ result: Result<[UInt8], PeerFailure>, from address: String, target: NodeID?, sentAt: UInt64,
         sentAs own: NodeDescription
     ) {
-        rejecting.remove(address)
+        let earlier = rejecting.removeValue(forKey: address) ?? 0
+        defer { rejecting[address]? += earlier }
         switch result {
         case .failure(let failure):
             if failure == .refused, let target { membership.refusedConnection(target) }
-            if case .rejected = failure { rejecting.insert(address) }
+            if case .rejected = failure { rejecting[address] = 1 }
             failures[address] = "\(target?.description ?? "the seed") at \(address): \(failure.explanation)"
         case .success(let bytes):
             if let formats = WireFormatRange(decoding: bytes) {
-                rejecting.insert(address)
+                rejecting[address] = 1
                 let older = formats.numbers.upperBound < WireFormatRange.own.numbers.upperBound ? "that" : "this"
                 failures[address] = "\(target?.description ?? "the seed") at \(address) supports \(formats), and this "
                     + "node \(WireFormatRange.own): upgrade \(older) node, and skip no release"
@@ -297,7 +300,7 @@ extension Gossip {
         }
         if case .conflict(let why) = merge(message) {
             failures[address] = why
-            rejecting.insert(address)
+            rejecting[address] = 1
             return
         }
         failures[address] = nil

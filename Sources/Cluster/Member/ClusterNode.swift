@@ -295,7 +295,11 @@ extension ClusterNode {
     }
 
     /// The reasons why other nodes and this one do not accept each other's heartbeats, one sentence for each node.
-    package var rejections: [String] { gossip.rejections }
+    package var rejections: [String] { gossip.rejections(inARow: 1) }
+
+    /// The rejections that have repeated. [Otherwise: the network damages one heartbeat, and `doctor` reports that two
+    /// members disagree.]
+    package var lastingRejections: [String] { gossip.rejections(inARow: 3) }
 
     /// Whether this node is recovering a lost disk: it stores writes, but does not count in read quorums.
     package var isRecovering: Bool { membership.own.isRecovering }

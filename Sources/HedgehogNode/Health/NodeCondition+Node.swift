@@ -40,7 +40,7 @@ extension NodeCondition {
         let others = member.members.filter { !$0.isSelf }
         peers = others.map(\.nodeID.description)
         deadPeers = others.filter { $0.state == .dead }.map(\.nodeID.description)
-        rejection = member.rejections.first
+        rejection = member.lastingRejections.first
         purgeObstacle = member.blockedPurges.min { $0.key < $1.key }?.value
         let status = member.changeStatus
         change = status?.change.summary
