@@ -82,7 +82,8 @@ def full_disk(scene):
     def console_shows_it():
         # On a busy machine, the headline may count a further fault.
         text = scene.console.text()
-        return re.search(rf"Critical: ({sick} refuses writes|\d+ faults)", text) and "unknown" in text
+        is_critical = re.search(rf"Critical: ({sick} refuses writes|\d+ faults)", text)
+        return is_critical and f"{sick} refuses writes" in text and "unknown" in text
 
     sick = scene.sick.node_id
     with other_program(scene) as folder:
