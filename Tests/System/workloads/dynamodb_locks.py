@@ -140,6 +140,12 @@ class Locks(Workload):
     def after_fault(self, _):
         for node, kind in itertools.product(self.members.nodes, [*READS, "increment"]):
             self.insist_at(node, kind, COUNTERS[0])
+        for node in self.members.nodes:
+            self.wait_until(lambda node=node: self.turn_lock(node), f"{node.node_id} takes or releases a lock")
+
+    def turn_lock(self, node):
+        owner = self.perform(node, "GetItem", LOCKS[0]).item.stamp
+        return self.perform(node, "release" if owner else "acquire", LOCKS[0], owner).result == DONE
 
     def insist_at(self, node, kind, key):
         self.wait_until(lambda: self.perform(node, kind, key).result == DONE, f"{node.node_id} serves {kind} of {key}")
