@@ -85,12 +85,10 @@ var serverLinkerFlags: [String] = sharedFunctionsFlags + ["-use-ld=lld", "-Xlink
 if __GLIBC_MINOR__ >= 36 { serverLinkerFlags += ["-Xlinker", "-zpack-relative-relocs"] }
 #endif
 
-/// The server's release build on Linux has tcmalloc. It is linked statically, so that an upgrade needs no new package.
-/// A build with a sanitizer needs SYSTEM_ALLOCATOR=1, because the sanitizer replaces the allocator itself.
-if Context.environment["SYSTEM_ALLOCATOR"] != "1" {
-    let archive = ["--whole-archive", "-l:libtcmalloc_minimal.a", "--no-whole-archive", "-lstdc++"]
-    serverLinkerFlags += archive.flatMap { ["-Xlinker", $0] }
-}
+/// The server's release build on Linux has tcmalloc. A build with a sanitizer needs SYSTEM_ALLOCATOR=1, because the
+/// sanitizer replaces the allocator itself. The library is a shared one: Swift hides the symbols of static ones, so the
+/// C library would keep its own `malloc`, and the program would free those blocks with tcmalloc.
+if Context.environment["SYSTEM_ALLOCATOR"] != "1" { serverLinkerFlags += ["-Xlinker", "-ltcmalloc_minimal"] }
 
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")

@@ -12,9 +12,9 @@ RUN scripts/build && mkdir /data && chmod 0700 /data
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends \
-    ca-certificates curl libcurl4 librocksdb7.8 libssl3 libuv1 libxxhash0 zlib1g && rm -rf /var/lib/apt/lists/*
+    ca-certificates curl libcurl4 librocksdb7.8 libssl3 libtcmalloc-minimal4 libuv1 libxxhash0 zlib1g \
+    && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/.build/release/hedgehogdb /source/.build/release/hedgehogctl /usr/bin/
-COPY --from=build /usr/share/doc/libgoogle-perftools-dev/copyright /usr/share/doc/hedgehogdb/copyright-tcmalloc
 COPY --from=build --chown=65534:65534 /data /data
 USER 65534:65534
 ENV HEDGEHOG_DATA_DIR=/data HEDGEHOG_URL=http://127.0.0.1:8081
