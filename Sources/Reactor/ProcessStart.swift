@@ -38,8 +38,8 @@ package enum ProcessStart {
     package static func keepNoLargeBlocks() { hedgehog_keep_no_large_blocks() }
 
     /// Lets each thread reuse the memory that another has allocated, at the cost of a common lock. [Otherwise: workers
-    /// fill the block cache, the commit thread replaces the blocks, and both heaps stay as large as the cache.] It
-    /// concerns only the builds with glibc's allocator.
+    /// fill the block cache, the commit thread replaces the blocks, and both heaps stay as large as the cache.]
+    /// With tcmalloc, whose threads share all but their caches, it keeps these small.
     package static func shareOneHeap() { hedgehog_share_one_heap() }
 
     package static var isRoot: Bool { geteuid() == 0 }
