@@ -4,6 +4,7 @@ import contextlib
 import io
 import itertools
 import os
+import select
 import re
 import signal
 import sys
@@ -194,6 +195,14 @@ class SessionTests(unittest.TestCase):
         self.assertEqual(verdicts, {"a": Verdict.NOT_RUN, "b": Verdict.NOT_RUN})
         self.assertTrue(Path("cleaned").exists())
         self.assertFalse(Path("b.log").exists())
+
+    def test_an_interruption_also_ends_a_program_in_a_group_of_its_own(self):
+        os.mkfifo("held")
+        reader = os.open("held", os.O_RDONLY | os.O_NONBLOCK)
+        self.addCleanup(os.close, reader)
+        self.verdicts(self.job("a", f"set -m; (kill -TERM {os.getpid()}; exec sleep 600) >held & wait"))
+        # The pipe ends when its only writer has ended.
+        self.assertEqual(select.select([reader], [], [], 60)[0], [reader])
 
 
 if __name__ == "__main__":

@@ -4,9 +4,10 @@ import contextlib
 import os
 import shutil
 import signal
+import subprocess
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ci.records import Result, Times, Verdict, earlier_pass, file_of, save_durations, save_pass
@@ -24,6 +25,19 @@ def limit_seconds(job: Job) -> float:
     return 60 * (12 * 60 if job.sharing is Sharing.BACKGROUND else 30 + 4 * job.cost.minutes)
 
 
+def groups_below(pid: int) -> set[int]:
+    """Returns the process groups of all descendants. SwiftPM gives each program that it starts a group of its own."""
+    listing = subprocess.check_output(["ps", "-A", "-o", "pid=,ppid=,pgid="], text=True)
+    rows = [[int(word) for word in line.split()] for line in listing.splitlines()]
+    groups: set[int] = set()
+    parents = {pid}
+    while parents:
+        children = {child: group for child, parent, group in rows if parent in parents}
+        groups.update(children.values())
+        parents = set(children)
+    return groups
+
+
 @dataclass
 class Process:
     """A running job, which leads a process group. `inputs` are those at its start."""
@@ -35,10 +49,13 @@ class Process:
     started_at: float
     # The time of the SIGTERM, if the job has had one.
     ended_at: float | None = None
+    # The further groups of its descendants at that time.
+    other_groups: set[int] = field(default_factory=set)
 
     def send(self, number: int) -> None:
-        with contextlib.suppress(ProcessLookupError, PermissionError):
-            os.killpg(self.pid, number)
+        for group in {self.pid, *self.other_groups}:
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                os.killpg(group, number)
 
     def has_processes(self) -> bool:
         try:
@@ -50,6 +67,7 @@ class Process:
     def end(self) -> None:
         if self.ended_at is None:
             self.ended_at = time.monotonic()
+            self.other_groups = groups_below(self.pid)
             self.send(signal.SIGTERM)
         elif time.monotonic() > self.ended_at + GRACE_SECONDS:
             self.send(signal.SIGKILL)
