@@ -67,6 +67,13 @@ import Testing
         #expect(answer == .failure(.timedOut) && PeerFailure.timedOut.mayHaveArrived)
     }
 
+    @Test("Heartbeats keep a connection of their own, and the other lanes share one")
+    func connections() throws {
+        let exchange = try PeerExchange(status: .ok, body: [])
+        for lane in PeerLane.allCases + PeerLane.allCases { #expect(exchange.send([1], over: lane) == .success([])) }
+        #expect(exchange.acceptedConnections == 2)
+    }
+
     @Test("A message to a name goes to the first of its addresses that accepts a connection")
     func names() throws {
         let exchange = try PeerExchange(status: .ok, body: [7], secret: nil, names: ["node-2": ["127.0.0.1:1"]])
@@ -146,6 +153,7 @@ private final class PeerExchange {
     }
 
     var requests: [Request] { handler.requests }
+    var acceptedConnections: UInt64 { server.counters.acceptedConnections }
 
     func send(
         _ message: [UInt8], over lane: PeerLane, to address: String? = nil, timeoutMilliseconds: UInt64 = 30_000

@@ -27,8 +27,11 @@ final class HTTPPeerTransport: PeerTransport {
     var plainSecret: (() -> ClusterSecret?)?
     /// The parsed addresses of peers, at most `TransportLimits.countedAddresses` of them.
     private var endpoints: [String: Endpoint] = [:]
-    /// The connections for messages to each peer, by its address.
-    private var pools: [String: ConnectionPool] = [:]
+    /// The connections for calls to each peer, by its address.
+    private var callPools = PeerPools()
+    /// Heartbeats have their own connections. [Otherwise: large or slow calls time out and close all connections, no
+    /// handshake of TLS succeeds, and a member that answers small messages counts as down.]
+    private var heartbeatPools = PeerPools()
     private var requestsByPeer: [String: Int] = [:]
     private(set) var bytesInFlight = 0
     /// The bytes sent to and received from each peer, by its address. The number of addresses is limited by
@@ -133,7 +136,7 @@ final class HTTPPeerTransport: PeerTransport {
         completion: @escaping (Result<[UInt8], PeerFailure>) -> Void
     ) {
         let signed = signer?.sign(message.body, path: message.lane.path, to: address)
-        pool(to: message.peer, at: address).send(request(message, signed)) { [self] result in
+        pool(for: message, at: address).send(request(message, signed)) { [self] result in
             // The peer may have executed the first post before a restart, and have refused only its repetition.
             if isSecond, case .failure(let error) = result, !error.mayHaveBeenSent {
                 return completion(.failure(.broken("\(error)")))
@@ -202,17 +205,11 @@ final class HTTPPeerTransport: PeerTransport {
         return request
     }
 
-    /// Returns the connections to a peer. New ones replace them when its IP address, its node id or the certificates
-    /// have changed.
-    private func pool(to peer: String, at address: String) -> ConnectionPool {
-        let destination = destination(of: peer, at: address, certificates)
-        if let pool = pools[peer], pool.destination == destination { return pool }
-        if pools.count >= TransportLimits.countedAddresses {
-            for pool in exchange(&pools, with: [:]).values { pool.retire() }
-        }
-        let pool = ConnectionPool(client, to: destination)
-        pools.updateValue(pool, forKey: peer)?.retire()
-        return pool
+    private func pool(for message: Message, at address: String) -> ConnectionPool {
+        let destination = destination(of: message.peer, at: address, certificates)
+        return message.lane == .gossip
+            ? heartbeatPools.pool(to: message.peer, at: destination, in: client)
+            : callPools.pool(to: message.peer, at: destination, in: client)
     }
 
     /// With TLS, the peer's certificate names its node id, so that id is the host, and the address to connect to is set
