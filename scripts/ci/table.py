@@ -41,7 +41,7 @@ TARGETS: list[Target] = [
     Target("simulate", [Run(Lane.BUILDS, "", Area.SIMULATION, Area.QUORUMS, Area.MEMBERS)], ["SITUATION_SEEDS=20"],
            command=f"{IDLE} scripts/simulate --seeds 1000"),
     Target("compare-builds", [Run(Lane.LAST)]),
-    Target("test", full=["ALL=1"], is_alone=True),
+    Target("test", full=["ALL=1 SITUATIONS=0"], is_alone=True),
     Target("test-rocksdb", is_alone=True),
 ]
 
