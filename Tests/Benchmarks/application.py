@@ -13,6 +13,8 @@ import time
 import uuid
 from collections import namedtuple
 
+from dynamodb_traffic import TextSet
+
 FIRST_NUMBER = 100_000
 CUSTOMER_MARK, ORDER_MARK, SELLER_MARK, PARCEL_MARK = "~c000~", "~o000~", "~c001~", "~c002~"
 MARK = re.compile(rb"~[co]\d{3}~")
@@ -94,6 +96,17 @@ def deep_details(generator):
     return {name: nested(10) for name in ("route", "bundle", "options")}
 
 
+def escaped_details(generator):
+    """Returns an order's details as one JSON text, as applications store payloads, and a note of several lines."""
+    return {"payload": json.dumps(details(generator)),
+            "note": "\n".join(phrase(generator, WORDS, 3, 6) for _ in range(5))}
+
+
+def set_details(generator):
+    return {name: TextSet(sorted(generator.sample(WORDS, generator.randint(3, 24))))
+            for name in ("tags", "flags", "regions", "watchers", "labels", "groups", "channels", "topics")}
+
+
 # `details` returns all attributes but the five that every order has. `limit` ends the page of a query without a filter.
 Shape = namedtuple("Shape", "details orders_each limit is_descending clients operations",
                    defaults=(details, 25, None, False, 24, ("query", "filter", "index", "put")))
@@ -103,6 +116,8 @@ SHAPES = {
     "200-attributes": Shape(details=many_details),
     "deep-maps": Shape(details=deep_details),
     "non-ascii": Shape(details=functools.partial(details, words=FOREIGN_WORDS)),
+    "escaped-text": Shape(details=escaped_details),
+    "sets": Shape(details=set_details),
     "page-of-1": Shape(limit=1, operations=("query", "index")),
     # With more clients, most pages of a short run would be unfinished at its end.
     "page-of-1000": Shape(orders_each=1000, clients=6, operations=("query", "filter", "index")),

@@ -7,7 +7,6 @@ import time
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
-from application import filled
 from harness import dynamo
 from harness.checks import CheckFailed
 from harness.percentiles import percentile
@@ -26,8 +25,7 @@ Neighbours = namedtuple("Neighbours", "alone beside_scans scan_rate")
 def get_item_latency(table, seconds, seed):
     """wrk does not measure this, because it adds samples for the requests that a slow one has delayed."""
     generator, times = random.Random(seed), []
-    template = table.template("get", table.book.templates[0])
-    requests = [filled(template, table.book.random_marks(generator)) for _ in range(2000)]
+    requests = [table.request("get", table.book.random_marks(generator)) for _ in range(2000)]
     with contextlib.closing(table.node.connect()) as connection:
         deadline = time.perf_counter() + seconds
         while (started := time.perf_counter()) < deadline:

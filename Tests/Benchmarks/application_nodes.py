@@ -5,16 +5,19 @@ All reads are strong but those of an index, which has no such choice.
 
 import json
 import os
+import random
 import urllib.parse
 
 from application import (BATCH_KEYS, CHANGES, KEY, PROJECTION, PUT_CONTENTS, REFUSED_STATUS, SCAN_ITEMS,
-                         SELLER, WANTED_STATUS, filled, joined)
+                         SELLER, WANTED_STATUS, filled, filled_value, joined)
 from dynamodb_traffic import compact, sdk_request, typed, untyped
 from generators import wrk
 from harness import dynamo
+from harness.certificates import Certificates, write_secret
 from harness.checks import CheckFailed, wait_until
 from harness.dynamo_values import index, values, where
 from harness.http_client import request
+from harness.local_database import BEARER, token_line
 from harness.node_queries import ask_json, metric
 from servers import CONVERGENCE_SECONDS, Hedgehog
 from throughput import throughput_of
@@ -23,11 +26,14 @@ from traffic import ITEMS_PATH, TABLE, import_lines, write_requests
 ORDERS, INDEX = "orders", "by_seller"
 INDEX_PATH = f"/api/v1/tables/{TABLE}/indexes/{INDEX}"
 LOAD_STEP_ITEMS = 5000
+# wrk cannot sign, so it repeats this many requests if signatures are checked.
+SIGNED_REQUESTS = 10_000
 
 
 def create_orders_table(node):
     definition = dynamo.definition(ORDERS, customer="S", order="S", seller="S", placed="N")
-    dynamo.Caller(node).call("CreateTable", **definition, GlobalSecondaryIndexes=[index(INDEX, "seller", "placed")])
+    indexes = [index(INDEX, "seller", "placed")]
+    dynamo.Caller(node, dynamo.DUMMY).call("CreateTable", **definition, GlobalSecondaryIndexes=indexes)
 
 
 def import_line(order):
@@ -98,11 +104,24 @@ class OrderNodes(Hedgehog):
         self.name = name
         for node in self.nodes:
             node.binary = binary
+        self.checks_access = test.values.access
+        if self.checks_access:
+            self._require_access()
         self.tables = {api: {"dynamodb": DynamoDBTable, "native": NativeTable}[api](self, book) for api in apis}
+
+    def _require_access(self):
+        lines = [token_line("all", "admin", BEARER), "application admin aws:{}:{}".format(*dynamo.DUMMY)]
+        tokens = write_secret(f"{self.folder}/tokens", "\n".join(lines))
+        secret = write_secret(f"{self.folder}/secret", "only-an-example")
+        certificates = Certificates(f"{self.folder}/tls", [f"{node.node_id},{node.address[0]}" for node in self.nodes])
+        for node in self.nodes:
+            node.flags += ["--auth-token-file", tokens, "--cluster-secret-file", secret,
+                           *certificates.flags(node.node_id)]
+        self.cluster.connect_with(certificates.context(), BEARER)
 
     def load(self):
         self.start_nodes()
-        dynamo.wait_for_api(self.nodes)
+        dynamo.wait_for_api(self.nodes, dynamo.DUMMY)
         for table in self.tables.values():
             table.load()
 
@@ -132,11 +151,16 @@ class OrderTable:
             raise CheckFailed(f"{operation} on {self.name} answered {response!r}")
         return self.orders_in(response.json())
 
-    def run_wrk(self, operation, seconds, seed, ports, clients):
-        path = os.path.join(self.server.folder, "requests")
+    def wrk_requests(self, operation):
         orders = self.book.templates[:PUT_CONTENTS if operation == "put" else 1]
-        write_requests(path, (self.template(operation, order) for order in orders))
-        return wrk(ports, path, clients, seconds, self.server.generator_prefix, script="application.lua", SEED=seed,
+        return [self.template(operation, order) for order in orders]
+
+    def run_wrk(self, operation, seconds, seed, ports, clients):
+        path = os.path.join(self.server.folder, f"{self.table}-{operation}")
+        if not os.path.exists(path):
+            write_requests(path, self.wrk_requests(operation))
+        scheme = "https" if self.server.checks_access else "http"
+        return wrk(ports, path, clients, seconds, self.server.generator_prefix, scheme, "application.lua", SEED=seed,
                    CUSTOMERS=self.book.customers, ORDERS_EACH=self.book.shape.orders_each)
 
     def perform(self, operation, seconds, seed):
@@ -153,6 +177,17 @@ class DynamoDBTable(OrderTable):
 
     def template(self, operation, order):
         return sdk_request(self.node, *dynamodb_call(operation, self.book.shape, order))
+
+    def request(self, operation, marks, content=0):
+        name, parameters = dynamodb_call(operation, self.book.shape, self.book.templates[content])
+        return sdk_request(self.node, name, filled_value(parameters, marks))
+
+    def wrk_requests(self, operation):
+        if not self.server.checks_access:
+            return super().wrk_requests(operation)
+        generator = random.Random(operation)
+        return [self.request(operation, self.book.random_marks(generator), number % PUT_CONTENTS)
+                for number in range(SIGNED_REQUESTS)]
 
     def orders_in(self, answer):
         if "Item" in answer:
@@ -174,7 +209,9 @@ class NativeTable(OrderTable):
         return in_utf8({"key": joined(KEY), "item": order})
 
     def template(self, operation, order):
-        return native_request(operation, self.book.shape, order)
+        plain = native_request(operation, self.book.shape, order)
+        token = f"\r\nAuthorization: Bearer {BEARER}\r\n".encode()
+        return plain.replace(b"\r\n", token, 1) if self.server.checks_access else plain
 
     def orders_in(self, answer):
         entries = answer.get("items", answer.get("results", [answer]))

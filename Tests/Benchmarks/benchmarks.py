@@ -37,6 +37,7 @@ APPLICATION = (
     Parameter("STORES", list_of(one_of(*STORES)), None, f"only these stores in that group: {','.join(STORES)}"),
     Parameter("APIS", list_of(one_of(*APIS)), None, f"only these APIs in that group: {','.join(APIS)}"),
     Parameter("OPERATIONS", list_of(one_of(*OPERATIONS)), None, f"only these in that group: {','.join(OPERATIONS)}"),
+    Parameter("ACCESS", flag, False, "1: its nodes have TLS and a secret, and check tokens and signatures"),
 )
 
 REQUESTS = [

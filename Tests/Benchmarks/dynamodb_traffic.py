@@ -19,6 +19,10 @@ SDK_HEADERS = {
 }
 
 
+class TextSet(list):
+    """Is a set of strings in the DynamoDB API, and a list in all other stores."""
+
+
 def compact(value):
     return json.dumps(value, separators=(",", ":")).encode()
 
@@ -40,6 +44,8 @@ def typed(attributes):
 def typed_value(value):
     if isinstance(value, dict):
         return {"M": typed(value)}
+    if isinstance(value, TextSet):
+        return {"SS": value}
     if isinstance(value, list):
         return {"L": [typed_value(each) for each in value]}
     return {"S" if isinstance(value, str) else "N": str(value)}
@@ -53,7 +59,7 @@ def untyped_value(value):
     (kind, content), = value.items()
     if kind == "L":
         return [untyped_value(each) for each in content]
-    return {"M": untyped, "N": json.loads, "S": str}[kind](content)
+    return {"M": untyped, "N": json.loads, "S": str, "SS": sorted}[kind](content)
 
 
 PARAMETERS = {

@@ -24,7 +24,7 @@ from mongodb import mongod
 from servers import wait_until_all_idle
 from throughput import Section
 
-SETUP, PARAMETERS = ("postgresql",), ("orders", "shapes", "stores", "apis", "operations")
+SETUP, PARAMETERS = ("postgresql",), ("orders", "shapes", "stores", "apis", "operations", "access")
 SETTLE_SECONDS = 60
 
 
@@ -94,7 +94,8 @@ def measure_shape(test, name):
     """Returns the Results, and the commands that print the versions of the peers."""
     shape, began = SHAPES[name], time.monotonic()
     book = OrderBook(shape, test.values.orders)
-    results = Results(name, f"{shape.clients} clients, {len(book.numbers):,} orders")
+    access = ", with TLS and signatures" if test.values.access else ""
+    results = Results(name, f"{shape.clients} clients, {len(book.numbers):,} orders{access}")
     with contextlib.closing(Stores(test, book)) as stores:
         stores.load()
         test.say(f"{name}: the stores are loaded after {time.monotonic() - began:.0f} s")
