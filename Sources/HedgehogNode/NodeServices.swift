@@ -124,7 +124,7 @@ final class NodeServices {
         items = ItemService(
             NodeItemHost(member, store, tables, workers, recorder.coordinator),
             maximumItemBytes: configuration.maximumItemBytes,
-            timeoutMilliseconds: configuration.operationTimeoutMilliseconds)
+            timeoutMilliseconds: configuration.operationTimeoutMilliseconds, cores: Machine.current.cores)
         scrubber = Scrubber(
             store: store, workers: workers, pacer: member.pacer, bytesPerSecond: configuration.scrubBytesPerSecond)
         feeds = FeedRoutes(items, access, loop: loop)

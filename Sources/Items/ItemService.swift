@@ -11,9 +11,9 @@ package final class ItemService {
     package var isDraining: Bool = false
     let host: any ItemHost
     let timeoutMilliseconds: UInt64
-    let scans: ScanQueue = ScanQueue()
+    let scans: ScanQueue
     /// The first pages of queries, which mostly need no other. They do not wait behind scans.
-    let lookups: ScanQueue = ScanQueue(capacity: ScanQueue.waitingLookups)
+    let lookups: ScanQueue
     /// The size of the largest item that the last batch of each table has read, from which the next one guesses.
     var batchItemBytes: [TableID: Int] = [:]
     /// The time until which the imports of this node have used up the rate that its store can take.
@@ -22,8 +22,10 @@ package final class ItemService {
     let tableCounter: TableCounter
     let transactions: TransactionQueue = TransactionQueue()
 
-    package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64) {
+    package init(_ host: any ItemHost, maximumItemBytes: Int, timeoutMilliseconds: UInt64, cores: Int = 1) {
         (self.host, self.maximumItemBytes, self.timeoutMilliseconds) = (host, maximumItemBytes, timeoutMilliseconds)
+        scans = ScanQueue(cores: cores)
+        lookups = ScanQueue(cores: cores, capacity: ScanQueue.waitingLookups)
         logReads = SharedLogReads(host)
         tableCounter = TableCounter(
             timeoutMilliseconds: timeoutMilliseconds, now: { host.monotonicNanoseconds }, tables: { host.tables },

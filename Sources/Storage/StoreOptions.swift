@@ -36,12 +36,16 @@ package struct StoreOptions: Sendable {
 /// The memory and the threads that RocksDB may use for writing.
 package struct MachineShare: Sendable {
     let writeBufferBytes: UInt64
-    /// With more than six, RocksDB would start a second thread for flushes, which has the usual priority.
-    let compactions: Int32
+    /// The flushes and compactions that may run at once.
+    let backgroundJobs: Int32
 
     package init(writeBufferBytes: Int = .max, cores: Int = 1) {
         self.writeBufferBytes = min(UInt64(writeBufferBytes), StorageLimits.totalLogBytes)
-        // With two, a long compaction of one family does not hold up those of the others.
-        compactions = Int32(min(max(cores / 2, 2), cores, 6))
+        // With two compactions, a long one of one family does not hold up those of the others.
+        backgroundJobs = 1 + Int32(min(max(cores / 2, 2), cores, 15))
     }
+
+    /// RocksDB divides the jobs in this way. It would itself start any further thread, with the usual priority.
+    var flushes: Int32 { max(backgroundJobs / 4, 1) }
+    var compactions: Int32 { backgroundJobs - flushes }
 }

@@ -7,7 +7,7 @@ import Testing
 @Suite struct ScanQueueTests {
     @Test("Scans read a limited number of pages at a time, in the order in which they came; others are refused at once")
     func turns() throws {
-        let queue = ScanQueue()
+        let queue = ScanQueue(cores: 2)
         var began: [Int] = []
         func scan(_ number: Int, isOpen: Bool = true) throws {
             try #require(!queue.isFull)
@@ -16,9 +16,9 @@ import Testing
                 return isOpen
             }
         }
-        let all = ScanQueue.concurrentPages + ScanQueue.waitingScans
-        for number in 0..<all { try scan(number, isOpen: number != ScanQueue.concurrentPages) }
-        #expect(began == Array(0..<ScanQueue.concurrentPages))
+        let all = queue.concurrentPages + ScanQueue.waitingScans
+        for number in 0..<all { try scan(number, isOpen: number != queue.concurrentPages) }
+        #expect(began == Array(0..<queue.concurrentPages))
         #expect(queue.isFull && Failure(.tooManyScans).retryAfterSeconds == 1)
         // The queue of scans is full, so it refuses new scans. It must still accept the request for the next page of a
         // scan that has already begun.
@@ -28,8 +28,13 @@ import Testing
         }
         for _ in 0..<all { queue.endPage() }
         // The test expects that all waiting scans have begun, except the one whose client disconnected while it waited.
-        #expect(began == Array(0..<all).filter { $0 != ScanQueue.concurrentPages } + [-1])
+        #expect(began == Array(0..<all).filter { $0 != queue.concurrentPages } + [-1])
         try scan(all)
         #expect(began.last == all)
+    }
+
+    @Test("More cores read more pages at a time", arguments: [(1, 8), (4, 8), (12, 24), (96, 32)])
+    func pagesFollowCores(cores: Int, pages: Int) {
+        #expect(ScanQueue(cores: cores).concurrentPages == pages)
     }
 }

@@ -12,13 +12,13 @@ internal import Glibc
 enum BackgroundThreads {
     /// Starts the threads unless they are running. Must be called before a database is opened, which would start them
     /// with the usual priority. Any thread may call it. No effect on macOS, where a process has only one nice value.
-    static func start(compactions: Int32) {
+    static func start(flushes: Int32, compactions: Int32) {
         #if os(Linux)
         // A thread inherits its nice value from the thread that creates it, and cannot lower the value again.
         let creator = WorkerThread {
             _ = nice(StorageLimits.backgroundNiceness)
             let environment = rocksdb_create_default_env()
-            rocksdb_env_set_high_priority_background_threads(environment, 1)
+            rocksdb_env_set_high_priority_background_threads(environment, flushes)
             rocksdb_env_set_low_priority_background_threads(environment, compactions)
             rocksdb_env_destroy(environment)
         }

@@ -70,7 +70,7 @@ final class Database {
         directory: String, cache: BlockCache, openFiles: Int, mode: Mode = .create, log: LogReplay = .complete,
         damagedFamilies: Set<Family> = [], share: MachineShare = MachineShare()
     ) throws(RocksFailure) {
-        BackgroundThreads.start(compactions: share.compactions)
+        BackgroundThreads.start(flushes: share.flushes, compactions: share.compactions)
         self.cache = cache
         self.damagedFamilies = damagedFamilies
         sizes = DatabaseSizes(directory: directory, share: share)

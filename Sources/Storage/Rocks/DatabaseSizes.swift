@@ -9,8 +9,8 @@ struct DatabaseSizes {
         self.share = share
     }
 
-    /// One flush, and the compactions. A small file system has room for only one of these.
-    var backgroundJobs: Int32 { 1 + (isSmall ? 1 : share.compactions) }
+    /// The flushes and the compactions. A small file system has room for only one of each.
+    var backgroundJobs: Int32 { isSmall ? 2 : share.backgroundJobs }
 
     /// Scales the size of a RocksDB buffer or file to the disk. On a file system of at least 2 GiB, returns `bytes`. On
     /// a smaller one, returns `bytes` * (disk size / 2 GiB) / 2. The halving leaves room for the first compaction after
