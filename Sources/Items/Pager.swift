@@ -5,7 +5,8 @@ package final class Pager {
     package enum Timed { case everything, reading, eachPage }
 
     package typealias Part = (items: ArraySlice<Page.Entry>, progress: ClientScan.Progress)
-    /// Changes an item or leaves it out. It may look at each byte, because it runs on a worker thread.
+    /// Changes the value of an item or leaves it out. It may look at each byte, because it runs on a worker thread,
+    /// mostly on the one that has read the item.
     package typealias Transform = @Sendable (Page.Entry) -> Page.Entry?
 
     /// The pause before a page is read again after an overload, which so does not end an answer that has begun.
@@ -52,6 +53,7 @@ package final class Pager {
         var range: PageRequest = range
         // [Otherwise: in a healthy cluster, a query misses an eventual write that another node has just acknowledged.]
         range.asksAllReplicas = range.table.options.consistency != .strong
+        if let transform { range.examiner = RowExaminer { $0.examined(to: transform($0)?.item.value) } }
         self.level = level
         notebook = service.host.coordinator.services.notebook
         ticket = caller.trace.ticket
@@ -131,18 +133,30 @@ package final class Pager {
         guard case .page(let page) = answer, alarm.isOpen else { return take(answer) }
         if page.mayMissWrites { mayMissWrites = true }
         let bytes = page.entries.valueBytes
-        caller.count(ItemWork(pages: 1, listed: transform == nil ? 0 : page.entries.count, bytes: bytes))
+        let listed = transform == nil ? 0 : page.entries.count
+        caller.count(ItemWork(pages: 1, listed: listed, bytes: page.entries.storedBytes))
         if reservedBytes == 0, bytes > 0 {
             guard caller.reserve(bytes) else { return readAgain(withMemoryFor: bytes) }
             reservedBytes = bytes
         }
         guard let transform else { return take(answer) }
-        note(.processing)
-        let work = { @Sendable in page.entries.compactMap(transform) }
-        let isAccepted = service.offload(isBulk: scan.round.isBulk, work) { [self] in
-            examined += page.entries.count
-            take(.page(Page(entries: $0, next: page.next)))
+        apply(transform, to: page)
+    }
+
+    private func apply(_ transform: @escaping Transform, to page: Page) {
+        let work = { @Sendable in
+            page.entries.compactMap { entry -> Page.Entry? in
+                guard let examination = entry.examination else { return transform(entry) }
+                return examination.matches ? entry : nil
+            }
         }
+        let finish = { [self] (entries: [Page.Entry]) in
+            examined += page.entries.count
+            take(.page(Page(entries: entries, next: page.next)))
+        }
+        if page.entries.allSatisfy({ $0.examination != nil }) { return finish(work()) }
+        note(.processing)
+        let isAccepted = service.offload(isBulk: scan.round.isBulk, work, complete: finish)
         if !isAccepted { take(.unavailable(Unavailable(notBegun: .overloaded))) }
     }
 
@@ -210,8 +224,13 @@ extension ItemService {
 
 extension ArraySlice<Page.Entry> {
     package var valueBytes: Int { indices.reduce(0) { $0 + self[$1].item.value.count } }
+
+    package var unexaminedBytes: Int {
+        indices.reduce(0) { $0 + (self[$1].examination == nil ? self[$1].item.value.count : 0) }
+    }
 }
 
 extension [Page.Entry] {
     package var valueBytes: Int { self[...].valueBytes }
+    package var storedBytes: Int { indices.reduce(0) { $0 + self[$1].storedBytes } }
 }

@@ -154,7 +154,8 @@ final class MemoryReplica: ReplicaStore {
         pending.append {
             if let readError = self.readError { return completion(.failure(readError)) }
             let rows = self.state.items.filter { $0.key.table == request.table.id }
-            completion(.success(Self.page(of: rows.map { .init(key: $0.key.key, item: $0.value) }, request)))
+            let page = Self.page(of: rows.map { .init(key: $0.key.key, item: $0.value) }, request)
+            completion(.success(request.examining(page)))
         }
     }
 

@@ -14,6 +14,7 @@ final class RangeRun {
         + "more partition keys"
 
     private var result: RangeResult
+    private let examiner: ItemExaminer
     private let call: DynamoCall
     private var pager: Pager?
     private var ranges: ArraySlice<PageRequest>
@@ -29,18 +30,23 @@ final class RangeRun {
         self.ranges = ranges
         self.call = call
         self.completion = completion
-        result = RangeResult(options, table, index?.attributes)
         sorted = options.isConsistent ? index : nil
-        guard let filter = options.filter else { return }
-        let isReverse = ranges.first?.reverse ?? false
-        let read = FilteredRead(kind, filter, options, table, index?.attributes, isReverse: isReverse)
-        result.survey = ItemSurvey(read, in: table)
-        call.details.noteFilter(tests: filter.testCount)
+        var survey: ItemSurvey?
+        if let filter = options.filter {
+            let isReverse = ranges.first?.reverse ?? false
+            let read = FilteredRead(kind, filter, options, table, index?.attributes, isReverse: isReverse)
+            survey = ItemSurvey(read, in: table)
+            call.details.noteFilter(tests: filter.testCount)
+        }
+        examiner = ItemExaminer(options, table, index?.attributes, survey: survey)
+        result = RangeResult(options, table, index?.attributes, examiner)
     }
 
     func start() {
-        guard let range = ranges.first else { return completion(result, nil) }
+        guard var range = ranges.first else { return completion(result, nil) }
         let window = sorted.map { SortedWindow(range, of: $0) }
+        // The source of a window has no examiner, because sorting needs the whole items.
+        range.examiner = examiner.ofOwnRows
         pager = call.items.pager(window?.source ?? range, .strong, for: call.exchange, timing: .everything)
         guard pager != nil else { return call.fail(ItemError.tooManyScans) }
         if let window { fill(window) } else { readPage() }
@@ -78,14 +84,14 @@ final class RangeRun {
     }
 
     private func add(_ entries: ArraySlice<Page.Entry>, isLast: Bool, orElse proceed: @escaping () -> Void) {
-        call.compute(bytes: entries.valueBytes / DynamoLimits.inPlaceFactor, isBulk: true) { [result] in
+        call.compute(bytes: entries.unexaminedBytes / DynamoLimits.inPlaceFactor, isBulk: true) { [result] in
             Result { () throws(DynamoError) in try result.adding(entries) }
         } then: { [self] in
             let before = result.textBytes
             let countBefore = result.count
             do throws(DynamoError) { result = try $0.get() } catch { return call.fail(error) }
             pager?.countReturned(result.count - countBefore)
-            if let survey = result.survey { call.details.remedies = survey }
+            if let survey = examiner.survey { call.details.remedies = survey }
             if isLast || result.end != nil {
                 // The text outlives its page while the answer waits for a worker.
                 call.exchange.account(result.textBytes - before)

@@ -75,11 +75,13 @@ final class LocalReplica: ReplicaStore {
         // Applications repeat queries like reads of single items, and most have only one page.
         let isLookup = request.isNarrow && request.after == nil
         let fillsCache = isLookup && admission.admits(isFull: store.gauges.isBlockCacheFull)
-        let read = { @Sendable () throws(StoreError) in try reader.page(request, fillsCache: fillsCache) }
+        let read = { @Sendable () throws(StoreError) in
+            request.examining(try reader.page(request, fillsCache: fillsCache))
+        }
         workers.read(isBulk: request.isBulk, read) { [metrics, workers] result in
             if case .success(let page) = result {
                 metrics.countScanPage(rows: page.entries.count)
-                if !request.isBulk, page.entries.valueBytes <= Self.smallPageBytes { workers.noteSmallRequest() }
+                if !request.isBulk, page.entries.storedBytes <= Self.smallPageBytes { workers.noteSmallRequest() }
             }
             completion(result)
         }

@@ -184,6 +184,8 @@ package struct Page: Equatable, Sendable {
         /// The item under one key of a scan page. It may be a tombstone, which hides older versions on other nodes. Its
         /// value is empty when only keys were requested.
         package let item: StoredItem
+        /// Set if a `RowExaminer` has replaced the value by its result. Replicas never send such an entry.
+        package internal(set) var examination: Examination?
 
         package init(key: ItemKey, item: StoredItem) {
             self.key = key

@@ -125,6 +125,8 @@ package struct PageRequest: Equatable, Sendable {
     package var asksAllReplicas: Bool = false
     /// Whether a strong page has the items that seem expired while expiry is held. It is not sent to members.
     package var showsHeldItems: Bool = false
+    /// Examines the items that the coordinator reads from its own replica. It is not sent to members.
+    package var examiner: RowExaminer?
 
     package init(table: TableState) {
         self.table = table

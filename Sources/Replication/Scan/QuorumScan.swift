@@ -96,7 +96,7 @@ final class QuorumScan: Operation {
         let merged = PageMerge.newestRows(of: pages.compactMap(\.self), WalkOrder(reverse: request.reverse))
         let lists: [[Page.Entry]] = pages.map { $0?.entries ?? [] }
         var taken: [Int] = lists.map { _ in 0 }
-        var listed: [StoredItem?] = lists.map { _ in nil }
+        var listed: [Page.Entry?] = lists.map { _ in nil }
         next = merged.next
         rows.reserveCapacity(merged.rows.count)
         for position in merged.rows.lazy.map(\.key) {
@@ -106,7 +106,7 @@ final class QuorumScan: Operation {
             }
             for member in lists.indices {
                 let isListed = taken[member] < lists[member].count && lists[member][taken[member]].key == position
-                listed[member] = isListed ? lists[member][taken[member]].item : nil
+                listed[member] = isListed ? lists[member][taken[member]] : nil
                 if isListed { taken[member] += 1 }
             }
             let witnesses =
@@ -126,18 +126,20 @@ final class QuorumScan: Operation {
     /// lists an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
     /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
     private func judge(
-        _ position: ItemKey, _ listed: [StoredItem?], _ witnesses: Witnesses, _ valueHolder: MemberIndex?
+        _ position: ItemKey, _ listed: [Page.Entry?], _ witnesses: Witnesses, _ valueHolder: MemberIndex?
     ) -> Row {
-        let holder = witnesses.members.max { listed[$0]?.version ?? .zero < listed[$1]?.version ?? .zero }
-        guard let holder, let item = listed[holder] else { return .absent }
+        func version(at member: MemberIndex) -> Version? { listed[member]?.item.version }
+        let holder = witnesses.members.max { version(at: $0) ?? .zero < version(at: $1) ?? .zero }
+        guard let holder, let item = listed[holder]?.item else { return .absent }
         var open: Row { .open(key(at: position), holder: holder) }
-        let isAgreed = witnesses.areWriteQuorum && witnesses.members.allSatisfy { listed[$0]?.version == item.version }
+        let isAgreed = witnesses.areWriteQuorum && witnesses.members.allSatisfy { version(at: $0) == item.version }
         guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return open }
         if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return open }
         if item.isTombstone { return .absent }
+        let source = valueHolder ?? witnesses.members.first { listed[$0]?.examination != nil } ?? holder
         // The listing of the member with the values does not count if its disk has got another id since.
-        guard let whole = listed[valueHolder ?? holder], whole.version == item.version else { return open }
-        guard context.services.time.isDue(item.expiry) else { return .item(.init(key: position, item: whole)) }
+        guard let whole = listed[source], whole.item.version == item.version else { return open }
+        guard context.services.time.isDue(item.expiry) else { return .item(whole) }
         return !request.showsHeldItems && context.services.time.hides(item, in: request.table.id) ? .absent : open
     }
 

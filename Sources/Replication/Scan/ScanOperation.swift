@@ -17,7 +17,9 @@ final class ScanOperation: Operation {
     var isFinished: Bool { completion == nil }
 
     func start() {
-        let share = request.share(of: context.roster.record)
+        var share = request.share(of: context.roster.record)
+        // A merge compares the values of equal versions.
+        if context.roster.record.memberIndexes.count > 1 { share.examiner = nil }
         let round = MemberRound(
             .page(share), context, isAllOrNothing: true, value: share.page, completion: { [self] in finish($0, $1) })
         self.round = round

@@ -132,8 +132,10 @@ extension SimulatedStore {
             if disk.damaged.keys.contains(where: { $0.table == request.table.id && range?.contains($0.key) != false }) {
                 throw .damaged(Self.damage)
             }
-            guard let index = request.index else { return Page(of: disk.rows(of: request.table.id), request) }
-            return Page(of: try disk.positions(in: index, of: request.table), request)
+            guard let index = request.index else {
+                return request.examining(Page(of: disk.rows(of: request.table.id), request))
+            }
+            return request.examining(Page(of: try disk.positions(in: index, of: request.table), request))
         }
     }
 
