@@ -1,8 +1,6 @@
 /// A signature of AWS, version 4, whose key and date are checked. Only the body is needed to verify it.
 struct RequestSignature: Sendable {
-    private static let algorithm: String = "AWS4-HMAC-SHA256"
-    /// [Without the target: a signed GetItem is sent again as DeleteItem.]
-    private static let requiredFields: [String] = ["host", "x-amz-target"]
+    private static let algorithm = AuthorizationField.algorithm
     private static let usualKeyIDBytes: Int = 20
     private static let wrongScope: DynamoError = DynamoError(
         .invalidSignature, "Credential should be scoped to the request's day and to 'dynamodb'")
@@ -20,23 +18,23 @@ struct RequestSignature: Sendable {
     /// The canonical request without its last line, the digest of the body.
     private let canonicalHead: [UInt8]
     /// The place of the host's port in `canonicalHead`. Some clients, such as aiodynamo, sign the host without it.
-    private var port: Range<Int>?
+    private let port: Range<Int>?
 
     init(_ head: RequestHead, _ tokens: AccessTokens, nowMilliseconds now: UInt64) throws(DynamoError) {
         guard head.has(.authorization) else {
             throw DynamoError(.missingSignature, "Request is missing Authentication Token")
         }
-        let parts = Self.parts(of: head)
-        guard let credential = parts["Credential"]?.shown.split(separator: "/").map(String.init), credential.count == 5,
-            let list = parts["SignedHeaders"], let signature = parts["Signature"].flatMap(Digest.init(hex:))
+        let parts = AuthorizationField(head)
+        guard let credential = parts.credential?.map(\.shown), let list = parts.signedNames,
+            let signature = parts.signature.flatMap(Digest.init(hex:))
         else {
             throw DynamoError(
                 .incompleteSignature,
                 "Authorization needs \(Self.algorithm) with Credential, SignedHeaders and Signature")
         }
-        var fields = Self.fields(of: head)
-        let names = list.split(separator: UInt8(ascii: ";")).map(\.shown)
-        guard Self.requiredFields.allSatisfy(names.contains), let date = Self.date(in: fields, signed: names),
+        var fields = SignedFields(head, names: list)
+        // [Without the target: a signed GetItem is sent again as DeleteItem.]
+        guard fields.covers("host"), fields.covers("x-amz-target"), let date = Self.date(in: fields),
             let time = Self.time(date)
         else {
             throw DynamoError(
@@ -52,20 +50,17 @@ struct RequestSignature: Sendable {
             throw DynamoError(
                 .invalidSignature, "Signature \(fault): \(self.date) is over 15 minutes from cluster time")
         }
-        guard scope[0] == self.date.prefix(8), scope[2...] == ["dynamodb", "aws4_request"] else {
+        guard scope[0].utf8.elementsEqual(date[..<8]), scope[2] == "dynamodb", scope[3] == "aws4_request" else {
             throw Self.wrongScope
         }
-        var text = Array("POST\n/\n\n".utf8)
-        for name in names {
-            text += "\(name):".utf8
-            let value = fields.removeValue(forKey: name) ?? []
-            text += value
-            if name == "host", value.last != UInt8(ascii: "]"), let colon = value.lastIndex(of: UInt8(ascii: ":")) {
-                port = (text.count - value.count + colon)..<text.count
-            }
-            text.append("\n")
-        }
-        canonicalHead = text + [UInt8(ascii: "\n")] + list + [UInt8(ascii: "\n")]
+        var text: [UInt8] = []
+        text.reserveCapacity(512)
+        text.append("POST\n/\n\n")
+        port = fields.appendLines(to: &text)
+        text.append("\n")
+        text += list
+        text.append("\n")
+        canonicalHead = text
     }
 
     /// May run on any thread.
@@ -100,8 +95,7 @@ struct RequestSignature: Sendable {
     /// out if it is a known secret, or longer than the ids of AWS and of `hedgehogctl token`. [Otherwise: a client
     /// swaps id and secret, and the log has the secret.]
     static func keyID(of head: RequestHead, _ tokens: AccessTokens) -> String? {
-        guard let credential = parts(of: head)["Credential"]?.split(separator: UInt8(ascii: "/")), credential.count == 5
-        else { return nil }
+        guard let credential = AuthorizationField(head).credential else { return nil }
         let id = credential[0].shown
         if tokens.client(withKeyID: id) != nil { return id }
         return credential[0].count <= usualKeyIDBytes && !tokens.isSecret(credential[0]) ? id : nil
@@ -109,35 +103,13 @@ struct RequestSignature: Sendable {
 
     /// Returns the region for which a client has signed, whether or not signatures are checked.
     static func region(of head: RequestHead) -> String? {
-        parts(of: head)["Credential"]?.split(separator: UInt8(ascii: "/")).dropLast(2).last?.shown
-    }
-
-    private static func parts(of head: RequestHead) -> [String: ArraySlice<UInt8>] {
-        guard case .single(let range) = head.values(of: .authorization) else { return [:] }
-        let words = head.bytes[range].split { $0 == UInt8(ascii: ",") || $0.isJSONSpace }
-        guard words.first?.shown == algorithm else { return [:] }
-        return words.dropFirst().reduce(into: [:]) { parts, word in
-            let name = word.prefix { $0 != UInt8(ascii: "=") }
-            parts[name.shown] = word.dropFirst(name.count + 1)
-        }
-    }
-
-    /// Returns the header fields in their canonical form.
-    private static func fields(of head: RequestHead) -> [String: [UInt8]] {
-        var fields: [String: [UInt8]] = [:]
-        head.forEachField { name, value in
-            let name = head.bytes[name].shown.lowercased()
-            fields[name]?.append(",")
-            fields[name, default: []] += head.bytes[value].split(whereSeparator: \.isJSONSpace).joined(
-                separator: " ".utf8)
-        }
-        return fields
+        AuthorizationField(head).credentialWords.dropLast(2).last?.shown
     }
 
     /// Returns the signed date in the form of `X-Amz-Date`. `Date` may also have the form of HTTP.
-    private static func date(in fields: [String: [UInt8]], signed names: [String]) -> [UInt8]? {
-        if names.contains("x-amz-date") { return fields["x-amz-date"] }
-        guard names.contains("date"), let given = fields["date"] else { return nil }
+    private static func date(in fields: SignedFields) -> [UInt8]? {
+        if fields.covers("x-amz-date") { return fields.value(of: "x-amz-date") }
+        guard fields.covers("date"), let given = fields.value(of: "date") else { return nil }
         guard let seconds = UInt64(httpDate: given.span) else { return given }
         let nanoseconds = seconds.multipliedReportingOverflow(by: 1_000_000_000)
         guard !nanoseconds.overflow else { return nil }
@@ -149,8 +121,13 @@ struct RequestSignature: Sendable {
     /// Parses a time such as `20300131T120000Z` into milliseconds.
     private static func time(_ date: [UInt8]) -> UInt64? {
         guard date.count == 16 else { return nil }
-        var text = date[...]
-        for (place, sign) in zip([13, 11, 6, 4], "::--".utf8) { text.insert(sign, at: place) }
-        return Expiry(timestamp: text)?.milliseconds
+        var text: [UInt8] = []
+        text.reserveCapacity(20)
+        for (place, byte) in date.enumerated() {
+            if place == 4 || place == 6 { text.append("-") }
+            if place == 11 || place == 13 { text.append(":") }
+            text.append(byte)
+        }
+        return Expiry(timestamp: text[...])?.milliseconds
     }
 }
