@@ -1,10 +1,11 @@
 /// Collects a fixed number of results that arrive in any order, such as the responses to a batch of requests. Calls
 /// `completion` with all results when the last one has arrived.
-package final class Gathering<Element> {
-    private var results: [Element?]
-    private var missing: Int
-    private let completion: ([Element]) -> Void
+@usableFromInline package final class Gathering<Element> {
+    @usableFromInline var results: [Element?]
+    @usableFromInline var missing: Int
+    @usableFromInline let completion: ([Element]) -> Void
 
+    @inlinable
     package init(count: Int, completion: @escaping ([Element]) -> Void) {
         results = Array(repeating: nil, count: count)
         missing = count
@@ -12,6 +13,7 @@ package final class Gathering<Element> {
         if count == 0 { completion([]) }
     }
 
+    @inlinable
     package func set(_ result: Element, at index: Int) {
         precondition(results[index] == nil, "a result was set twice")
         results[index] = result

@@ -9,7 +9,7 @@ package struct ItemProjector: Sendable {
         names = AttributeNames(projection.attributes)
         takesWholeAttributes =
             switch projection {
-            case .paths(let tree): tree.branches.allSatisfy(\.rest.branches.isEmpty)
+            case .paths(let tree): tree.branches.allSatisfy { $0.rest.branches.isEmpty }
             case .columns(let columns): columns.allSatisfy { $0.path.steps.count == 1 }
             }
     }

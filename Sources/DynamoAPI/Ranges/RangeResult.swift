@@ -1,10 +1,14 @@
 /// The answer to a Query or Scan, which grows until it has examined `Limit` items or 1 MB.
 struct RangeResult: Sendable {
+    /// Smaller items are joined at once, because an array for each would take much more memory than their text.
+    private static let pieceBytes: Int = 512
+
     private let request: RangeOptions
     private let table: DynamoTable
     private let index: AttributeIndex?
     private let examiner: ItemExaminer
-    /// The text of the returned items, with the commas between them. Each page adds a piece, and copies no earlier one.
+    /// The text of the returned items, in pieces between which the answer has commas. A piece is one large item, or the
+    /// small items of one page.
     private var pieces: [[UInt8]] = []
     private(set) var textBytes: Int = 0
     private(set) var count: Int = 0
@@ -28,14 +32,19 @@ struct RangeResult: Sendable {
             if let text = result.add(try examiner.examined(entry)) { texts.append(text) }
         }
         guard !texts.isEmpty, request.selection.kind != .count else { return result }
+        let bytes = texts.reduce(0) { $0 + $1.count + 1 }
+        result.textBytes += bytes
+        guard bytes < texts.count * Self.pieceBytes else {
+            result.pieces += texts
+            return result
+        }
         var piece: [UInt8] = []
-        piece.reserveCapacity(texts.reduce(0) { $0 + $1.count + 1 })
+        piece.reserveCapacity(bytes)
         for text in texts {
-            if !pieces.isEmpty || !piece.isEmpty { piece.append(UInt8(ascii: ",")) }
+            if !piece.isEmpty { piece.append(UInt8(ascii: ",")) }
             piece += text
         }
         result.pieces.append(piece)
-        result.textBytes += piece.count
         return result
     }
 
@@ -59,7 +68,7 @@ struct RangeResult: Sendable {
     func write(to json: inout JSONWriter, cursor: [UInt8]?) {
         json.bytes.reserveCapacity(textBytes + 480)
         if request.selection.kind != .count {
-            json.member("Items") { $0.array { for piece in pieces { $0.bytes += piece } } }
+            json.member("Items") { $0.array(json: pieces) }
         }
         if let cursor { json.member("LastEvaluatedKey", json: table.schema.attributes(at: cursor, in: index).json) }
         var capacity = ConsumedCapacity(request.detail, of: table)

@@ -25,7 +25,7 @@ struct SenderCheck {
     /// and are always refused, since such a page acts for neither a node nor an operator.
     func verify(_ exchange: Exchange) throws(Failure) -> MessageVerifier.Verified? {
         let head = exchange.head
-        guard head.values(of: .origin) == .absent else { throw counted(.originNotAllowed) }
+        guard !head.has(.origin) else { throw counted(.originNotAllowed) }
         guard let verifier else { return nil }
         var signature: ArraySlice<UInt8>?
         if case .single(let range) = head.values(of: .xClusterSignature) { signature = head.bytes[range] }
