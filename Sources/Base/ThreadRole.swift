@@ -9,6 +9,8 @@ package enum ThreadRole: Int32, CaseIterable, Sendable {
     case lookup
     /// A thread of libuv's pool, from its first job on.
     case worker
+    /// Takes small computations off a busy loop.
+    case compute
     case log
     case history
     /// Waits for the end of the parent process or of a shutdown, or notes that the node still runs.
@@ -20,6 +22,7 @@ package enum ThreadRole: Int32, CaseIterable, Sendable {
         case .commit: "commit"
         case .lookup: "lookup"
         case .worker: "worker"
+        case .compute: "compute"
         case .log: "log"
         case .history: "history"
         case .watch: "watch"

@@ -20,6 +20,8 @@ package final class DynamoCall {
     let head: DynamoHead
     let routes: DynamoRoutes
     var schemas = UsedSchemas()
+    /// Set when the request is admitted.
+    var mayWrite = false
 
     init(_ exchange: Exchange, _ head: DynamoHead, _ routes: DynamoRoutes) {
         (self.exchange, self.head, self.routes) = (exchange, head, routes)
@@ -69,14 +71,39 @@ package final class DynamoCall {
         }
     }
 
-    /// Runs `work` on a worker thread if it looks at many bytes, and otherwise at once.
+    /// Runs `work` on a worker thread if it looks at many bytes. Other work is done at once, unless the loop is busy and
+    /// offloads it.
     func compute<Value: Sendable>(
         bytes: Int, isBulk: Bool = false, _ work: @escaping @Sendable () -> Value,
         then proceed: @escaping (Value) -> Void
     ) {
-        guard bytes > DynamoLimits.loopBytes else { return proceed(work()) }
-        if !items.offload(isBulk: isBulk, work, complete: { [self] in if exchange.isOpen { proceed($0) } }) {
-            fail(Failure.tooBusy)
+        let isLarge = bytes > DynamoLimits.loopBytes
+        let pool = routes.host.computePool
+        guard isLarge || pool.isOn && bytes >= DynamoLimits.offloadedBytes else { return proceed(work()) }
+        let complete = { [self, since = EventLoop.monotonicNanoseconds()] (value: Value) in
+            guard exchange.isOpen else { return }
+            // `LateWrites` must know of this wait, during which the client may have repeated its write elsewhere.
+            exchange.heldMilliseconds += (EventLoop.monotonicNanoseconds() - since) / 1_000_000
+            proceed(value)
+        }
+        guard isLarge else { return pool.run(work, then: complete) }
+        if !items.offload(isBulk: isBulk, work, complete: complete) { fail(Failure.tooBusy) }
+    }
+
+    /// Like `compute`, for work between the admission of a request and its first effect. A write that has waited too
+    /// long for that work is refused.
+    func prepare<Value: Sendable>(
+        bytes: Int, _ work: @escaping @Sendable () -> Value, then proceed: @escaping (Value) -> Void
+    ) {
+        compute(bytes: bytes, work) { [self] value in
+            if mayWrite, exchange.heldMilliseconds > 0 {
+                do throws(Failure) {
+                    try routes.lateWrites.check(exchange, isRepeated: true)
+                } catch {
+                    return fail(error)
+                }
+            }
+            proceed(value)
         }
     }
 

@@ -3,6 +3,7 @@ package struct DynamoHost {
     let storesUnsupportedOptions: Bool
     let streamMetrics: StreamMetrics
     let streamReaders: StreamReaders
+    let computePool: ComputePool
     /// Returns why the node is no member of a cluster.
     let obstacle: () -> Failure?
     /// Returns how long a write can last that has begun before a change of its table's options.
@@ -10,11 +11,12 @@ package struct DynamoHost {
 
     package init(
         storesUnsupportedOptions: Bool, streamMetrics: StreamMetrics, streamReaders: StreamReaders,
-        obstacle: @escaping () -> Failure?, optionDelayMilliseconds: @escaping () -> UInt64
+        computePool: ComputePool, obstacle: @escaping () -> Failure?, optionDelayMilliseconds: @escaping () -> UInt64
     ) {
         self.storesUnsupportedOptions = storesUnsupportedOptions
         self.streamMetrics = streamMetrics
         self.streamReaders = streamReaders
+        self.computePool = computePool
         self.obstacle = obstacle
         self.optionDelayMilliseconds = optionDelayMilliseconds
     }

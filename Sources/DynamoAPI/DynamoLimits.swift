@@ -1,7 +1,11 @@
-/// The limits of requests. All but the first five are DynamoDB's.
+/// The limits of requests. All but the first seven are DynamoDB's.
 enum DynamoLimits {
     /// Larger bodies and pages are parsed on a worker thread.
     static let loopBytes: Int = 16 << 10
+    /// A busy event loop offloads the work on at least so many bytes. For a plain GetItem, that would gain nothing.
+    static let offloadedBytes: Int = 256
+    /// The check of a signature takes as long as the parsing of so many bytes.
+    static let signatureBytes: Int = 512
     /// The factor by which that limit is higher for stored items that are read in place or only copied.
     static let inPlaceFactor: Int = 4
     /// The limit for the item of a write. Writes that decide on a worker share no rounds, so the limit is higher.

@@ -9,6 +9,17 @@ package final class DynamoRoutes {
         case refused(DynamoError)
     }
 
+    /// All that the check of a signature needs beside the body, so that any thread can make it.
+    private struct SignedHead: Sendable {
+        let head: RequestHead
+        let tokens: AccessTokens
+        let nowMilliseconds: UInt64
+
+        var signature: Result<RequestSignature, DynamoError> {
+            Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: nowMilliseconds) }
+        }
+    }
+
     /// The result of the work that may run away from the loop.
     private enum Parsed {
         /// The signature is wrong, and access control is enforced, so the body was not parsed.
@@ -22,7 +33,7 @@ package final class DynamoRoutes {
     let metrics: DynamoMetrics
     let memory: ItemMemory
     private let access: AccessControl
-    private let lateWrites: LateWrites
+    let lateWrites: LateWrites
     let host: DynamoHost
 
     package init(
@@ -41,7 +52,7 @@ package final class DynamoRoutes {
 
     /// A client without a key cannot make the node hold a large body.
     package func maximumBodyBytes(for head: RequestHead) -> Int {
-        if access.isEnforced, case .failure? = signature(of: head) {
+        if access.isEnforced, case .failure? = signed(head)?.signature {
             DynamoLimits.refusedBodyBytes
         } else {
             DynamoLimits.bodyBytes
@@ -50,7 +61,7 @@ package final class DynamoRoutes {
 
     package func refuse(_ exchange: Exchange, _ head: DynamoHead, _ rejection: Rejection) {
         let call = DynamoCall(exchange, head, self)
-        guard access.isEnforced, case .failure(let error)? = signature(of: exchange.head) else {
+        guard access.isEnforced, case .failure(let error)? = signed(exchange.head)?.signature else {
             return call.fail(Failure.rejected(rejection))
         }
         forbid(call, because: error)
@@ -63,13 +74,14 @@ package final class DynamoRoutes {
     }
 
     package func handle(_ exchange: Exchange, _ head: DynamoHead) {
-        let (call, body, signature) = (DynamoCall(exchange, head, self), exchange.body, signature(of: exchange.head))
+        let (call, body, signed) = (DynamoCall(exchange, head, self), exchange.body, signed(exchange.head))
         var operation: Result<DynamoOperation, DynamoError> =
             head.operation.map { .success($0) } ?? .failure(head.refusal)
         if exchange.head.query?.isEmpty == false { operation = .failure(.notServed("parameters in the URL")) }
-        if let packed = PackedBody(of: exchange) { return handle(packed, call, operation, signature) }
-        call.compute(bytes: body.count) { [operation, isEnforced = access.isEnforced] () -> Parsed in
-            let signer = Self.signer(of: body, by: signature)
+        if let packed = PackedBody(of: exchange) { return handle(packed, call, operation, signed) }
+        let bytes = body.count + (signed == nil ? 0 : DynamoLimits.signatureBytes)
+        call.compute(bytes: bytes) { [operation, isEnforced = access.isEnforced] () -> Parsed in
+            let signer = Self.signer(of: body, by: signed)
             if isEnforced, case .refused(let reason) = signer { return .forbidden(reason) }
             return .request(Result { () throws(DynamoError) in try operation.get().parse(body) }, signer)
         } then: { [self] parsed in
@@ -83,10 +95,10 @@ package final class DynamoRoutes {
     /// The signature covers the body as it was sent, so a client without a key cannot make the node unpack anything.
     private func handle(
         _ packed: PackedBody, _ call: DynamoCall, _ operation: Result<DynamoOperation, DynamoError>,
-        _ signature: Result<RequestSignature, DynamoError>?
+        _ signed: SignedHead?
     ) {
         call.compute(bytes: call.exchange.body.count) { [body = call.exchange.body] in
-            Self.signer(of: body, by: signature)
+            Self.signer(of: body, by: signed)
         } then: { [self] signer in
             if access.isEnforced, case .refused(let reason) = signer { return forbid(call, because: reason) }
             lateWrites.reserve(packed.maximumBytes, for: call.exchange, isRepeated: true) { [self] failure in
@@ -110,15 +122,16 @@ package final class DynamoRoutes {
         }
     }
 
-    private static func signer(of body: [UInt8], by signature: Result<RequestSignature, DynamoError>?) -> Signer {
-        guard let signature else { return .unchecked }
-        do { return .known(try signature.get().verify(body)) } catch { return .refused(error) }
+    private static func signer(of body: [UInt8], by signed: SignedHead?) -> Signer {
+        guard let signed else { return .unchecked }
+        do { return .known(try signed.signature.get().verify(body)) } catch { return .refused(error) }
     }
 
-    private func signature(of head: RequestHead) -> Result<RequestSignature, DynamoError>? {
+    /// Returns nil if the request needs no signature.
+    private func signed(_ head: RequestHead) -> SignedHead? {
         guard let tokens = access.tokens, bearer(of: head) == nil else { return nil }
         let now = host.obstacle() == nil ? items.clusterMilliseconds : EventLoop.wallMilliseconds()
-        return Result { () throws(DynamoError) in try RequestSignature(head, tokens, nowMilliseconds: now) }
+        return SignedHead(head: head, tokens: tokens, nowMilliseconds: now)
     }
 
     /// The console cannot sign, so it shows its token. That opens only operations on items and their streams.
@@ -182,8 +195,7 @@ package final class DynamoRoutes {
             try access.enforce(.roleMissing(.write, client), exchange)
         }
         if let failure = host.obstacle() ?? items.keySchemaRefusal.map(Failure.init) { throw failure }
-        if call.head.operation?.role == .write || request.writesByStatement {
-            try lateWrites.check(exchange, isRepeated: true)
-        }
+        call.mayWrite = call.head.operation?.role == .write || request.writesByStatement
+        if call.mayWrite { try lateWrites.check(exchange, isRepeated: true) }
     }
 }

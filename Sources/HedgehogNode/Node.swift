@@ -467,6 +467,7 @@ extension Node {
     private func tick(nowNanoseconds: UInt64) {
         supervisor?.tick(nowNanoseconds: nowNanoseconds)
         services?.lateWrites.tick()
+        services?.computePool.tick(nowNanoseconds: nowNanoseconds)
         services?.workers.reclaimUrgentJobs(nowNanoseconds: nowNanoseconds)
         services?.workers.startBulkJobs(nowNanoseconds: nowNanoseconds)
         if let services { store.paceCompactions(pauseFactor: services.member.pacer.pauseFactor) }
@@ -535,6 +536,7 @@ extension Node {
             samples.counter(.logLinesDropped, value: log.droppedLines)
             samples.system(process.systemReading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
             samples.threads()
+            samples.offloading(services.computePool)
             samples.heap()
             samples.process(process.reading(nowNanoseconds: EventLoop.monotonicNanoseconds()))
         }

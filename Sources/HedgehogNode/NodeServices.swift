@@ -17,6 +17,7 @@ final class NodeServices {
     let store: Store
     let registry: MetricRegistry
     let workers: WorkQueue
+    let computePool: ComputePool
     let reads: ItemReads
     let scrubber: Scrubber
     /// The sockets on which clients and other nodes connect to this node, at least one. They are bound to their
@@ -77,6 +78,7 @@ final class NodeServices {
         self.history = history
         registry = metrics.registry
         workers = WorkQueue(loop: loop)
+        computePool = ComputePool(loop: loop, mode: configuration.offload)
         lateWrites = LateWrites(loop: loop)
         let listeners = try Self.listen(on: configuration.bind, loop)
         self.listeners = listeners
@@ -122,7 +124,7 @@ final class NodeServices {
             throw StartError(error, directory: configuration.dataDirectory)
         }
         items = ItemService(
-            NodeItemHost(member, store, tables, workers, recorder.coordinator),
+            NodeItemHost(member, store, tables, workers, recorder.coordinator, pool: computePool, reads: reads),
             maximumItemBytes: configuration.maximumItemBytes,
             timeoutMilliseconds: configuration.operationTimeoutMilliseconds, cores: Machine.current.cores)
         scrubber = Scrubber(

@@ -55,6 +55,12 @@ final class BatchRun {
         unstartedReads = operations.count { if case .get = $0.kind { true } else { false } }
     }
 
+    /// A batch that writes begins at once. [Otherwise: it is held back after `LateWrites` has admitted it.]
+    fileprivate func begin() {
+        guard unstartedReads == operations.count, unstartedReads > 1 else { return proceed() }
+        service.host.lookAhead(operations.prefix(Limits.running).map(\.key), in: table.id, then: proceed)
+    }
+
     /// Starts further operations of the batch request, up to the number that may run at the same time. If the client
     /// has disconnected, the operations that have not started are dropped.
     func proceed() {
@@ -231,6 +237,6 @@ extension ItemService {
         _ operations: [BatchOperation], in table: TableState, _ level: Consistency, for caller: any Caller,
         record: @escaping BatchOperation.Record, completion: @escaping () -> Void
     ) {
-        BatchRun(self, caller, table, level, operations, record, completion).proceed()
+        BatchRun(self, caller, table, level, operations, record, completion).begin()
     }
 }

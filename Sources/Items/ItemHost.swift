@@ -25,6 +25,8 @@ package protocol ItemHost: AnyObject {
     func offloadBulk<Value: Sendable>(
         _ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void
     ) -> Bool
+    /// Calls `proceed`, which reads these items. A busy node first lets another thread look them up in its memory.
+    func lookAhead(_ keys: @autoclosure () -> [ItemKey], in table: TableID, then proceed: @escaping () -> Void)
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64)
     func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer)
 }

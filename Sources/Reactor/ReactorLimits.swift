@@ -12,6 +12,12 @@ package enum ReactorLimits {
     static let yieldingNanoseconds: UInt64 = 250_000_000
     /// A job of a long scan that has run for longer presumably waits for the disk, and so uses no core.
     static let bulkComputingNanoseconds: UInt64 = 20_000_000
+    /// The most threads that compute for a busy event loop. At most half of its work can leave it.
+    static let computeThreads: Int = 2
+    /// So many jobs leave for such a thread together, or fewer at the end of a loop iteration.
+    static let computeBatchJobs: Int = 4
+    /// A thread with so many unfinished jobs gets no further ones.
+    static let computeBacklogJobs: Int = 32
     /// Size of the one buffer into which an event loop reads the input of all its connections in turn.
     package static let readBufferBytes = 65_536
     /// The most connections that a listener accepts in one loop iteration; further ones wait in the kernel for the next

@@ -40,6 +40,7 @@ extension NodeConfiguration {
         case .memory: .size(bytes: memory.bytes)
         case .blockCache: .size(bytes: blockCacheBytes)
         case .itemCache: .size(bytes: itemCacheBytes)
+        case .offload: .word(offload == .auto ? "auto" : offload == .always ? "always" : "never")
         case .scrubRate: .size(bytes: scrubBytesPerSecond)
         case .copyRate: .size(bytes: copiedBytesPerSecond)
         case .sync: .word(sync == .always ? "always" : "interval")

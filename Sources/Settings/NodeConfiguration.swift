@@ -57,6 +57,7 @@ package struct NodeConfiguration: Sendable {
     package let logFormat: LogFormat
     package let logLevel: LogLevel
     package let accessLog: AccessLog
+    package let offload: OffloadPolicy.Mode
     /// Whether successful requests for health checks and the metrics page are logged like other requests.
     package let logsProbes: Bool
     package let slowMilliseconds: UInt64
@@ -124,6 +125,7 @@ package struct NodeConfiguration: Sendable {
         sync = try sources.value(.sync, default: .always, allowed: "always or interval") {
             ["always": .always, "interval": .interval][$0]
         }
+        offload = try sources.value(.offload, default: .auto, allowed: "auto, always or never") { .init(rawValue: $0) }
         logFile = try sources.value(.logFile, default: nil, allowed: "the path of a file") { $0.isEmpty ? nil : $0 }
         logMaximumBytes = try Self.logMaximumBytes(sources)
         logFormat = try sources.value(

@@ -41,6 +41,7 @@ package enum Setting: String, CaseIterable, Sendable {
     case memory
     case blockCache = "block-cache"
     case itemCache = "item-cache"
+    case offload
     case scrubRate = "scrub-rate"
     case copyRate = "copy-rate"
     case sync

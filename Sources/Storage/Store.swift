@@ -115,7 +115,7 @@ package final class Store {
     package func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
         let place = RowPlace(table: table, key: key)
         if let item = cache.item(at: place) { return .found(item) }
-        let answer = peekInDatabase(place)
+        let answer = engine.peek(place)
         // While the store refuses writes, a write that has failed may still appear when the database is reopened.
         if case .found(let item) = answer, state == .writable, isOpen { cache.keep(item, at: place) }
         return answer
@@ -124,17 +124,21 @@ package final class Store {
     /// The memory of the items that the store has cached for reads, in bytes.
     package var itemCacheBytes: Int { cache.usedBytes }
 
-    private func peekInDatabase(_ place: RowPlace) -> MemoryLookup {
-        let address = ItemAddress(table: place.table, key: place.key)
-        do throws(StoreError) {
-            let answer = try engine.damage.reading(place) { () throws(StoreError) in
-                try engine.readWithoutWaiting { database throws(StoreError) in try database.peek(address) }
-            }
-            if answer == .absent { try engine.requireNotDropped(place.table) }
-            return answer ?? .needsDisk
-        } catch {
-            return .failed(error)
+    /// Returns a search for those of the keys that the item cache lacks; nil if it has all.
+    package func lookahead(_ table: TableID, _ keys: [ItemKey]) -> Lookahead? {
+        guard state == .writable, isOpen else { return nil }
+        let places = keys.map { RowPlace(table: table, key: $0) }.filter { !cache.contains($0) }
+        return places.isEmpty ? nil : Lookahead(engine: engine, places: places, mark: cache.mark)
+    }
+
+    /// Like `peek`, for an item that a `Lookahead` with this mark has found. It searches again if the item may have
+    /// changed since.
+    package func peek(_ place: RowPlace, found item: StoredItem, by mark: ChangeMark) -> MemoryLookup {
+        guard state == .writable, isOpen, cache.isUnchanged(place, since: mark) else {
+            return peek(place.table, place.key)
         }
+        cache.keep(item, at: place)
+        return .found(item)
     }
 
     package var reader: StoreReader { StoreReader(engine: engine, leaves: leaves) }
@@ -343,39 +347,6 @@ extension Store {
             }
         }
         lastCommit = nil
-    }
-}
-
-extension Database {
-    fileprivate func peek(_ address: ItemAddress) throws(StoreError) -> MemoryLookup {
-        let row = RowKey.item(address.table, address.key.bytes)
-        do throws(PeekFailure) {
-            let item = try get(.items, row, tier: .memory, failed: PeekFailure.init) {
-                (record: Span<UInt8>) throws(PeekFailure) in
-                do throws(ItemRecord.Damage) {
-                    return try ItemRecord.item(record)
-                } catch {
-                    throw .failed(StoreError(error, of: address))
-                }
-            }
-            return item.map { .found($0) } ?? .absent
-        } catch {
-            switch error {
-            case .incomplete: return .needsDisk
-            case .failed(let failure): throw failure
-            }
-        }
-    }
-}
-
-private enum PeekFailure: Error {
-    /// The read was allowed to use memory only, and needs a block from the disk. So it must be repeated with access to
-    /// the disk.
-    case incomplete
-    case failed(StoreError)
-
-    init(_ failure: RocksFailure) {
-        self = failure.isIncomplete ? .incomplete : .failed(StoreError(failure))
     }
 }
 

@@ -155,6 +155,8 @@ struct LimitOptions: ParsableArguments {
     @Option(help: "Size of the RocksDB block cache (the rest of --memory).") var blockCache: String?
     @Option(help: "Memory for recently read items; 0 turns their cache off (an eighth of --memory, up to 64MiB).")
     var itemCache: String?
+    @Option(help: "Whether other threads parse and encode for the event loop: auto, always or never (auto).")
+    var offload: String?
     @Option(help: "Bytes per second that are read in the background to find damaged data; 0 turns this off (4MiB).")
     var scrubRate: String?
     @Option(
@@ -175,7 +177,7 @@ struct LimitOptions: ParsableArguments {
         compact([
             .operationTimeout: operationTimeoutMs, .maximumItemBytes: maxItemBytes,
             .maximumConnections: maxConnections, .idleTimeout: idleTimeout, .blockCache: blockCache,
-            .itemCache: itemCache, .memory: memory,
+            .itemCache: itemCache, .memory: memory, .offload: offload,
             .scrubRate: scrubRate, .copyRate: copyRate, .sync: sync,
         ])
     }

@@ -62,6 +62,29 @@ extension Answer where Value == Coordinator.PageAnswer {
         #expect(group.listings.last?.request.end == nil)
     }
 
+    private let marking = RowExaminer { $0.examined(to: $0.item.value + Array("!".utf8)) }
+
+    @Test("The coordinator's replica examines its rows, and a quorum confirms their versions")
+    func examinedRows() throws {
+        let group = try ReplicaGroup.filled()
+        #expect(group.strongPage { $0.examiner = marking }.text == "a=1! b=2! c=3!")
+        #expect(group.strongReads == 0)
+    }
+
+    @Test("[The examined row is outdated] The newer item takes its place, unexamined")
+    func outdatedExaminedRow() throws {
+        let group = try ReplicaGroup.filled()
+        group.plant("9", itemKey("b"), clock: 2, on: [1, 2])
+        #expect(group.strongPage { $0.examiner = marking }.text == "a=1! b=9 c=3!")
+    }
+
+    @Test("[The outdated row does not pass the filter] The newer item is still found")
+    func outdatedRejectedRow() throws {
+        let group = try ReplicaGroup.filled()
+        group.plant("9", itemKey("b"), clock: 2, on: [1, 2])
+        #expect(group.strongPage { $0.examiner = RowExaminer { $0.examined(to: nil) } }.text == "a= b=9 c=")
+    }
+
     @Test("A request that asks all replicas finds a write that only one of the others holds", arguments: [1, 2])
     func allReplicas(holder: Int) throws {
         let group = try ReplicaGroup.filled()

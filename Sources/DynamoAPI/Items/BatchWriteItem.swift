@@ -57,7 +57,7 @@ struct BatchWriteItem: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.tables(tables) { found throws(DynamoError) in
-            call.compute(bytes: call.exchange.body.count) {
+            call.prepare(bytes: call.exchange.body.count) {
                 Result { () throws(DynamoError) in try operations(in: found) }
             } then: {
                 do throws(DynamoError) { try start(try $0.get(), in: found, call) } catch { call.fail(error) }

@@ -94,7 +94,7 @@ struct Transact: DynamoRequest {
 
     /// `tables` has the table of each action.
     func run(in tables: [DynamoTable], _ call: DynamoCall) {
-        call.compute(bytes: call.exchange.body.count) {
+        call.prepare(bytes: call.exchange.body.count) {
             zip(actions, tables).map { action, table in
                 Result { () throws(DynamoError) in try action.key(in: table) }
             }

@@ -114,7 +114,7 @@ final class WriteItem: DynamoRequest {
         try call.table(name) { [self] table throws(DynamoError) in
             let bytes = call.exchange.body.count
             guard bytes > DynamoLimits.sharedLoopBytes else { return try start(identity(in: table), table, call) }
-            call.compute(bytes: bytes) { [self] in
+            call.prepare(bytes: bytes) { [self] in
                 identity(in: table)
             } then: { [self] in
                 do throws(DynamoError) { try start($0, table, call) } catch { call.fail(error) }

@@ -37,7 +37,7 @@ struct BatchExecuteStatement: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.existingTables(tables[...]) { found in
-            call.compute(bytes: call.exchange.body.count) {
+            call.prepare(bytes: call.exchange.body.count) {
                 statements.indices.map { position in Result { () throws(DynamoError) in try step(position, in: found) }
                 }
             } then: { plan in

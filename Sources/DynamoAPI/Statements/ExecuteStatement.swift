@@ -23,7 +23,7 @@ struct ExecuteStatement: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.table(given.table, index: given.index) { table, index in
-            call.compute(bytes: call.exchange.body.count) {
+            call.prepare(bytes: call.exchange.body.count) {
                 Result { () throws(DynamoError) in try plan(in: table, index) }
             } then: {
                 do throws(DynamoError) { try follow(try $0.get(), table, index, call) } catch { call.fail(error) }

@@ -27,7 +27,7 @@ struct ExecuteTransaction: DynamoRequest {
 
     func run(_ call: DynamoCall) throws(DynamoError) {
         try call.tables(tables) { found in
-            call.compute(bytes: call.exchange.body.count) {
+            call.prepare(bytes: call.exchange.body.count) {
                 Result { () throws(DynamoError) in try translation(in: found) }
             } then: {
                 switch $0 {

@@ -4,7 +4,7 @@ extension NodeServices {
     var dynamoHost: DynamoHost {
         DynamoHost(
             storesUnsupportedOptions: configuration.compatibility.storesUnsupportedOptions,
-            streamMetrics: recorder.coordinator.streams, streamReaders: streamReaders, obstacle: { self.memberFailure },
-            optionDelayMilliseconds: { self.member.optionDelayMilliseconds })
+            streamMetrics: recorder.coordinator.streams, streamReaders: streamReaders, computePool: computePool,
+            obstacle: { self.memberFailure }, optionDelayMilliseconds: { self.member.optionDelayMilliseconds })
     }
 }

@@ -13,6 +13,8 @@ final class ItemReads {
     private let workers: WorkQueue
     private let metrics: StorageMetrics
     private var misses: Set<RowPlace> = []
+    /// The items that a compute thread has found for the batches of this iteration.
+    private var foundAhead: [RowPlace: (item: StoredItem, mark: ChangeMark)] = [:]
     private var waiting: [(place: RowPlace, completion: Completion)] = []
     private var admission: CacheAdmission = CacheAdmission()
     private var meanNanoseconds: UInt64 = jobNanoseconds
@@ -23,13 +25,31 @@ final class ItemReads {
 
     func peek(_ table: TableID, _ key: ItemKey) -> MemoryLookup {
         if !misses.isEmpty, misses.contains(RowPlace(table: table, key: key)) { return .needsDisk }
-        let answer = store.peek(table, key)
+        let answer = foundAhead.isEmpty ? store.peek(table, key) : peekAfterLookahead(RowPlace(table: table, key: key))
         if case .needsDisk = answer {
             misses.insert(RowPlace(table: table, key: key))
         } else {
             metrics.countRead(from: .memory)
         }
         return answer
+    }
+
+    private func peekAfterLookahead(_ place: RowPlace) -> MemoryLookup {
+        guard let (item, mark) = foundAhead[place] else { return store.peek(place.table, place.key) }
+        return store.peek(place, found: item, by: mark)
+    }
+
+    /// Lets a compute thread search for those of the items that are not cached, and then calls `proceed`, whose reads
+    /// get the results. Returns false, and calls nothing, if all are cached.
+    func lookAhead(
+        _ table: TableID, _ keys: [ItemKey], on pool: ComputePool, then proceed: @escaping () -> Void
+    ) -> Bool {
+        guard let lookahead = store.lookahead(table, keys) else { return false }
+        pool.run(lookahead.search) { [self] items in
+            for (place, item) in items { foundAhead[place] = (item, lookahead.mark) }
+            proceed()
+        }
+        return true
     }
 
     func fetch(_ place: RowPlace, completion: @escaping Completion) {
@@ -39,6 +59,7 @@ final class ItemReads {
 
     func endIteration() {
         if !misses.isEmpty { misses.removeAll(keepingCapacity: true) }
+        if !foundAhead.isEmpty { foundAhead.removeAll(keepingCapacity: true) }
         guard !waiting.isEmpty else { return }
         let reads = exchange(&waiting, with: [])
         let size = Int(min(Self.jobNanoseconds / (meanNanoseconds + 1) + 1, Self.readsPerJob))

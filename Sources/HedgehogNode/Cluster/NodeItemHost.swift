@@ -9,10 +9,17 @@ final class NodeItemHost: ItemHost {
     private let live: LiveTables
     private let workers: WorkQueue
     private let metrics: CoordinatorMetrics
+    private let pool: ComputePool
+    private let reads: ItemReads
     private var random: IdentifierGenerator
 
-    init(_ member: ClusterNode, _ store: Store, _ live: LiveTables, _ queue: WorkQueue, _ metrics: CoordinatorMetrics) {
+    init(
+        _ member: ClusterNode, _ store: Store, _ live: LiveTables, _ queue: WorkQueue, _ metrics: CoordinatorMetrics,
+        pool: ComputePool, reads: ItemReads
+    ) {
         (self.member, self.store, self.live, workers, self.metrics) = (member, store, live, queue, metrics)
+        self.pool = pool
+        self.reads = reads
         var system = SystemRandomNumberGenerator()
         random = IdentifierGenerator(seededBy: &system)
     }
@@ -48,6 +55,12 @@ final class NodeItemHost: ItemHost {
 
     func offloadBulk<T: Sendable>(_ work: @escaping @Sendable () -> T, complete: @escaping (T) -> Void) -> Bool {
         (try? workers.compute(isBulk: true, work, then: complete)) != nil
+    }
+
+    func lookAhead(_ keys: @autoclosure () -> [ItemKey], in table: TableID, then proceed: @escaping () -> Void) {
+        guard pool.isOn, member.holdsAllPartitions, reads.lookAhead(table, keys(), on: pool, then: proceed) else {
+            return proceed()
+        }
     }
 
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64) {

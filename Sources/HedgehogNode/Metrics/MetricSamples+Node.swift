@@ -23,6 +23,11 @@ extension MetricSamples {
         }
     }
 
+    mutating func offloading(_ pool: ComputePool) {
+        counter(.offloadedJobs, ThreadRole.compute.name, value: pool.counts.offloaded)
+        counter(.offloadedJobs, ThreadRole.loop.name, value: pool.counts.kept)
+    }
+
     mutating func heap() {
         let used = Heap.usedBytes
         gauge(.heapBytes, "used", value: Int64(used))

@@ -5,7 +5,7 @@ extension MetricFamily {
     static let scrapes = [metricsScrapes, metricsScrapesInFlight, metricsRender, metricsSeries]
     static let process = [
         processCPU, processOpenFDs, processMaxFDs, processVirtualMemory, processVirtualMemoryMax,
-        processResidentMemory, processStartTime, processThreads, threadCPU, threads, heapBytes,
+        processResidentMemory, processStartTime, processThreads, threadCPU, threads, offloadedJobs, heapBytes,
     ]
 }
 
@@ -52,11 +52,16 @@ extension MetricFamily {
     package static let processThreads = gauge("process_threads", "Threads of this process.")
     package static let threadCPU = counter(
         "hedgehog_thread_cpu_seconds_total",
-        "Processor time by the role of the thread: loop, commit, lookup, worker, log, history or watch. The rest of "
-            + "process_cpu_seconds_total is nearly all that of flushes and compactions.",
+        "Processor time by the role of the thread: loop, commit, lookup, worker, compute, log, history or watch. The "
+            + "rest of process_cpu_seconds_total is nearly all that of flushes and compactions.",
         labels: ["role"], unit: .seconds)
     package static let threads = gauge(
         "hedgehog_threads", "Threads by role. A worker counts from its first job on.", labels: ["role"])
+    package static let offloadedJobs = counter(
+        "hedgehog_offloaded_jobs_total",
+        "Small computations that a busy event loop has set aside, by the thread that ran them: compute, or loop if a "
+            + "job was alone or the compute threads had a backlog.",
+        labels: ["role"])
     package static let heapBytes = gauge(
         "hedgehog_heap_bytes",
         "Memory of the allocator by state: used by the program, or spare. Both are 0 in a build without tcmalloc.",

@@ -50,6 +50,7 @@ final class ItemCache {
     private var lastChangeOfAll: UInt64 = 0
     private var queuedCount: UInt64 = 0
     private var answeredCount: UInt64 = 0
+    private var clearedCount: UInt64 = 0
     /// The queued writes that have evicted an item that was read, with their numbers, oldest first.
     private var successors: Deque<(number: UInt64, write: ReplicaWrite)> = []
 
@@ -62,8 +63,18 @@ final class ItemCache {
         return slots[slot]?.item
     }
 
-    /// Caches an item that was read from the database in this callback of the event loop. Does nothing if the item is
-    /// large, or if a queued write may be changing it.
+    func contains(_ place: RowPlace) -> Bool { slot(of: place, hash: Self.hash(place)) != nil }
+
+    var mark: ChangeMark { ChangeMark(answeredCount: answeredCount, clearedCount: clearedCount) }
+
+    /// Whether no operation that may change the key was unanswered at `mark`, and none has been queued since.
+    func isUnchanged(_ place: RowPlace, since mark: ChangeMark) -> Bool {
+        let lastChange = max(lastChanges[group(of: Self.hash(place))], lastChangeOfAll)
+        return lastChange <= mark.answeredCount && clearedCount == mark.clearedCount
+    }
+
+    /// Caches an item that was read from the database in this callback of the event loop, or that `isUnchanged` since.
+    /// Does nothing if the item is large, or if a queued write may be changing it.
     func keep(_ item: StoredItem, at place: RowPlace) {
         if admission.admits(isFull: usedBytes > budgetBytes / 4 * 3) { keep(item, at: place, wasRead: true) }
     }
@@ -115,6 +126,7 @@ final class ItemCache {
     }
 
     func removeAll() {
+        clearedCount += 1
         successors.removeAll()
         guard usedBytes > 0 else { return }
         (slots, hashes, usedBytes) = ([], [], 0)

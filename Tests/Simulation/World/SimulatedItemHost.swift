@@ -34,6 +34,10 @@ final class SimulatedItemHost: ItemHost {
         return true
     }
 
+    func lookAhead(_ keys: @autoclosure () -> [ItemKey], in table: TableID, then proceed: @escaping () -> Void) {
+        proceed()
+    }
+
     func count(_ kind: ReceivedOperation.Kind, _ consistency: Consistency, _ error: ItemError?, since began: UInt64) {}
     func count(_ edit: EditKind, _ answer: Coordinator.ChangeAnswer) {}
 }

@@ -9,6 +9,7 @@ them. Where the machine permits no namespaces, no link is cut and no disk is fil
 
 PROFILE=grace deletes many keys, with a gc-grace of 20 s, a hint window of 10 s and freezes of up to 30 s. Tombstones
 must then be purged. ACCESS=1 makes the nodes require TLS from clients and from each other, and tokens from clients.
+They then also offload their checks of signatures, as busy nodes do.
 """
 
 import itertools

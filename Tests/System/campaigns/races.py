@@ -6,6 +6,9 @@ import os
 import random
 from pathlib import Path
 
+from harness.checks import wait_until
+from harness.dynamo import DUMMY, Caller, definition
+from harness.dynamo_values import item, where
 from harness.http_client import Malformed, Unanswered
 from harness.node import ROOT
 from nemesis.campaign import Campaign, Plan
@@ -13,7 +16,8 @@ from nemesis.kinds import schedule
 from workloads.workload import Goal, Unserved, Workload
 
 BINARY = os.path.join(ROOT, ".build/tsan/release/hedgehogdb")
-FLAGS = ["--anti-entropy-interval-ms", "500", "--gc-grace", "4s", "--hint-window", "2s", "--shutdown-timeout", "2s"]
+FLAGS = ["--anti-entropy-interval-ms", "500", "--gc-grace", "4s", "--hint-window", "2s", "--shutdown-timeout", "2s",
+         "--offload", "always"]
 CLIENTS = 12
 KEYS = 300
 EXIT_CODE = 66
@@ -24,17 +28,38 @@ class AnyRequests(Workload):
     """Sends requests of every kind. Its history is the reports of ThreadSanitizer."""
 
     promise = "ThreadSanitizer reports no data race"
-    goals = {"send": Goal(50)}
+    goals = {"send": Goal(50), "call": Goal(10)}
 
     def start(self):
         self.members.processes.make_table("races")
+        caller = Caller(self.members.nodes[0], DUMMY)
+        wait_until(lambda: caller.attempt("CreateTable", definition("typed", id="S", part="N")).status == 200,
+                   "the table of the DynamoDB API is made")
         self.spawn(self.send, 0.002, CLIENTS)
+        self.spawn(self.call, 0.002, CLIENTS // 3)
 
     def send(self, client):
         try:
             client.any_node().ask(*self.any_request(client.chance), timeout_seconds=10)
         except (OSError, Unanswered, Malformed):
             raise Unserved from None
+
+    def call(self, client):
+        try:
+            Caller(client.any_node(), DUMMY, timeout_seconds=10).attempt(*self.any_call(client.chance))
+        except (OSError, Unanswered, Malformed):
+            raise Unserved from None
+
+    @staticmethod
+    def any_call(chance):
+        name = f"k{chance.randrange(KEYS // 10)}"
+        keys = [item(id=name, part=part) for part in range(10)]
+        return chance.choice([
+            ("PutItem", {"TableName": "typed", "Item": chance.choice(keys) | item(text="x" * 500)}),
+            ("BatchGetItem", {"RequestItems": {"typed": {"Keys": keys}}}),
+            ("Query", {"TableName": "typed", **where("id = :id", id=name, start="x"),
+                       "FilterExpression": "begins_with(note, :start)"}),
+        ])
 
     @staticmethod
     def any_request(chance):

@@ -25,9 +25,10 @@ BEARER = "example-of-a-token"
 # The token of the client `shop`, which may read the tables whose names begin with `shop`.
 SHOP_TOKEN = "example-of-the-shop"
 # The options of a cluster on which `use` can be called. Its traces have their default cap. A heartbeat has two
-# intervals to connect, which must suffice for a handshake of TLS on a busy machine.
+# intervals to connect, which must suffice for a handshake of TLS on a busy machine. It offloads as a busy node does.
 USED = {"has_tokens": True, "has_tls": True, "sampler": "parentbased_always_on",
-        "flags": [*SHORT_GRACE, "--trace-max-per-second", "100", "--heartbeat-interval-ms", "1000"]}
+        "flags": [*SHORT_GRACE, "--trace-max-per-second", "100", "--heartbeat-interval-ms", "1000",
+                  "--offload", "always"]}
 
 
 def token_line(name, role, token, prefix=""):

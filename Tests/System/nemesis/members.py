@@ -21,6 +21,8 @@ from harness.programs import fault_library
 # waits for their sum. At this copy rate, a change of the members lasts until the nemesis raises the rate.
 FLAGS = ["--operation-timeout-ms", "10000", "--replica-timeout-ms", "4000", "--copy-rate", "1KiB",
          "--access-log", "errors", "--log-format", "text", "--slow-ms", "2000", "--metrics-max-tables", "1000"]
+# On a shared machine, no node would do that by itself.
+ALWAYS_OFFLOAD = ["--offload", "always"]
 SECONDS = 60
 
 
@@ -45,7 +47,7 @@ class Members(LocalDatabase):
         # All clusters have a secret, so that the messages between nodes are signed.
         self.secret = ["--cluster-secret-file", write_secret(Path(test.folder, "secret"), "only-an-example")]
         super().__init__(test.folder, plan.members, has_tokens=plan.access, has_tls=plan.access, base_flags=FLAGS,
-                         flags=[*plan.flags, *([] if plan.access else self.secret)], sampler=None,
+                         flags=[*plan.flags, *(ALWAYS_OFFLOAD if plan.access else self.secret)], sampler=None,
                          clocks=self.has_clocks, network=Network(plan.members), prepare=self._equip)
         self.nodes = list(self.nodes)
         test.at_end(self.end)
