@@ -7,6 +7,7 @@ import json
 import os
 import random
 import urllib.parse
+from pathlib import Path
 
 from application import (BATCH_KEYS, CHANGES, KEY, PROJECTION, PUT_CONTENTS, REFUSED_STATUS, SCAN_ITEMS,
                          SELLER, WANTED_STATUS, filled, filled_value, joined)
@@ -18,6 +19,7 @@ from harness.checks import CheckFailed, wait_until
 from harness.dynamo_values import index, values, where
 from harness.http_client import request
 from harness.local_database import BEARER, token_line
+from harness.node import TICKS
 from harness.node_queries import ask_json, metric
 from servers import CONVERGENCE_SECONDS, Hedgehog
 from throughput import throughput_of
@@ -119,6 +121,11 @@ class OrderNodes(Hedgehog):
                            *certificates.flags(node.node_id)]
         self.cluster.connect_with(certificates.context(), BEARER)
 
+    def loop_seconds(self) -> float:
+        """The event loop is the first thread of a node."""
+        states = (Path(f"/proc/{process.pid}/task/{process.pid}/stat").read_text() for process in self.processes)
+        return sum(int(ticks) for state in states for ticks in state.rpartition(")")[2].split()[11:13]) / TICKS
+
     def load(self):
         self.start_nodes()
         dynamo.wait_for_api(self.nodes, dynamo.DUMMY)
@@ -165,7 +172,10 @@ class OrderTable:
 
     def perform(self, operation, seconds, seed):
         clients = self.book.shape.clients
-        return throughput_of(self.server, lambda: self.run_wrk(operation, seconds, seed, self.server.ports, clients))
+        loop_before, all_before = self.server.loop_seconds(), self.server.cpu_seconds()
+        run = throughput_of(self.server, lambda: self.run_wrk(operation, seconds, seed, self.server.ports, clients))
+        share = (self.server.loop_seconds() - loop_before) / (self.server.cpu_seconds() - all_before)
+        return run._replace(loop_share=min(share, 1))
 
 
 class DynamoDBTable(OrderTable):

@@ -39,6 +39,11 @@ def table_of(corner, rows):
                                         for label, row in rows.items()])] if headings else []
 
 
+def loop_cells(runs):
+    names = [name for name in ("1 node", baseline_of("1 node")) if name in runs]
+    return {name: f"{100 * Spread.of(run.loop_share for run in runs[name]).median:.0f} %" for name in names}
+
+
 def slowdown(runs):
     return ratio([run.beside_scans for run in runs], [run.alone for run in runs], "p50_milliseconds")
 
@@ -89,13 +94,15 @@ class Results:
         } for name, runs in self.latencies.items()})
 
     def blocks(self):
-        blocks, rates, ratios = [f"Shape `{self.shape_name}`, {self.size}:"], {}, {}
+        blocks, rates, ratios, shares = [f"Shape `{self.shape_name}`, {self.size}:"], {}, {}, {}
         for operation, api, runs in self._rows():
             label = label_of(operation, api)
             rates[label] = {name: "{} ({})".format(*cells(own)) for name, own in runs.items()}
             ratios[label] = self._ratio_cells(runs)
+            shares[label] = loop_cells(runs)
         if self.runs:
-            blocks += [*table_of("ratio of rates; higher is better", ratios), *table_of("per second (CPU us)", rates)]
+            blocks += [*table_of("ratio of rates; higher is better", ratios), *table_of("per second (CPU us)", rates),
+                       *table_of("the event loop's share of the processor time", shares)]
         if self.latencies:
             blocks += self._latency_table()
         if self.resident_bytes:

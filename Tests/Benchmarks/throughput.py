@@ -6,8 +6,9 @@ from comparison import Spread
 from harness.checks import CheckFailed
 from targets import Target
 
-# `cpu_microseconds` is the CPU time of the server for each operation.
-Throughput = namedtuple("Throughput", "rate cpu_microseconds")
+# `cpu_microseconds` is the CPU time of the server for each operation, and `loop_share` the part of it that the event
+# loops of nodes have taken, if that is measured.
+Throughput = namedtuple("Throughput", "rate cpu_microseconds loop_share", defaults=(None,))
 # `versions` maps the name of each yardstick to the command that prints its version.
 Section = namedtuple("Section", "blocks targets versions")
 HEADINGS = ("per second", "CPU us")
