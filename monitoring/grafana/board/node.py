@@ -74,7 +74,7 @@ def summary(board):
 def process(board):
     board.row("Process", leads_to="storage")
     open_share = "process_open_fds{@} / process_max_fds{@}"
-    roles = '{@, role=~"loop|commit|worker"}'
+    roles = '{@, role=~"loop|commit|worker|compute"}'
     busy_share = rate("hedgehog_thread_cpu_seconds_total", roles) + f" / clamp_min(hedgehog_threads{roles}, 1)"
     board.add(
         6,
