@@ -83,7 +83,7 @@ package final class DynamoCall {
         let complete = { [self, since = EventLoop.monotonicNanoseconds()] (value: Value) in
             guard exchange.isOpen else { return }
             // `LateWrites` must know of this wait, during which the client may have repeated its write elsewhere.
-            exchange.heldMilliseconds += (EventLoop.monotonicNanoseconds() - since) / 1_000_000
+            exchange.heldMilliseconds += EventLoop.monotonicNanoseconds().subtractingToZero(since) / 1_000_000
             proceed(value)
         }
         guard isLarge else { return pool.run(work, then: complete) }

@@ -6,11 +6,11 @@ package struct OffloadPolicy {
     package enum Mode: String, CaseIterable, Sendable { case auto, always, never }
 
     /// The share of the time for which the loop must compute before it begins to offload.
-    private static let beginningPercent: UInt64 = 85
+    private static let beginningShare = 0.85
     /// Offloading relieves the loop, so it goes on down to this share.
-    private static let endingPercent: UInt64 = 50
+    private static let endingShare = 0.5
     /// It also ends if the loop has had a core for less than this share of the time for which it had work.
-    private static let runningPercent: UInt64 = 80
+    private static let runningShare = 0.8
 
     let mode: Mode
     private(set) var isOn: Bool
@@ -34,9 +34,9 @@ package struct OffloadPolicy {
         guard mode == .auto, let last, nowNanoseconds > last.nowNanoseconds,
             processorNanoseconds >= last.processorNanoseconds
         else { return }
-        let elapsed = nowNanoseconds - last.nowNanoseconds
-        let computed = processorNanoseconds - last.processorNanoseconds
-        let isBusy = computed * 100 >= elapsed * (isOn ? Self.endingPercent : Self.beginningPercent)
-        isOn = isBusy && computed * 100 >= busyNanoseconds * Self.runningPercent
+        let elapsed = Double(nowNanoseconds - last.nowNanoseconds)
+        let computed = Double(processorNanoseconds - last.processorNanoseconds)
+        let isBusy = computed >= elapsed * (isOn ? Self.endingShare : Self.beginningShare)
+        isOn = isBusy && computed >= Double(busyNanoseconds) * Self.runningShare
     }
 }

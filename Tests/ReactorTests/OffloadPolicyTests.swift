@@ -20,12 +20,18 @@ import Testing
 
     @Test("Offloading begins when the loop is nearly full, and goes on while it has work for half of the time")
     func busyLoop() {
-        #expect(decisions(.auto, [(70, 70), (95, 95), (55, 55), (40, 40), (70, 70)]) == [false, true, true, false, false])
+        let steps: [(UInt64, UInt64)] = [(70, 70), (95, 95), (55, 55), (40, 40), (70, 70)]
+        #expect(decisions(.auto, steps) == [false, true, true, false, false])
     }
 
     @Test("A loop that waits for its core does not offload")
     func crowdedMachine() {
         #expect(decisions(.auto, [(100, 60), (100, 100), (100, 60)]) == [false, true, false])
+    }
+
+    @Test("A leap of the clocks decides only one tick")
+    func leap() {
+        #expect(decisions(.auto, [(1 << 62, 1 << 62), (10, 10)]) == [true, false])
     }
 
     @Test("A single core never offloads by itself, and the other modes ignore the load")
