@@ -48,12 +48,14 @@ package final class Pager {
 
     fileprivate init(
         _ service: ItemService, _ range: PageRequest, _ level: Consistency, _ caller: any Caller, _ timed: Timed,
-        _ transform: Transform?
+        _ transform: Transform?, testCount: Int
     ) {
         var range: PageRequest = range
         // [Otherwise: in a healthy cluster, a query misses an eventual write that another node has just acknowledged.]
         range.asksAllReplicas = range.table.options.consistency != .strong
-        if let transform { range.examiner = RowExaminer { $0.examined(to: transform($0)?.item.value) } }
+        if let transform {
+            range.examiner = RowExaminer(testCount: testCount) { $0.examined(to: transform($0)?.item.value) }
+        }
         self.level = level
         notebook = service.host.coordinator.services.notebook
         ticket = caller.trace.ticket
@@ -205,13 +207,13 @@ package final class Pager {
 }
 
 extension ItemService {
-    /// Returns nil if too many scans wait for their turn.
+    /// Returns nil if too many scans wait for their turn. `filter` is the one that `transform` applies.
     package func pager(
         _ range: PageRequest, _ level: Consistency, for caller: any Caller, timing: Pager.Timed,
-        transform: Pager.Transform? = nil
+        transform: Pager.Transform? = nil, filter: ItemFilter? = nil
     ) -> Pager? {
         if queue(for: range, hasBegun: false)?.isFull == true { return nil }
-        return Pager(self, range, level, caller, timing, transform)
+        return Pager(self, range, level, caller, timing, transform, testCount: filter?.termCount ?? 1)
     }
 
     /// A range in one partition is admitted like the read of an item, without a queue.

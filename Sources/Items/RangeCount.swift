@@ -17,9 +17,8 @@ extension ItemService {
                 return entry
             }
         }
-        guard let pager = pager(range, level, for: caller, timing: .everything, transform: transform) else {
-            return completion(.failure(.tooManyScans))
-        }
+        guard let pager = pager(range, level, for: caller, timing: .everything, transform: transform, filter: filter)
+        else { return completion(.failure(.tooManyScans)) }
         count(pager, after: 0, completion)
     }
 

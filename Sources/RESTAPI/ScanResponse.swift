@@ -55,7 +55,8 @@ final class ScanResponse {
         guard
             let pager = items.pager(
                 request, query.consistency, for: exchange, timing: form == .lines ? .eachPage : .reading,
-                transform: query.skipsItems || query.projection != nil || form == .lines ? transform : nil)
+                transform: query.skipsItems || query.projection != nil || form == .lines ? transform : nil,
+                filter: filter)
         else { throw Failure(.tooManyScans) }
         self.pager = pager
     }

@@ -71,6 +71,12 @@ extension Answer where Value == Coordinator.PageAnswer {
         #expect(group.strongReads == 0)
     }
 
+    @Test("A costly filter is left to the request, so that it cannot make the own page late")
+    func costlyExaminer() throws {
+        let costly = RowExaminer(testCount: RowExaminer.budgetBytes / 2) { $0.examined(to: nil) }
+        #expect(try ReplicaGroup.filled().strongPage { $0.examiner = costly }.text == "a= b= c=3")
+    }
+
     @Test("[The examined row is outdated] The newer item takes its place, unexamined")
     func outdatedExaminedRow() throws {
         let group = try ReplicaGroup.filled()

@@ -18,10 +18,12 @@ final class ItemExaminer: Sendable {
         sharedSurvey = survey.map { Locked($0) }
     }
 
+    /// The factor by which the filter may multiply the work on each byte.
+    var testCount: Int { max(filter?.testCount ?? 1, 1) }
     var survey: ItemSurvey? { sharedSurvey?.withLock { $0 } }
 
     /// An invalid item stays unexamined, and fails the request only if the answer reaches it.
-    var ofOwnRows: RowExaminer { RowExaminer { [self] in (try? examined($0)) ?? $0 } }
+    var ofOwnRows: RowExaminer { RowExaminer(testCount: testCount) { [self] in (try? examined($0)) ?? $0 } }
 
     /// Returns the entry with the text that the answer has of its item.
     func examined(_ entry: Page.Entry) throws(DynamoError) -> Page.Entry {

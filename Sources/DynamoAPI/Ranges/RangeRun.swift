@@ -84,7 +84,8 @@ final class RangeRun {
     }
 
     private func add(_ entries: ArraySlice<Page.Entry>, isLast: Bool, orElse proceed: @escaping () -> Void) {
-        call.compute(bytes: entries.unexaminedBytes / DynamoLimits.inPlaceFactor, isBulk: true) { [result] in
+        let bytes = entries.unexaminedBytes * examiner.testCount / DynamoLimits.inPlaceFactor
+        call.compute(bytes: bytes, isBulk: true) { [result] in
             Result { () throws(DynamoError) in try result.adding(entries) }
         } then: { [self] in
             let before = result.textBytes

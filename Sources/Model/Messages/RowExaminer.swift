@@ -1,16 +1,28 @@
 /// Reduces the items of a page to what one request needs of them, such as the attributes of those that pass a filter.
 ///
-/// The worker that has read the page of the coordinator's own replica does this, so the event loop need not. Each result
-/// stays in the row from which it was computed. So it counts only if a quorum confirms the version of that row, and is
-/// dropped with the row otherwise. All other rows reach the request unexamined.
+/// The worker that has read the page of the coordinator's own replica does this, so the event loop need not. Each
+/// result stays in the row from which it was computed. So it counts only if a quorum confirms the version of that row,
+/// and is dropped with the row otherwise. All other rows reach the request unexamined.
 package final class RowExaminer: Sendable {
+    /// The most work on one page, as the bytes of its items times the tests of the filter. That takes up to a few
+    /// milliseconds. [Otherwise: costly filters occupy all workers, and the own disk seems to stall.]
+    static let budgetBytes: Int = 384 << 10
+
+    private let testCount: Int
     private let examine: @Sendable (Page.Entry) -> Page.Entry
 
     /// `examine` gets a live item, on any thread. It returns the entry either `examined` or as it is.
-    package init(_ examine: @escaping @Sendable (Page.Entry) -> Page.Entry) { self.examine = examine }
+    package init(testCount: Int = 1, _ examine: @escaping @Sendable (Page.Entry) -> Page.Entry) {
+        self.testCount = max(testCount, 1)
+        self.examine = examine
+    }
 
     fileprivate func applied(to page: Page) -> Page {
-        let entries = page.entries.map { $0.item.isTombstone || $0.item.intent != nil ? $0 : examine($0) }
+        var bytesLeft = Self.budgetBytes / testCount
+        let entries = page.entries.map { entry in
+            bytesLeft -= entry.item.value.count
+            return bytesLeft < 0 || entry.item.isTombstone || entry.item.intent != nil ? entry : examine(entry)
+        }
         return Page(entries: entries, next: page.next)
     }
 }
