@@ -71,8 +71,8 @@ package final class DynamoCall {
         }
     }
 
-    /// Runs `work` on a worker thread if it looks at many bytes. Other work is done at once, unless the loop is busy and
-    /// offloads it.
+    /// Runs `work` on a worker thread if it looks at many bytes. Other work is done at once, unless the loop is busy
+    /// and offloads it.
     func compute<Value: Sendable>(
         bytes: Int, isBulk: Bool = false, _ work: @escaping @Sendable () -> Value,
         then proceed: @escaping (Value) -> Void

@@ -101,7 +101,6 @@ final class NodeServices {
             loop: loop, secret: configuration.cluster.secret, certificates: configuration.tls?.messageCertificates)
         transport.traceHeaderLines = { clusterSpans.headerLines(forCalls: $0) }
         self.transport = transport
-        let cluster = configuration.cluster
         let replica = LocalReplica(store: store, workers: workers, metrics: metrics.storage)
         reads = replica.reads
         notebook = Notebook(clock: SystemTimeSource(loop: loop))
@@ -116,7 +115,7 @@ final class NodeServices {
                     notebook: notebook),
                 description: NodeDescription(store, configuration, advertise: advertise),
                 rows: store.clusterRows,
-                contradiction: { $0.contradiction(of: cluster, partitions: partitions) })
+                contradiction: { $0.contradiction(of: configuration.cluster, partitions: partitions) })
         } catch {
             transport.close()
             tracing.close()

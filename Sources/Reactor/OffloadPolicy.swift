@@ -1,7 +1,7 @@
 /// Decides whether the event loop hands small computations to other threads.
 ///
 /// A handover costs processor time, so it pays only while the loop is busy and other cores are free. The loop's own
-/// processor time shows both: on a crowded machine, or under the quota of a cgroup, the loop waits for its core.
+/// processor time shows both: on an overloaded machine, or under the quota of a cgroup, the loop waits for its core.
 package struct OffloadPolicy {
     package enum Mode: String, CaseIterable, Sendable { case auto, always, never }
 

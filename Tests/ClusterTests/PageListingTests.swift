@@ -74,7 +74,11 @@ extension Answer where Value == Coordinator.PageAnswer {
     @Test("A costly filter is left to the request, so that it cannot make the own page late")
     func costlyExaminer() throws {
         let costly = RowExaminer(testCount: RowExaminer.budgetBytes / 2) { $0.examined(to: nil) }
-        #expect(try ReplicaGroup.filled().strongPage { $0.examiner = costly }.text == "a= b= c=3")
+        let page = try ReplicaGroup.filled().strongPage {
+            $0.examiner = costly
+            $0.limit = 10
+        }
+        #expect(page.text == "a= b= c=3")
     }
 
     @Test("[The examined row is outdated] The newer item takes its place, unexamined")

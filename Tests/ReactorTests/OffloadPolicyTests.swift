@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test("A loop that waits for its core does not offload")
-    func crowdedMachine() {
+    func overloadedMachine() {
         #expect(decisions(.auto, [(100, 60), (100, 100), (100, 60)]) == [false, true, false])
     }
 

@@ -1,11 +1,11 @@
-/// The header fields that a signature covers, in the canonical form of AWS: fields of one name are joined by commas, and
-/// each run of white space is one space.
+/// The header fields that a signature covers, in the canonical form of AWS: fields of one name are joined by commas,
+/// and each run of white space is one space.
 struct SignedFields {
     private let head: RequestHead
     /// The places of the signed names in the head.
     private let names: [Range<Int>]
-    /// A field leaves this list when its line is written. [Otherwise: a list that repeats the name of a long field makes
-    /// the node write megabytes.]
+    /// A field leaves this list when its line is written. [Otherwise: a list that repeats the name of a long field
+    /// makes the node write megabytes.]
     private var fields: [(name: Range<Int>, value: Range<Int>)] = []
 
     /// `list` is the part of the head that has the signed names.

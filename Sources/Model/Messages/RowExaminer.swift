@@ -4,9 +4,12 @@
 /// result stays in the row from which it was computed. So it counts only if a quorum confirms the version of that row,
 /// and is dropped with the row otherwise. All other rows reach the request unexamined.
 package final class RowExaminer: Sendable {
-    /// The most work on one page, as the bytes of its items times the tests of the filter. That takes up to a few
-    /// milliseconds. [Otherwise: costly filters occupy all workers, and the own disk seems to stall.]
-    static let budgetBytes: Int = 384 << 10
+    /// The most work on one page, as the bytes of its items times the tests of the filter. That takes up to a
+    /// millisecond. [Otherwise: costly filters occupy all workers, and small requests wait.]
+    static let budgetBytes: Int = 96 << 10
+    /// The same for a page of a long scan, which already yields to small requests. [Otherwise: the own disk seems to
+    /// stall, and the filter runs again on the rows of the others.]
+    private static let bulkBudgetBytes: Int = 512 << 10
 
     private let testCount: Int
     private let examine: @Sendable (Page.Entry) -> Page.Entry
@@ -17,8 +20,8 @@ package final class RowExaminer: Sendable {
         self.examine = examine
     }
 
-    fileprivate func applied(to page: Page) -> Page {
-        var bytesLeft = Self.budgetBytes / testCount
+    fileprivate func applied(to page: Page, isBulk: Bool) -> Page {
+        var bytesLeft = (isBulk ? Self.bulkBudgetBytes : Self.budgetBytes) / testCount
         let entries = page.entries.map { entry in
             bytesLeft -= entry.item.value.count
             return bytesLeft < 0 || entry.item.isTombstone || entry.item.intent != nil ? entry : examine(entry)
@@ -31,7 +34,7 @@ extension RowExaminer: Equatable {
     package static func == (left: RowExaminer, right: RowExaminer) -> Bool { left === right }
 }
 
-/// What a `RowExaminer` has found in an item.
+/// The findings of a `RowExaminer` about one item.
 package struct Examination: Equatable, Sendable {
     /// The size of the value that the examiner has replaced.
     package let storedBytes: Int
@@ -58,6 +61,6 @@ extension PageRequest {
     /// Applies the request's examiner to the page that a store has read for it.
     package func examining(_ page: Page) -> Page {
         guard let examiner, !keysOnly else { return page }
-        return examiner.applied(to: page)
+        return examiner.applied(to: page, isBulk: isBulk)
     }
 }
