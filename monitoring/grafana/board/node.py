@@ -101,7 +101,7 @@ def process(board):
         ),
     )
     board.add(
-        12,
+        8,
         7,
         series(
             "Busy time by thread",
@@ -110,6 +110,13 @@ def process(board):
             "percentunit",
             per("node_id, role", busy_share),
             limit=0.8,
+        ),
+        series(
+            "Offloaded jobs",
+            "Small computations that a busy event loop sets aside, by the thread that runs them. The loop keeps a job "
+            "that is alone, or for which the compute threads have no room.",
+            "ops",
+            per("node_id, role", rate("hedgehog_offloaded_jobs_total")),
         ),
         series(
             "Allocator",
