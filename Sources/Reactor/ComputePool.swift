@@ -10,6 +10,7 @@ package final class ComputePool {
     private final class Lane {
         let inbox = Mailbox<[Work]>(capacity: .max)
         let finishedBatches = Locked(0)
+        var thread: WorkerThread?
         var posted: [[() -> Void]] = []
         var jobCount = 0
     }
@@ -34,7 +35,10 @@ package final class ComputePool {
     }
 
     deinit {
-        for lane in lanes { lane.inbox.close() }
+        for lane in lanes {
+            lane.inbox.close()
+            lane.thread?.join()
+        }
     }
 
     /// Whether `run` is worth its cost at present.
@@ -103,7 +107,7 @@ package final class ComputePool {
         if listener == nil { listener = try? WakeupListener(loop: loop) { [weak self] in self?.completeFinished() } }
         guard let wakeup = listener?.wakeup else { return nil }
         let lane = Lane()
-        let thread = WorkerThread(role: .compute) { [inbox = lane.inbox, finishedBatches = lane.finishedBatches] in
+        lane.thread = WorkerThread(role: .compute) { [inbox = lane.inbox, finishedBatches = lane.finishedBatches] in
             var batches: [[Work]] = []
             while inbox.takeAll(into: &batches) {
                 for batch in batches {
@@ -113,7 +117,7 @@ package final class ComputePool {
                 }
             }
         }
-        guard thread != nil else { return nil }
+        guard lane.thread != nil else { return nil }
         lanes.append(lane)
         return lane
     }
