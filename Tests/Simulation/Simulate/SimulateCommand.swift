@@ -50,7 +50,7 @@ struct SimulateCommand: ParsableCommand {
     @Option(help: "With --mutants: all faults that a script exposes, and the quarter of the others that this picks.")
     var sample: Int?
 
-    @Option(parsing: .upToNextOption, help: "Only count the messages of healthy clusters with so many members.")
+    @Option(parsing: .upToNextOption, help: "Only count messages, rows and bytes with so many healthy members.")
     var countMessages: [Int] = []
 
     @Flag(help: "Continue after a failed seed.")
@@ -105,7 +105,11 @@ struct SimulateCommand: ParsableCommand {
         if let failure = census.failure { throw ValidationError("with \(members) members, \(failure)") }
         print(
             "\(members) members: PutItem \(census.put), Query \(census.query), heartbeats in an interval "
-                + "\(census.heartbeats) of \(census.heartbeatBytes) bytes, others in an idle second \(census.idle)")
+                + "\(census.heartbeats) of \(census.heartbeatBytes) bytes, others in an idle second \(census.idle), "
+                + "bytes in an idle second \(census.idleBytes)")
+        for (name, cost) in [("a Scan", census.pages.scan), ("25 of an index", census.pages.query)] {
+            print(String(format: "  each item of \(name): %.1f rows read, %.0f bytes sent", cost.rows, cost.bytes))
+        }
         fflush(nil)
     }
 

@@ -18,6 +18,9 @@ package struct MessageCensus {
     package private(set) var heartbeatBytes: Int = 0
     /// The other messages of all members in an idle second.
     package private(set) var idle: Double = 0
+    /// The bytes of all messages and answers in an idle second, if the members send heartbeats once a second.
+    package private(set) var idleBytes: Int = 0
+    package private(set) var pages = PageCensus()
     /// The reason why the counts are not valid; nil if they are.
     package private(set) var failure: String?
 
@@ -33,6 +36,7 @@ package struct MessageCensus {
             let page = script.query(at: run.nodes[number % members])
             script.expect(page?.entries.isEmpty == false, otherwise: "a query finds nothing")
         }
+        pages = PageCensus(script)
         failure = run.checker.failure
         for node in run.nodes { node.kill() }
     }
@@ -79,13 +83,20 @@ package struct MessageCensus {
     private mutating func countIdle(_ run: ScriptedRun) {
         var sizes: [Int] = []
         var others = 0
+        var bytes: (gossip: Int, others: Int) = (0, 0)
+        let count = { (message: [UInt8], lane: PeerLane) in
+            if lane == .gossip { bytes.gossip += message.count } else { bytes.others += message.count }
+        }
+        run.network.onAnswer = count
         run.network.onSend = { message, lane in
+            count(message, lane)
             if lane == .gossip { sizes.append(message.count) } else { others += 1 }
         }
         run.run(milliseconds: Self.idleSeconds * 1_000)
         heartbeats = sizes.count
         heartbeatBytes = sizes.reduce(0, +) / max(sizes.count, 1)
         idle = Double(others) / Double(Self.idleSeconds)
+        idleBytes = bytes.gossip + bytes.others / Int(Self.idleSeconds)
     }
 
     /// Counts all messages but heartbeats and those of anti-entropy, including those that follow the answer.

@@ -24,6 +24,8 @@ final class SimulatedDisk {
     var refusesTable: TableName?
     /// Whether backfills, the movers of streams and the sweep of expired items make no progress.
     var delaysBackgroundWork = false
+    /// The rows of all pages that were read.
+    var listedRows = 0
     private(set) var backfills: [IndexPlace: Backfill] = [:]
     private(set) var logs: [TableID: SimulatedLog] = [:]
     /// The range from which the duration of a sync is drawn on a healthy disk.

@@ -41,6 +41,8 @@ final class SimulatedNetwork {
     var holds: ((Message) -> Bool)?
     /// Called with each message that a node sends.
     var onSend: (([UInt8], PeerLane) -> Void)?
+    /// Called with each answer that a node sends.
+    var onAnswer: (([UInt8], PeerLane) -> Void)?
     private(set) var held: [(message: Message, deliver: () -> Void)] = []
 
     init(_ world: World, addresses: [String]) {
@@ -127,7 +129,10 @@ extension SimulatedNetwork {
             delivered += 1
             underWay[target][flight.number] = flight
             listener.process.enqueue { [self] in
-                listener.receive(message, lane) { answer in self.deliver(answer, of: flight, from: listener.process) }
+                listener.receive(message, lane) { [self] answer in
+                    if case .success(let bytes) = answer { onAnswer?(bytes, lane) }
+                    deliver(answer, of: flight, from: listener.process)
+                }
             }
         }
     }

@@ -132,10 +132,15 @@ extension SimulatedStore {
             if disk.damaged.keys.contains(where: { $0.table == request.table.id && range?.contains($0.key) != false }) {
                 throw .damaged(Self.damage)
             }
-            guard let index = request.index else {
-                return request.examining(Page(of: disk.rows(of: request.table.id), request))
-            }
-            return request.examining(Page(of: try disk.positions(in: index, of: request.table), request))
+            let rows =
+                if let index = request.index {
+                    try disk.positions(in: index, of: request.table)
+                } else {
+                    disk.rows(of: request.table.id)
+                }
+            let page = Page(of: rows, request)
+            disk.listedRows += page.entries.count
+            return request.examining(page)
         }
     }
 
