@@ -28,6 +28,7 @@ from traffic import ITEMS_PATH, TABLE, import_lines, write_requests
 ORDERS, INDEX = "orders", "by_seller"
 INDEX_PATH = f"/api/v1/tables/{TABLE}/indexes/{INDEX}"
 LOAD_STEP_ITEMS = 5000
+REPLICAS = 3
 # wrk cannot sign, so it repeats this many requests if signatures are checked.
 SIGNED_REQUESTS = 10_000
 
@@ -145,8 +146,9 @@ class OrderTable:
         lines = self.book.encoded(self.line)
         for start in range(0, len(lines), LOAD_STEP_ITEMS):
             import_lines(self.node, self.table, lines[start:start + LOAD_STEP_ITEMS])
-        wait_until(lambda: all(metric(node, "hedgehog_storage_items", table=self.table) == len(lines)
-                               for node in self.server.nodes),
+        copies = min(len(self.server.nodes), REPLICAS) * len(lines)
+        wait_until(lambda: sum(metric(node, "hedgehog_storage_items", table=self.table)
+                               for node in self.server.nodes) == copies,
                    f"each replica of {self.name} has all orders", CONVERGENCE_SECONDS)
 
     def request(self, operation, marks):

@@ -32,12 +32,14 @@ LARGE_STORE = (
     count("OVERWRITE_SECONDS", 600, "seconds of random PUTs at the last size"),
 )
 APPLICATION = (
-    Parameter("ORDERS", whole_number(5000), 50000, "orders in the group application"),
+    Parameter("ORDERS", whole_number(5000), 50000, "orders in the groups application and members"),
     Parameter("SHAPES", list_of(one_of(*SHAPES)), None, f"their shapes, or else only the first: {','.join(SHAPES)}"),
     Parameter("STORES", list_of(one_of(*STORES)), None, f"only these stores in that group: {','.join(STORES)}"),
     Parameter("APIS", list_of(one_of(*APIS)), None, f"only these APIs in that group: {','.join(APIS)}"),
-    Parameter("OPERATIONS", list_of(one_of(*OPERATIONS)), None, f"only these in that group: {','.join(OPERATIONS)}"),
-    Parameter("ACCESS", flag, False, "1: its nodes have TLS and a secret, and check tokens and signatures"),
+    Parameter("OPERATIONS", list_of(one_of(*OPERATIONS)), None, f"only these in both: {','.join(OPERATIONS)}"),
+    Parameter("ACCESS", flag, False, "1: their nodes have TLS and a secret, and check tokens and signatures"),
+    Parameter("MEMBERS", list_of(one_of("3", "6", "9")), "3,6,9", "the sizes of the clusters in the group members"),
+    Parameter("CLIENTS", list_of(whole_number(1)), "8,128", "its numbers of clients for each member"),
 )
 
 REQUESTS = [
@@ -46,13 +48,14 @@ REQUESTS = [
           count("SECONDS_EACH", 2, "seconds of each run; minor cases take half as long"),
           Parameter("CASES", list_of(one_of(*ALL_GROUPS)), None, f"only these groups: {','.join(ALL_GROUPS)}"),
           count("ITEMS", 5000000, "items of 100 B in the group large"),
-          Parameter("BASELINE", text, None, "an earlier hedgehogdb, for the groups large and application"),
+          Parameter("BASELINE", text, None, "an earlier hedgehogdb, for the groups large, application and members"),
           count("YCSB_ITEMS", 1000000, "items of 1 KiB in the group ycsb"), *APPLICATION,
           count("IDLE", 10000, "idle connections whose memory is measured"), WRITE_DOCUMENT),
          setup=("load",),
          full=["ROUNDS=1 SECONDS_EACH=1 CASES=main,three-nodes IDLE=500",
                "ROUNDS=1 SECONDS_EACH=1 CASES=busy,tls,distant,syncs,statements,streams",
-               "ROUNDS=1 SECONDS_EACH=1 CASES=application ORDERS=5000"], is_alone=True),
+               "ROUNDS=1 SECONDS_EACH=1 CASES=application ORDERS=5000",
+               "ROUNDS=1 SECONDS_EACH=2 CASES=members ORDERS=5000 MEMBERS=6 CLIENTS=2"], is_alone=True),
     Test("load", "load", "wrk against one node, GET and durable PUT, as ratios to a bare libuv server",
          wrk_parameters(3, 5, 64), setup=("load",)),
     Test("request-cost", "request_cost", "instructions, allocations and system calls of nine kinds of requests",
