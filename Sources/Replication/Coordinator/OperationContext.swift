@@ -104,14 +104,15 @@ extension OperationContext {
     }
 
     /// The replicas whose answers count in a read quorum, in the order in which they are asked: this node first, then
-    /// those alive, then those suspect.
+    /// those alive, then those suspect, and among both the nearest first.
     func readers(of replicas: ReplicaSet) -> [MemberIndex] {
         let own = ownReplica(in: replicas)
         var ordered: [MemberIndex] = []
         ordered.reserveCapacity(replicas.members.count)
         if let own, ownReplicaVotes(in: replicas) { ordered.append(own) }
+        let members = services.zoneOrder.sorted(replicas.members, in: roster)
         for wanted in [Liveness.alive, .suspect] {
-            for member in replicas.members where member != own && roster.liveness(of: member) == wanted {
+            for member in members where member != own && roster.liveness(of: member) == wanted {
                 ordered.append(member)
             }
         }

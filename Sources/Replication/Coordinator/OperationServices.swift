@@ -36,6 +36,7 @@ package final class OperationServices {
     /// The members for which a page of a scan has given up waiting.
     let slowScanners: SlowReaders
     let ownPages = OwnPages()
+    let zoneOrder = ZoneOrder()
     let silentReplicas = SilentReplicas()
     package let enablings: StreamEnablings
     /// The keys of the eventually consistent writes that this node has acknowledged in the last two seconds. Eventually
