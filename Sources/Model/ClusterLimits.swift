@@ -150,6 +150,10 @@ package enum ScanLimits {
     /// The factor by which a scan increases the number of rows that it fetches, after a fetch in which most rows were
     /// deleted.
     package static let growth = 4
+    /// The most partitions of a page that are each read from their own replicas. More are read from all members.
+    package static let singlePartitions: Int = 32
+    /// The rows that such a partition is asked for beyond its share of the page.
+    package static let spareRows: Int = 16
     /// The most strong reads that one page of a strong scan or a query runs at the same time.
     package static let concurrentReads: Int = 64
     /// The same while the items are large, or their size is not known yet.

@@ -121,6 +121,9 @@ package struct PageRequest: Equatable, Sendable {
     package var maximumBytes: Int = 1 << 18
     /// A key in the partition that has all rows of the range; nil if any may have some. It is not sent to members.
     package var neighbour: ItemKey?
+    /// Like `neighbour`, for the part of a longer scan that lies in one partition. Such a page still waits in the queue
+    /// of scans. It is not sent to members.
+    package var partitionStart: ItemKey?
     /// Whether a strong read of the page asks all replicas, even if a quorum would do. It is not sent to members.
     package var asksAllReplicas: Bool = false
     /// Whether a strong page has the items that seem expired while expiry is held. It is not sent to members.

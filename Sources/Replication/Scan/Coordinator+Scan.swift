@@ -36,10 +36,16 @@ extension Coordinator {
         _ request: PageRequest, _ consistency: Consistency = .eventual, trace: RequestTrace,
         completion: @escaping (PageAnswer) -> Void
     ) {
-        guard consistency == .eventual, request.index == nil else {
-            return services.scheduler.start(QuorumScan(request, context(trace), completion: completion))
+        let context = context(trace)
+        let read: PartitionWalk.Read = { range, completion in
+            if consistency == .eventual, range.index == nil {
+                context.scheduler.start(ScanOperation(range, context, completion: completion))
+            } else {
+                context.scheduler.start(QuorumScan(range, context, completion: completion))
+            }
         }
-        services.scheduler.start(ScanOperation(request, context(trace), completion: completion))
+        guard PartitionWalk.suits(request, in: services.roster.record) else { return read(request, completion) }
+        PartitionWalk(request, services, read: read, completion: completion).start()
     }
 
     package func count(_ table: TableState, trace: RequestTrace, completion: @escaping (CountAnswer) -> Void) {

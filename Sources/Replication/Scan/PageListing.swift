@@ -1,9 +1,9 @@
 /// Collects the replicas' listings of one page for a `QuorumScan`.
 ///
-/// Usually all members send their rows. But if this node holds the whole range, it reads its own page first. It then
-/// asks only as many others as a quorum needs, and only for the keys and versions up to the end of that page. The rest
-/// are asked if one of these fails or is slow, and at once if the request `asksAllReplicas`. If its own page is late,
-/// all others are asked for their whole rows.
+/// Usually all members send their rows. But if the same replicas hold the whole range, one of them, the source, is read
+/// first: this node if it is one, and otherwise the nearest. Then only as many others are asked as a quorum needs, and
+/// only for the keys and versions up to the end of that page. The rest are asked if one of these fails or is slow, and
+/// at once if the request `asksAllReplicas`. If the source is late, all others are asked for their whole rows.
 final class PageListing {
     /// `valueHolder` is the only member whose rows have values; nil if those of all have them.
     typealias Completion = (MemberRound<Page>.Outcome, [Page?], _ valueHolder: MemberIndex?) -> Void
@@ -13,6 +13,7 @@ final class PageListing {
     private let request: PageRequest
     private let share: PageRequest
     private let context: OperationContext
+    private var source: MemberIndex?
     private var round: MemberRound<Page>?
     private var completion: Completion?
 
@@ -24,7 +25,8 @@ final class PageListing {
         share = request.share(of: record)
         let holdAll = record.next == nil && record.quorums.replicas == record.memberIndexes.count
         // The key decides the order of the replicas, so different ranges ask different members.
-        let key = request.neighbour ?? (holdAll ? ItemKey(stored: request.start ?? request.prefix) : nil)
+        let anyKey = holdAll ? ItemKey(stored: request.start ?? request.prefix) : nil
+        let key = request.neighbour ?? request.partitionStart ?? anyKey
         commonReplicas = key.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
     }
 
@@ -32,23 +34,38 @@ final class PageListing {
     private var quorum: Quorum { PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence }
 
     func start() {
-        guard let replicas = commonReplicas, replicas.members.count > 1, context.ownReplicaVotes(in: replicas),
-            let own = context.roster.selfIndex, !context.services.ownPages.areStalled
+        guard let replicas = commonReplicas, replicas.members.count > 1, let source = chooseSource(among: replicas)
         else { return makeRound(after: nil).start() }
+        self.source = source
         // The disk is noted before the read, because it could get another id before the answer is counted.
-        let holder = context.holder(own)
-        context.services.ownPages.read(.page(share), at: own, over: lane, context) { [self] answer in
+        let holder = context.holder(source)
+        let take = { [self] (answer: Result<PeerAnswer, PeerFailure>) in
             guard completion != nil else { return }
             if let round { round.take(answer, of: holder) } else { askOthers(of: replicas, after: answer, of: holder) }
         }
+        guard source == context.roster.selfIndex else {
+            return context.call(source, .page(share), over: lane, completion: take)
+        }
+        context.services.ownPages.read(.page(share), at: source, over: lane, context, completion: take)
+    }
+
+    /// Returns nil if all replicas had better send their values.
+    private func chooseSource(among replicas: ReplicaSet) -> MemberIndex? {
+        guard let own = context.ownReplica(in: replicas) else {
+            return context.strongReaders(of: replicas).first(where: isPrompt)
+        }
+        return context.ownReplicaVotes(in: replicas) && !context.services.ownPages.areStalled ? own : nil
     }
 
     func endWaitForSlow() {
         if let round { return round.endWaitForSlow() }
-        guard completion != nil, let own = context.roster.selfIndex, !PlantedFault.ownPageAwaited.isPlanted
-        else { return }
-        context.services.ownPages.noteLate()
-        makeRound(after: nil).start(besideLate: own)
+        guard completion != nil, let source, !PlantedFault.ownPageAwaited.isPlanted else { return }
+        if source == context.roster.selfIndex {
+            context.services.ownPages.noteLate()
+        } else {
+            context.services.slowScanners.note(source)
+        }
+        makeRound(after: nil).start(besideLate: source)
     }
 
     func cancel() {
@@ -56,14 +73,14 @@ final class PageListing {
         round.take()?.cancel()
     }
 
-    private func askOthers(of replicas: ReplicaSet, after answer: Result<PeerAnswer, PeerFailure>, of own: Holder) {
+    private func askOthers(of replicas: ReplicaSet, after answer: Result<PeerAnswer, PeerFailure>, of source: Holder) {
         let page: Page? = (try? answer.get()).flatMap(share.page)
         let round = makeRound(after: page)
         if page != nil, !request.asksAllReplicas {
-            round.spares = spares(of: replicas).subtracting([own.member])
+            round.spares = spares(of: replicas).subtracting([source.member])
             round.endsAtWriteQuorum = true
         }
-        round.start(after: (own, answer))
+        round.start(after: (source, answer))
     }
 
     /// Returns the replicas without which the others can agree on a row; none if that takes a slow or a suspect one.
@@ -82,12 +99,12 @@ final class PageListing {
         context.roster.liveness(of: member) == .alive && !context.services.slowScanners.contains(member)
     }
 
-    /// Without a page of this node, the members are asked for their whole rows.
-    private func makeRound(after own: Page?) -> MemberRound<Page> {
-        let asked: PageRequest = own.map { share.versions(upTo: $0.next) } ?? share
-        let allHaveValues: Bool = own == nil || PlantedFault.rowWithoutValueReturned.isPlanted
-        let valueHolder: MemberIndex? = allHaveValues ? nil : context.roster.selfIndex
-        let page = { [share, last = own?.next] (answer: PeerAnswer) -> Page? in
+    /// Without a page of the source, the members are asked for their whole rows.
+    private func makeRound(after first: Page?) -> MemberRound<Page> {
+        let asked: PageRequest = first.map { share.versions(upTo: $0.next) } ?? share
+        let allHaveValues: Bool = first == nil || PlantedFault.rowWithoutValueReturned.isPlanted
+        let valueHolder: MemberIndex? = allHaveValues ? nil : source
+        let page = { [share, last = first?.next] (answer: PeerAnswer) -> Page? in
             share.page(in: answer)?.narrowed(upTo: last)
         }
         let round = MemberRound(.page(asked), context, isAllOrNothing: true, quorum: quorum, value: page) {
@@ -103,8 +120,8 @@ final class PageListing {
 }
 
 extension Page {
-    /// A page that has all keys up to `last` is not the end of the scan. [Otherwise: this node's disk gets another id,
-    /// so that its own page does not count, and the scan ends early.]
+    /// A page that has all keys up to `last` is not the end of the scan. [Otherwise: the source's disk gets another id,
+    /// so that its page does not count, and the scan ends early.]
     fileprivate func narrowed(upTo last: ItemKey?) -> Page {
         let next: ItemKey? = next ?? last
         return Page(entries: entries, next: PlantedFault.narrowedPageEndsScan.isPlanted && next == last ? nil : next)

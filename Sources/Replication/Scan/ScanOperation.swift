@@ -1,7 +1,10 @@
-/// Reads one page of a table: fetches a page from every member that may answer reads, and merges them.
+/// Reads one page of a table: fetches a page from every member that may answer reads, and merges them. For a page of
+/// one partition, only its replicas are asked.
 final class ScanOperation: Operation {
     private let request: PageRequest
     private let context: OperationContext
+    /// The replicas of the page's only partition; nil if it may have rows of any.
+    private var replicas: ReplicaSet?
     private var round: MemberRound<Page>?
     private var completion: ((Coordinator.PageAnswer) -> Void)?
 
@@ -22,6 +25,8 @@ final class ScanOperation: Operation {
         if context.roster.record.memberIndexes.count > 1 { share.examiner = nil }
         let round = MemberRound(
             .page(share), context, isAllOrNothing: true, value: share.page, completion: { [self] in finish($0, $1) })
+        replicas = request.partitionStart.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
+        round.replicas = replicas
         self.round = round
         round.start()
         context.scheduler.limitReaderWait(of: self)
@@ -45,11 +50,19 @@ final class ScanOperation: Operation {
                 page.map { context.roster.valid($0, of: MemberIndex(index)) }
             }
             var merged = PageMerge.merge(valid, for: request)
-            merged.mayMissWrites = context.roster.firstPartition(lacking: .everyWrite) { pages[$0] != nil } != nil
+            merged.mayMissWrites = !meetsEveryWrite { pages[$0] != nil }
             answerUnexpired(of: merged)
         case .tableDeleted: answer(.noTable)
         case .uncovered(let reason): answer(.unavailable(context.services.readUnavailable(reason)))
         }
+    }
+
+    /// Only the page's partitions count. [Otherwise: every export warns.]
+    private func meetsEveryWrite(_ hasAnswered: (MemberIndex) -> Bool) -> Bool {
+        guard let replicas, !PlantedFault.walkJudgesAllPartitions.isPlanted else {
+            return context.roster.firstPartition(lacking: .everyWrite, among: hasAnswered) == nil
+        }
+        return replicas.isQuorum(.everyWrite, where: hasAnswered)
     }
 
     private func answerUnexpired(of page: Page) {
@@ -94,6 +107,7 @@ extension PageRequest {
     package func share(of record: ClusterRecord) -> PageRequest {
         var share = self
         share.neighbour = nil
+        share.partitionStart = nil
         share.asksAllReplicas = false
         share.showsHeldItems = false
         share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
@@ -102,7 +116,7 @@ extension PageRequest {
     }
 
     private func share(_ whole: Int, of record: ClusterRecord, atLeast least: Int) -> Int {
-        guard neighbour == nil else { return whole }
+        guard neighbour == nil, partitionStart == nil else { return whole }
         return min(whole, whole * record.quorums.replicas * 5 / (record.current.members.count * 4) + least)
     }
 }

@@ -25,6 +25,7 @@ struct IndexScript {
         case .scanBesideFrozenMember: scanBesideFrozenMember
         case .scanOfVersions: scanOfVersions
         case .scanNeedsSpare: scanNeedsSpare
+        case .walkOfFive, .walkOfNine: { base in { WalkScript(base).play() } }
         case .queryOfMovedItem: queryOfMovedItem
         case .queryDuringBackfill: queryDuringBackfill
         case .queryAfterRedefinition: queryAfterRedefinition

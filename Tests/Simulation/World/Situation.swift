@@ -288,6 +288,9 @@ package enum Situation: String, CaseIterable, Sendable {
     case scanOfVersions = "scan-of-versions"
     /// Simulated situation: the replica that a strong scan asks first is frozen.
     case scanNeedsSpare = "scan-needs-spare"
+    /// A table with a key schema is scanned on five or nine members, also while some are cut off or frozen.
+    case walkOfFive = "walk-of-five"
+    case walkOfNine = "walk-of-nine"
     /// Simulated situation: one replica still lists an item at its former position.
     case queryOfMovedItem = "query-of-moved-item"
     /// Simulated situation: an index is queried, and nodes restart, before it is built.
