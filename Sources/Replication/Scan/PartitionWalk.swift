@@ -70,16 +70,22 @@ final class PartitionWalk {
         let taken = isReverse ? unread.suffix(count) : unread.prefix(count)
         unread = isReverse ? unread.dropLast(taken.count) : unread.dropFirst(taken.count)
         let parts = requests(for: taken)
-        let round = Gathering<Coordinator.PageAnswer>(count: parts.count) { [self, rowsLeft, bytesLeft] answers in
-            for (place, answer) in answers.enumerated() where completion != nil {
-                add(answer, isLast: unread.isEmpty && place == answers.count - 1)
+        var answers: [Coordinator.PageAnswer?] = parts.map { _ in nil }
+        var used = 0
+        for (place, part) in parts.enumerated() {
+            read(part) { [self, rowsLeft, bytesLeft] answer in
+                answers[place] = answer
+                // A page that is decided does not wait for later partitions.
+                while completion != nil, used < answers.count, let next = answers[used].take() {
+                    used += 1
+                    add(next, isLast: unread.isEmpty && used == answers.count)
+                }
+                guard completion != nil, used == answers.count else { return }
+                // [Otherwise: this node holds the table's only large partition, and the empty ones take a round each.]
+                let isSparse = isEstimated && self.rowsLeft * 4 > rowsLeft * 3 && self.bytesLeft * 4 > bytesLeft * 3
+                proceed(withAtLeast: isSparse ? taken.count * ScanLimits.growth : 1)
             }
-            guard completion != nil else { return }
-            // [Otherwise: this node holds the table's only large partition, and the empty ones take a round each.]
-            let isSparse = isEstimated && self.rowsLeft * 4 > rowsLeft * 3 && self.bytesLeft * 4 > bytesLeft * 3
-            proceed(withAtLeast: isSparse ? taken.count * ScanLimits.growth : 1)
         }
-        for (place, part) in parts.enumerated() { read(part) { round.set($0, at: place) } }
     }
 
     private func proceed(withAtLeast count: Int) {
@@ -101,6 +107,8 @@ final class PartitionWalk {
         // Each may take four times its share, because one that is cut short wastes the rows of all that follow it.
         whole.limit = min(rowsLeft, 4 * rowsLeft / partitions.count + ScanLimits.spareRows)
         whole.maximumBytes = min(bytesLeft, 4 * bytesLeft / partitions.count + 1)
+        // Replicas know the part of a long scan by its limit, and let small requests pass it.
+        if request.isBulk { whole.limit = max(whole.limit, ScanLimits.rowsOfLookup + 1) }
         let parts = partitions.map { partition in
             var part = bounds.narrowing(whole, to: partition..<partition + 1)
             part.partitionStart = ItemKey(stored: bounds.start(of: partition))

@@ -148,8 +148,10 @@ final class QuorumScan: Operation {
     private var allowedReads: Int {
         let maximumBytes = max(request.maximumBytes, 1)
         guard readBytes < maximumBytes else { return 0 }
+        // The partitions of a walk are read side by side, and each has only its share of the page.
+        let parts = request.partitionStart == nil ? 1 : max(ScanLimits.bytesPerRound / maximumBytes, 1)
         let fitting = min(maximumBytes * endedReads / (readBytes + 1), ScanLimits.firstReads * endedReads)
-        return min(max(fitting, ScanLimits.firstReads), ScanLimits.concurrentReads)
+        return max(min(max(fitting, ScanLimits.firstReads / parts), ScanLimits.concurrentReads / parts), 1)
     }
 
     private func readOpenRows() {
