@@ -19,6 +19,7 @@ import random
 import shutil
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.bulk_requests import perform
 from harness.checks import PATIENCE, require, wait_until
@@ -291,7 +292,8 @@ class Rot:
     def _read(self, consistency):
         """Reads all items from every node and compares them with what was written."""
         wrong = []
-        for node in self.cluster.nodes:
+
+        def read_at(node):
             connection = node.connect()
             for start in range(0, self.values.items, PIPELINE):
                 numbers = range(start, min(start + PIPELINE, self.values.items))
@@ -303,6 +305,10 @@ class Rot:
                     if response.status != 200 or response.body.strip() != expected:
                         wrong.append(f"{key(number)} from {node.node_id}: {response.status} {response.body[:200]!r}")
             connection.close()
+
+        # A connection has one request at a time, so the nodes are read side by side.
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(read_at, self.cluster.nodes))
         self.checks.expect(not wrong, f"{consistency} reads of {self.values.items} items from each node return what "
                            f"was written; {len(wrong)} do not {wrong[:3] or ''}")
 
