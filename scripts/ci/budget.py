@@ -19,8 +19,8 @@ class Cost(NamedTuple):
 # The cost of a check that the table does not name.
 USUAL = Cost(1, 1)
 # The runs of these two groups that the table does not name share these costs equally.
-ALL_DRILLS = Cost(30, 0.6)
-ALL_NEMESIS_RUNS = Cost(25, 1)
+ALL_DRILLS = Cost(30, 0.7)
+ALL_NEMESIS_RUNS = Cost(45, 1.2)
 
 # Each key is a target of make, or the whole name of one run or build.
 COSTS: dict[str, Cost] = {
@@ -28,7 +28,7 @@ COSTS: dict[str, Cost] = {
     "build programs": Cost(10, 1.9),
     "build tests": Cost(7, 1.9),
     "build race-test": Cost(3, 1.7),
-    "build fuzzers": Cost(5, 1.7),
+    "build fuzzers": Cost(2, 1.5),
     "build release": Cost(3, 1.5),
     "build release 409589e": Cost(1, 1.5),
     "build release b9ab4e13": Cost(1.7, 1.5),
@@ -42,10 +42,10 @@ COSTS: dict[str, Cost] = {
     "test": Cost(10, 2),
     "test-rocksdb": Cost(3, 1.7),
     "rules QUIET=not": Cost(18, 1.8),
-    "rules QUIET=only WORKERS=1": Cost(3, 1),
+    "rules QUIET=only WORKERS=1": Cost(2, 1.2),
     "request-cost": Cost(5, 1),
     "package-test": Cost(4, 0.5),
-    "check-openapi": Cost(4, 1),
+    "check-openapi": Cost(3, 1),
     "console": Cost(3, 0.7),
     "check-tracing": Cost(2, 1),
     "old-directories": Cost(1, 0.6),
@@ -56,7 +56,7 @@ COSTS: dict[str, Cost] = {
     "surface": Cost(0.5, 0.5),
     "race-test": Cost(2, 2),
     # Campaigns that mostly wait.
-    "healthy-use": Cost(30, 0.5),
+    "healthy-use": Cost(31, 0.35),
     "soak": Cost(30, 0.3),
     "deletes": Cost(3, 0.5),
     "archive-remote": Cost(3, 0.3),
@@ -71,9 +71,9 @@ COSTS: dict[str, Cost] = {
     "outage": Cost(4, 2),
     "change-cost": Cost(4, 2),
     "overload": Cost(6, 1.8),
-    "failover": Cost(3, 1),
-    "zone-failure": Cost(2, 1),
-    "rot": Cost(2, 1),
+    "failover": Cost(2, 0.8),
+    "zone-failure": Cost(1, 0.5),
+    "rot": Cost(6, 1.4),
     "own-writes": Cost(2, 1.5),
     "crash-test": Cost(2, 1),
     "increments": Cost(4, 1),
