@@ -26,6 +26,8 @@ from throughput import Section, ratio
 SETUP = ()
 PARAMETERS = ("orders", "members", "clients", "operations", "access")
 OPERATIONS = ("get", "query", "index", "scan", "update", "put")
+# The metrics count only the messages of these, and not those of pages.
+OF_ONE_ITEM = ("get", "update", "put")
 ZONES = 3
 IDLE_SECONDS = 3
 ONE, SEPARATE, BASELINE = "one cluster", "separate", "baseline"
@@ -136,7 +138,8 @@ class Report:
     def add_counts(self, operation: str, members: int, counts: Counts) -> None:
         name = LABELS[operation][0]
         items = {"scan": SCAN_ITEMS, "index": SHAPES["orders"].orders_each}.get(operation)
-        self.add("counted", f"{name}: messages", members, f"{counts.messages:.1f}")
+        if operation in OF_ONE_ITEM:
+            self.add("counted", f"{name}: messages", members, f"{counts.messages:.1f}")
         if items:
             self.add("counted", f"{name}: rows read for each item", members, f"{counts.rows / items:.1f}")
             self.add("counted", f"{name}: bytes between members for each item", members, f"{counts.bytes / items:,.0f}")
