@@ -1,4 +1,4 @@
-/// The scan that one client requested. It reads the table in rounds, each of which requests one page from all members.
+/// The scan that one client requested. It reads the table in rounds, each of which requests one page of the replicas.
 ///
 /// The cost of a scan follows the rows that it reads, deleted ones included, and not the client's limit. A round
 /// requests about as many rows as the client still needs items, so that a short answer is cheap. If fewer than half of
