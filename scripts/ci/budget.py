@@ -53,6 +53,7 @@ COSTS: dict[str, Cost] = {
     "cli": Cost(0.4, 0.3),
     "collapsed-paths": Cost(0.3, 0.7),
     "environments": Cost(0.3, 0.4),
+    "upgrade-test RELEASE=b0bf7e45 MEMBERS=6": Cost(2.5, 1.5),
     "surface": Cost(0.5, 0.5),
     "race-test": Cost(2, 2),
     # Campaigns that mostly wait.

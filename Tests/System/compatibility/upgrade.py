@@ -1,10 +1,12 @@
-"""Replaces the program of three nodes by another build, one node at a time, while the cluster serves strong operations.
+"""Replaces the program of all nodes by another build, one node at a time, while the cluster serves strong operations.
 
 OLD is the hedgehogdb of an earlier commit. Its data directories hold items, tombstones and hints when the new program
 opens them, and in each step nodes of both programs form every quorum. The last step goes back to OLD on one node, which
 must work if both programs have the same feature level; otherwise OLD may refuse the directory.
 
 While a node is down, more tables are created than one heartbeat names. rolling_upgrade.py is the second part.
+
+More than three MEMBERS are in three zones.
 """
 
 import os
@@ -13,11 +15,10 @@ import time
 
 from harness.bulk_requests import perform
 from harness.checks import CheckFailed, require, wait_until
-from harness.cluster import Cluster
 from harness.convergence import wait_until_settled
 from harness.node import BINARY, ROOT, Node, NodeFailure
 from harness.node_queries import ask_json
-from compatibility.rolling_upgrade import RollingUpgrade
+from compatibility.rolling_upgrade import RollingUpgrade, cluster_of
 
 TABLE = "upgrade"
 ITEMS_WHILE_DOWN = 50
@@ -86,7 +87,7 @@ def switch(cluster, number, binary, items, tables=None):
     status = cluster.terminate(number)
     require(status == 0, f"{node.node_id} ends with status 0 after SIGTERM")
     for index in range(ITEMS_WHILE_DOWN):
-        items.put(others[index % 2], f"missed-by-{number}-{index}", index)
+        items.put(others[index % len(others)], f"missed-by-{number}-{index}", index)
     if tables:
         make_tables(others, tables)
     node.binary = binary
@@ -94,9 +95,9 @@ def switch(cluster, number, binary, items, tables=None):
     if tables:
         learn_tables(node, tables)
     for index in range(ITEMS_WHILE_DOWN):
-        items.put(cluster.nodes[index % 3], f"after-{number}-{index}", index)
+        items.put(cluster.nodes[index % len(cluster.nodes)], f"after-{number}-{index}", index)
         if index % 5 == 0:
-            items.delete(cluster.nodes[(index + 1) % 3], f"missed-by-{number}-{index}")
+            items.delete(cluster.nodes[(index + 1) % len(cluster.nodes)], f"missed-by-{number}-{index}")
     items.check(cluster.nodes)
     problem = wait_until_settled(cluster, SETTLE_SECONDS)
     problem = problem and f": {problem}"
@@ -144,9 +145,9 @@ def steps(cluster, old, count, raises_level):
     cluster.make_table(TABLE)
     items = Items()
     for index in range(count):
-        items.put(cluster.nodes[index % 3], f"item-{index}", index)
+        items.put(cluster.nodes[index % len(cluster.nodes)], f"item-{index}", index)
     for index in range(0, count, 7):
-        items.delete(cluster.nodes[index % 3], f"item-{index}")
+        items.delete(cluster.nodes[index % len(cluster.nodes)], f"item-{index}")
     level = present_level(cluster.node(1))
     for number in cluster.numbers:
         switch(cluster, number, BINARY, items, tables="by-old" if number == 1 else None)
@@ -165,7 +166,7 @@ def run(test):
     new_level = level_of(BINARY, os.path.join(test.folder, "single-new"))
     require(old_level <= new_level, f"the old program has feature level {old_level}, and the new one {new_level}")
     raises_level = old_level < new_level
-    cluster = Cluster(test.folder, flags=["--log-format", "text", "--access-log", "errors"])
+    cluster = cluster_of(test.values.members, test.folder, flags=["--log-format", "text", "--access-log", "errors"])
     for node in cluster.nodes:
         node.binary = old
     test.at_end(cluster.end)
