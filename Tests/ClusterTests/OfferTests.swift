@@ -19,7 +19,7 @@ import Testing
         #expect(group.nodes[0].observer.events.contains(.fencing(.ended(rounds: 1))))
     }
 
-    @Test("Other quorums, an earlier feature level and a coordinator without a replica take two rounds")
+    @Test("Other quorums and earlier feature levels take two rounds")
     func twoRounds() throws {
         let cases: [(ReplicaGroup, coordinator: MemberIndex)] = [
             (try ReplicaGroup(5, level: .offers), 0),
@@ -131,6 +131,41 @@ import Testing
         #expect(group.offerResults == [.accepted, .accepted])
     }
 
+    @Test("A coordinator without a replica asks the nearest one for the fence, and sends it the row last")
+    func outsider() throws {
+        let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
+        #expect(group.edit("a", at: 3).value?.isWritten == true)
+        #expect(group.calls == ["0: fence k", "1: offer k", "2: offer k", "0: put k"])
+        #expect(group.nodes.allSatisfy { $0.store.fences.isEmpty })
+        guard case .offer(_, _, let offer) = group.delivered[1].message.call.operation else { return }
+        #expect(offer.grantor == .init(member: 0, storeID: group.nodes[3].calls.storeID(of: 0), bootNonce: 1))
+    }
+
+    @Test("Only the first edit waits for a frozen near replica, and offers return after two seconds")
+    func frozenGrantor() throws {
+        let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
+        group.held = { $0.to == 0 }
+        let first = group.edit("a", at: 3)
+        #expect(first.value == nil)
+        group.advance(OfferPolicy.ownFenceMilliseconds)
+        #expect(first.value?.isWritten == true)
+        #expect(group.edit("b", at: 3).value?.isWritten == true)
+        group.release()
+        group.advance(CoordinatorLimits.slowMilliseconds)
+        group.edit("c", at: 3)
+        #expect(group.offerResults(at: 3) == [.slowDisk, .slowDisk, .accepted])
+    }
+
+    @Test("A near replica gets more time for its grant while all peers take long")
+    func patience() {
+        let policy = OfferPolicy(clock: ManualTimeSource())
+        for _ in 0..<1_000 { policy.noteFastestPeer(nanoseconds: 30_000_000) }
+        #expect(policy.patienceMilliseconds(isOwn: true) == 10)
+        #expect((110...120).contains(policy.patienceMilliseconds(isOwn: false)))
+        for _ in 0..<1_000 { policy.noteFastestPeer(nanoseconds: 2_000_000_000) }
+        #expect(policy.patienceMilliseconds(isOwn: false) <= CoordinatorLimits.readerWaitMilliseconds)
+    }
+
     @Test("An offer whose commit has failed holds up a recovery until its key is settled")
     func failedCommit() {
         let node = group.nodes[2]
@@ -164,8 +199,10 @@ extension ReplicaGroup {
         delivered.map { "\($0.message.to.rawValue): \($0.message.call.operation.summary)" }
     }
 
-    fileprivate var offerResults: [OfferResult] {
-        nodes[0].observer.events.compactMap { if case .fencing(.offer(let result)) = $0 { result } else { nil } }
+    fileprivate var offerResults: [OfferResult] { offerResults(at: 0) }
+
+    fileprivate func offerResults(at node: MemberIndex) -> [OfferResult] {
+        nodes[node].observer.events.compactMap { if case .fencing(.offer(let result)) = $0 { result } else { nil } }
     }
 }
 

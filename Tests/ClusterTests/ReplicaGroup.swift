@@ -116,7 +116,7 @@ final class ReplicaGroup {
 
         func storeID(of member: MemberIndex) -> StoreID { replaced[member] ?? record.members[member].storeID }
 
-        func bootNonce(of member: MemberIndex) -> UInt64? { 1 }
+        var bootNonces: [UInt64?] { record.members.map { _ in 1 } }
 
         var ownIsConfirmed: Bool { !group.unconfirmed.contains(index) }
 

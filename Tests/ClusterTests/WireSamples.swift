@@ -104,6 +104,11 @@ enum WireSamples {
         .fence(users, key("a"), FenceRequest(version, known: nil)),
         .fence(long, longKey, FenceRequest(version, known: version, settles: true)),
         .offer(users, key("a"), Offer(conditional, base: .zero, clusterMilliseconds: 0, bootNonce: .max)),
+        .offer(
+            users, key("a"),
+            Offer(
+                conditional, base: version, clusterMilliseconds: 1, bootNonce: 2,
+                grantor: .init(member: 255, storeID: StoreID(high: 3, low: .max), bootNonce: 4))),
         .offer(long, longKey, Offer(conditional, base: version, clusterMilliseconds: .max, bootNonce: 7)),
         .settleFences(olderThanMilliseconds: .max),
         .readVote(after: nil),
@@ -299,6 +304,7 @@ enum WireSamples {
             bootstrap: BootstrapView(expected: 0, record: record(members: 1), isBootstrapped: true, acceptedBy: []),
             catalog: [users, usersDeleted, long], wallMilliseconds: WireLimits.wallMilliseconds),
         gossipWithProperties,
+        gossipWithReport.brief(ClusterDigest(recordHash: .max, members: 7)),
     ]
 
     static var gossipWithProperties: GossipMessage {

@@ -1,7 +1,7 @@
 /// Sends a heartbeat to every known node once per interval. A heartbeat and its response each carry the sender's
 /// address, the id of its data directory, the nodes it knows, its progress in bootstrapping the cluster, and the digest
-/// of its table catalog. All-to-all heartbeats are cheap in a small cluster, and the failure detector relies only on
-/// responses that this node itself received.
+/// of its table catalog. Nodes that agree on the record and the members send a `ClusterDigest` in their place. The
+/// failure detector relies only on responses that this node itself received.
 final class Gossip {
     private let settings: MemberSettings
     private let store: any ReplicaStore
@@ -51,6 +51,7 @@ final class Gossip {
     private var pages: CatalogPages
     private let properties: KnownProperties
     private var earlierPeers: EarlierPeers = EarlierPeers()
+    private var peerDigests = PeerDigests()
     private let arrears: Arrears
     private let pacer: Pacer
     /// The boot nonce in the last heartbeat of each node.
@@ -111,6 +112,7 @@ final class Gossip {
         let skipped = allMembersAnswer ? ownAddresses.union(ownNames) : ownAddresses
         let seeds = settings.seeds.filter { !addresses.contains($0) && !skipped.contains($0) }
         failures = failures.filter { addresses.contains($0.key) || seeds.contains($0.key) }
+        peerDigests.keep(only: addresses)
         for node in known { send(to: node.address, target: node.nodeID) }
         for seed in seeds { send(to: seed, target: nil) }
     }
@@ -137,12 +139,19 @@ final class Gossip {
         var heartbeat = message(to: target)
         let allowsEarlier = heartbeat.bootstrap.record?.level ?? .first == .first
         if allowsEarlier, earlierPeers.contains(address) { heartbeat.properties = nil }
+        let record = bootstrap.bootstrapped
+        // The others may know a later state of a member that does not answer this node.
+        if !membership.hasSuspects { heartbeat = peerDigests.shortened(heartbeat, for: address) }
+        let digest = heartbeat.bootstrap.digest
         transport.send(heartbeat.encoded, over: .gossip, to: address, timeoutMilliseconds: timeout) { [self] result in
             inFlight.remove(address)
+            if let digest, peerDigests.isUnread(digest, at: address, result) {
+                return send(to: address, target: target)
+            }
             if allowsEarlier, earlierPeers.learn(result, from: address) { return send(to: address, target: target) }
             let isFailure = if case .failure = result { true } else { false }
             if let target { onRoundTrip?(target, sentAt, !isFailure) }
-            answered(result, from: address, target: target, sentAt: sentAt, sentAs: own)
+            answered(result, from: address, target: target, sentAt: sentAt, sentAs: own, under: record)
             // A failed heartbeat is sent again at once if the peer's own heartbeat has arrived since it was sent, which
             // shows that the network works again. [Otherwise: a heartbeat sent during an outage times out after the
             // outage has ended. Until the next regular heartbeat, this node treats the peer as dead and refuses
@@ -261,7 +270,7 @@ final class Gossip {
 extension Gossip {
     private func answered(
         _ result: Result<[UInt8], PeerFailure>, from address: String, target: NodeID?, sentAt: UInt64,
-        sentAs own: NodeDescription
+        sentAs own: NodeDescription, under record: ClusterRecord?
     ) {
         let earlier = rejecting.removeValue(forKey: address) ?? 0
         defer { rejecting[address]? += earlier }
@@ -279,7 +288,13 @@ extension Gossip {
                 return
             }
             do throws(WireError) {
-                learn(try GossipMessage(decoding: bytes), from: address, sentAt: sentAt, sentAs: own)
+                let response = try GossipMessage(decoding: bytes)
+                peerDigests.note(response, from: address)
+                guard let whole = response.completed(with: record) else {
+                    failures[address] = "the response from \(address) has the digest of another cluster record"
+                    return
+                }
+                learn(whole, from: address, sentAt: sentAt, sentAs: own)
             } catch {
                 failures[address] = "the response from \(address) is not a gossip message: \(error)"
             }
@@ -341,10 +356,16 @@ extension Gossip {
     /// Handles a heartbeat. Returns the response, or the reason why the sender is rejected.
     func receive(_ message: GossipMessage) -> Result<GossipMessage, PeerRejection> {
         if message.properties != nil { earlierPeers.remove(message.sender.address) }
-        return respond(to: message).map {
+        guard let whole = message.completed(with: bootstrap.bootstrapped) else {
+            // The digest of another record asks for the whole heartbeat.
+            let other = ClusterDigest(recordHash: bootstrap.bootstrapped?.hash ?? 0, members: 0)
+            return .success(self.message(to: nil).brief(other))
+        }
+        return respond(to: whole).map {
             var response = $0
             if message.properties == nil { response.properties = nil }
-            return response
+            guard let digest = message.bootstrap.digest, digest == ClusterDigest(of: response) else { return response }
+            return response.brief(digest)
         }
     }
 

@@ -47,6 +47,11 @@ final class MemberPolicy: ReplicaPolicy {
         // with it the only fence. B restarts before it has stored A's new store id, and accepts A's late offer.]
         let isAddressee = offer.bootNonce == roster.selfIndex.flatMap(roster.bootNonce)
         guard isAddressee || PlantedFault.offerIgnoresProcess.isPlanted else { return .restart }
+        // [Otherwise: A grants the fence, loses its disk, recovers, and acknowledges a lower write with C. Then B
+        // accepts the offer, whose sender is unchanged.]
+        if let grantor = offer.grantor, !roster.confirms(grantor), !PlantedFault.grantorNotChecked.isPlanted {
+            return .restart
+        }
         // [Otherwise: a machine that was paused computes an expiry in the past.]
         if PlantedFault.offerIgnoresTime.isPlanted { return nil }
         guard let now = time.confirmedMilliseconds else { return .time }

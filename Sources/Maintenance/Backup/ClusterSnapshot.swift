@@ -25,7 +25,9 @@ package final class ClusterSnapshot {
     private(set) var isTimeConfirmed: Bool = false
     package private(set) var readAtMilliseconds: UInt64
     var sources: [MemberIndex: Source] = [:]
-    private let services: OperationServices
+    /// The monotonic time at which a page of partitions has last asked all sources.
+    var allAskedAtMilliseconds: UInt64 = 0
+    let services: OperationServices
     let record: ClusterRecord
     let placement: [PartitionReplicas]
     private(set) var catalog: Catalog
@@ -139,6 +141,7 @@ package final class ClusterSnapshot {
         request.after = after
         request.limit = BackupLimits.rowsPerPage
         request.maximumBytes = BackupLimits.bytesPerPage
+        if record.walksPartitions(of: table) { return walk(request, of: table, completion: completion) }
         let share = request.share(of: record)
         let call = { (_: MemberIndex, token: UInt64) in SnapshotCall.page(token: token, share) }
         askAll(call, accept: share.page) { [self] pages in

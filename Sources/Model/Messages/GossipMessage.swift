@@ -13,8 +13,8 @@ package struct GossipMessage: Equatable, Sendable {
     package let seen: NodeDescription?
     /// The other nodes that answer the sender's heartbeats. From them the recipient learns of nodes that it does not
     /// know yet.
-    package let known: [NodeDescription]
-    package let bootstrap: BootstrapView
+    package var known: [NodeDescription]
+    package var bootstrap: BootstrapView
     /// The digest of the sender's table catalog: its list of all tables, deleted ones included. If the recipient's
     /// digest differs, the two nodes send each other their catalogs in later heartbeats.
     package let catalogDigest: UInt64
@@ -94,6 +94,8 @@ package struct BootstrapView: Equatable, Sendable {
     /// The nodes known to have accepted the cluster configuration proposed at bootstrap. The configuration takes effect
     /// when every node that it lists has accepted it.
     package let acceptedBy: [NodeID]
+    /// Set in a brief heartbeat, which has no record.
+    package var digest: ClusterDigest?
 
     package init(expected: Int, record: ClusterRecord?, isBootstrapped: Bool, acceptedBy: [NodeID]) {
         self.expected = expected

@@ -53,6 +53,10 @@ package struct FeatureLevel: Comparable, Sendable, CustomStringConvertible {
     package static let offers: FeatureLevel = FeatureLevel(7)
     /// All members report in their heartbeats that their clocks have skipped, and that they hold expiry.
     package static let holdReports = FeatureLevel(8)
+    /// All members answer the offers of a coordinator that is no replica of the key.
+    package static let nearOffers = FeatureLevel(8)
+    /// All members read heartbeats that have a digest in place of the record and the other members.
+    package static let briefHeartbeats = FeatureLevel(8)
     /// The highest level that this program knows.
     package static let latest = FeatureLevel(8)
 

@@ -27,7 +27,7 @@ class ChangeGroup {
 
     var acks: Int { 0 }
 
-    /// Whether the changes are being decided on a row that only this node's replica has reported.
+    /// Whether the changes are being decided on a row that only one replica has reported.
     var hasUnconfirmedBase: Bool { false }
 
     /// Begins an attempt for the changes that have no answer.
@@ -38,6 +38,7 @@ class ChangeGroup {
     /// [With the promises of the previous replicas: a new one, which has promised nothing, acknowledges an older write.
     /// The change was computed without that write, and overwrites it.]
     final func membersChanged() {
+        if PlantedFault.offerUnderLaterRecord.isPlanted, hasUnconfirmedBase { return }
         replicas = ReplicaSet(table: replicas.table, key: replicas.key, in: context.roster)
         cancelRounds()
         begin()

@@ -149,7 +149,7 @@ extension Coordinator {
     }
 
     private func isOwnCurrent(in replicas: ReplicaSet) -> Bool {
-        !services.arrears.isOwnBehind && !services.offeredRows.contains(replicas.place)
+        !services.arrears.isOwnBehind && services.offeredRows.grantor(at: replicas.place) == nil
     }
 
     private func answerFromMemory(

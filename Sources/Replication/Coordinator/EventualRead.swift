@@ -21,8 +21,8 @@ final class EventualRead: Operation {
     /// limited time for this replica before asking others, so that the client sees its write. Nil if there was no
     /// recent write, or once the wait has ended.
     private var awaited: MemberIndex?
-    /// Whether this node's replica had yet to store an accepted offer of the key when the read began.
-    private var lacksOfferedRow: Bool = false
+    /// The replica that had yet to store an accepted offer of the key when the read began.
+    private var grantor: MemberIndex?
     private var completion: ((Coordinator.ReadAnswer) -> Void)?
     private var failures: ReplicaFailures = ReplicaFailures()
 
@@ -44,7 +44,7 @@ final class EventualRead: Operation {
     func start() {
         let readers = context.eventualReaders(of: replicas)
         if context.services.acknowledgedWrites.contains(replicas.place) { awaited = readers.first }
-        lacksOfferedRow = context.services.offeredRows.contains(replicas.place)
+        grantor = context.services.offeredRows.grantor(at: replicas.place)
         unasked = readers.reversed()
         askNext()
     }
@@ -113,8 +113,7 @@ final class EventualRead: Operation {
     }
 
     private func confirm(_ row: StoredItem?, of reader: MemberIndex) {
-        let isOwn = reader == context.roster.selfIndex
-        let isBehind = context.services.arrears.isBehind(reader) || isOwn && lacksOfferedRow
+        let isBehind = context.services.arrears.isBehind(reader) || reader == grantor
         let witnesses = isBehind ? context.witnesses(for: reader, in: replicas) : []
         guard !witnesses.isEmpty else { return conclude(row) }
         state = .confirming(row, witnesses: Set(witnesses))

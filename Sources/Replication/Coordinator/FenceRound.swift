@@ -2,18 +2,18 @@
 /// that no older write can reach its quorum any more: the second of a conditional write's three rounds. The newest item
 /// that these replicas hold is then the one to compute the new value from.
 ///
-/// For an offer, it asks only this node's replica, unless that fails or is slow.
+/// For an offer, it asks only one replica, the grantor, unless that fails or is slow.
 ///
 /// Invariants, which hold whatever the replicas answer:
 /// - Each replica is asked once, or again with a newer table, and so grants or refuses the fence once.
-/// - A grant of this node's replica alone is reported only while no other replica has been asked.
+/// - A grant of the grantor alone is reported only while no other replica has been asked.
 final class FenceRound {
     enum Outcome {
         /// A quorum of replicas has promised to refuse writes of the key that are older than this conditional write.
         /// The value is the item that the write will replace, or nil if these replicas are known to hold none.
         case granted(StoredItem?)
-        /// This node's replica has granted the fence, and holds this row. No other has been asked for it.
-        case grantedByOwn(StoredItem?)
+        /// The grantor of an offer has granted the fence, and holds this row. No other replica has been asked for it.
+        case grantedByOne(StoredItem?)
         /// Replicas rejected the prepare phase of the conditional write, because a newer write of the key is stored or
         /// under way. The version of that newer write is at least `by`.
         case fenced(by: Version)
@@ -45,7 +45,7 @@ final class FenceRound {
     private var pending: [MemberIndex] = []
     private var failures = ReplicaFailures()
     private var completion: ((Outcome) -> Void)?
-    /// Set while only this node's replica has been asked. It receives the reason why the others are asked, too.
+    /// Set while only the grantor has been asked. It receives the reason why the others are asked, too.
     private var onWidened: ((OfferResult) -> Void)?
     /// Nil once this node's replica has been timed.
     private var ownAskedAtNanoseconds: UInt64?
@@ -71,26 +71,35 @@ final class FenceRound {
 
     /// The grant comes after the sync. [With an offer before it: A restarts without the fence, and acknowledges a lower
     /// write with C. Then B accepts the offer, which overwrites that write.]
-    func start(atOwn own: MemberIndex, onWidened: @escaping (OfferResult) -> Void) {
+    func start(at grantor: MemberIndex, onWidened: @escaping (OfferResult) -> Void) {
         self.onWidened = onWidened
-        ownAskedAtNanoseconds = beganAtNanoseconds
-        pending = [own]
-        ask(own)
-        if PlantedFault.offerBeforeOwnFence.isPlanted { context.enqueue { self.finish(.grantedByOwn(self.known)) } }
-        context.scheduler.resume(afterMilliseconds: OfferPolicy.ownFenceMilliseconds) {
-            guard self.onWidened != nil else { return }
-            // A disk that hangs gives no answer by which it could be timed.
-            self.timeOwnReplica()
-            self.widen(beyond: own, because: .slowDisk)
+        let isOwn = grantor == context.roster.selfIndex
+        if isOwn { ownAskedAtNanoseconds = beganAtNanoseconds }
+        pending = [grantor]
+        ask(grantor)
+        if PlantedFault.offerBeforeOwnFence.isPlanted { context.enqueue { self.finish(.grantedByOne(self.known)) } }
+        context.scheduler.resume(afterMilliseconds: context.services.offerPolicy.patienceMilliseconds(isOwn: isOwn)) {
+            self.endWaitForGrantor()
         }
     }
 
-    /// From now on, the version makes no offer. [Otherwise: B's grant is taken for that of this node, and B also
+    private func endWaitForGrantor() {
+        guard onWidened != nil, let grantor = pending.first else { return }
+        if grantor == context.roster.selfIndex {
+            // A disk that hangs gives no answer by which it could be timed.
+            timeOwnReplica()
+        } else {
+            context.services.offerPolicy.noteLate(grantor, at: replicas.place)
+        }
+        widen(beyond: grantor, because: .slowDisk)
+    }
+
+    /// From now on, the version makes no offer. [Otherwise: B's grant is taken for that of the grantor, and B also
     /// accepts the offer. One replica has then promised in place of two.]
-    private func widen(beyond own: MemberIndex, because reason: OfferResult) {
+    private func widen(beyond grantor: MemberIndex, because reason: OfferResult) {
         onWidened?(reason)
         if !PlantedFault.offerAfterAskingOthers.isPlanted || reason != .slowDisk { onWidened = nil }
-        ask(liveOf: replicas.members.filter { $0 != own })
+        ask(liveOf: replicas.members.filter { $0 != grantor })
     }
 
     private func ask(liveOf members: [MemberIndex]) {
@@ -138,7 +147,9 @@ final class FenceRound {
                 precondition(
                     pending.isEmpty && grants.count == 1 || PlantedFault.offerAfterAskingOthers.isPlanted,
                     "a fence for an offer has asked another replica")
-                return finish(.grantedByOwn(item))
+                // The timer of the wait keeps this object, which need not keep the row.
+                grants.removeLast()
+                return finish(.grantedByOne(item))
             }
         case .success(.fenced(let version)):
             refusedBy = max(refusedBy ?? .zero, version)

@@ -50,7 +50,7 @@ extension FencedWrite {
         let version: Version
         /// The table with the newest options that the replicas have reported.
         let table: TableState
-        /// Whether only this node's replica has granted the fence. The row must then be offered, and not written.
-        let isOwnOnly: Bool
+        /// Set if only one replica has granted the fence. The row must then be offered, and not written.
+        let plan: OfferPlan?
     }
 }

@@ -8,7 +8,7 @@
 ///    another coordinator has made a newer fence meanwhile. The operation then starts over, and first checks in the
 ///    item's list of recent changes whether the refused write took effect after all.
 ///
-/// A coordinator that is one of three replicas usually joins rounds 2 and 3 into an `Offer`.
+/// With three replicas, a coordinator usually joins rounds 2 and 3 into an `Offer`.
 ///
 /// This is CASPaxos (Rystsov, 2018), with each item as a register. An unconditional write is an accept that may skip
 /// the prepare, because it depends on no earlier value. The same three rounds also decide the outcome of an
@@ -19,6 +19,8 @@ final class FencedWrite: ChangeGroup {
     /// The highest version of the key that this operation has seen. Each attempt to write uses a higher version.
     private var highest: Version = .zero
     private var startsOver = 0
+    /// The plan of the offer that the running fence is to lead to; nil if it asks all replicas from the start.
+    private var plan: OfferPlan?
     /// The approximate size of the value to be written, in bytes, which counts against each replica's limit for
     /// unanswered writes.
     private var valueBytes = 0
@@ -28,7 +30,7 @@ final class FencedWrite: ChangeGroup {
 
     override var acks: Int { if case .writing(let round) = phase { round.acks } else { 0 } }
 
-    override var hasUnconfirmedBase: Bool { if case .deciding(let grant) = phase { grant.isOwnOnly } else { false } }
+    override var hasUnconfirmedBase: Bool { if case .deciding(let grant) = phase { grant.plan != nil } else { false } }
 
     override func begin() {
         guard case .idle = phase else { preconditionFailure("a conditional write began during its own attempt") }
@@ -166,8 +168,9 @@ extension FencedWrite {
         }
         enter(.fencing(round))
         countRound()
-        guard cause == .guess, let own = offeringMember() else { return round.start() }
-        round.start(atOwn: own) { self.note($0) }
+        plan = cause == .guess ? planOffer() : nil
+        guard let plan else { return round.start() }
+        round.start(at: plan.grantor) { self.note($0) }
     }
 
     private func fenced(_ outcome: FenceRound.Outcome, under version: Version, for cause: FenceCause) {
@@ -176,10 +179,10 @@ extension FencedWrite {
         let table = round.newerTable ?? replicas.table
         switch outcome {
         case .granted(let found):
-            prepareBase(found, under: Grant(version: version, table: table, isOwnOnly: false), for: cause)
-        case .grantedByOwn(let found):
-            precondition(cause == .guess, "a fence other than the first has asked only this node's replica")
-            prepareBase(found, under: Grant(version: version, table: table, isOwnOnly: true), for: cause)
+            prepareBase(found, under: Grant(version: version, table: table, plan: nil), for: cause)
+        case .grantedByOne(let found):
+            precondition(plan != nil, "a fence that is to lead to no offer has asked only one replica")
+            prepareBase(found, under: Grant(version: version, table: table, plan: plan), for: cause)
         case .fenced(let other):
             highest = max(highest, other)
             startOver(after: version)
@@ -207,7 +210,8 @@ extension FencedWrite {
         guard changes.first?.isReady(for: shown) ?? true else {
             return prepareFirst(for: shown) { self.awaitDecision(on: base) }
         }
-        if grant.isOwnOnly { offer(under: grant, replacing: base) } else { write(under: grant, replacing: base) }
+        guard let plan = grant.plan else { return write(under: grant, replacing: base) }
+        offer(by: plan, under: grant, replacing: base)
     }
 
     /// Whether cluster time has turned out to be far ahead of the version, which dates the step of each change.
@@ -308,26 +312,29 @@ extension FencedWrite {
     }
 }
 
-// The second and the third round in one. Only this node's replica grants the fence beforehand, and the others get the
-// result as an `Offer`. Any doubt falls back to the two rounds, under a new version.
+// The second and the third round in one. Only one replica grants the fence beforehand, and the others get the result
+// as an `Offer`. Any doubt falls back to the two rounds, under a new version.
 extension FencedWrite {
-    /// Returns this node if its replica alone is to be asked for the fence.
-    private func offeringMember() -> MemberIndex? {
-        guard OfferPolicy.isSafe(for: replicas, context) else { return nil }
-        guard let obstacle = context.services.offerPolicy.obstacle(for: replicas, context.services) else {
-            return context.roster.selfIndex
+    /// Returns nil if all replicas are to be asked for the fence.
+    private func planOffer() -> OfferPlan? {
+        let services = context.services
+        guard let grantor = OfferPolicy.grantor(among: replicas, context) else { return nil }
+        guard let obstacle = services.offerPolicy.obstacle(for: replicas, grantor: grantor, services) else {
+            return OfferPlan(grantor: grantor, in: context.roster)
         }
         note(obstacle)
         return nil
     }
 
-    /// `base` is the row of this node's replica, or its tombstone if it is due.
-    private func offer(under grant: Grant, replacing base: StoredItem?) {
-        guard let now = context.services.time.confirmedMilliseconds, context.ownReplicaVotes(in: replicas) else {
+    /// `base` is the row of the grantor, or its tombstone if it is due.
+    private func offer(by plan: OfferPlan, under grant: Grant, replacing base: StoredItem?) {
+        guard plan.isValid(in: context.roster), let now = context.services.time.confirmedMilliseconds else {
             return fallBack(because: .degraded)
         }
         let (write, item) = beginAttempt(under: grant, replacing: base)
-        let round = OfferRound(item, replicas, context) { [self] in offered($0, write, item, under: grant.version) }
+        let round = OfferRound(item, plan, replicas, context) { [self, fence = grant.version] in
+            offered($0, write, item, under: fence)
+        }
         enter(.offering(round))
         round.start(base: base?.version ?? .zero, table: grant.table, clusterMilliseconds: now)
     }

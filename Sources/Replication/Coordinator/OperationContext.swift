@@ -123,9 +123,9 @@ extension OperationContext {
     /// the order of `readers(of:)`, except that other nodes that were slow in the last two seconds come last.
     func strongReaders(of replicas: ReplicaSet) -> [MemberIndex] {
         var ordered = readers(of: replicas)
-        // This saves the write-back of a row that this node's replica is about to store.
-        if services.offeredRows.contains(replicas.place), ownReplicaVotes(in: replicas) {
-            ordered.append(ordered.removeFirst())
+        // This saves the write-back of a row that the grantor of an offer is about to store.
+        if let index = services.offeredRows.grantor(at: replicas.place).flatMap(ordered.firstIndex) {
+            ordered.append(ordered.remove(at: index))
         }
         services.silentReplicas.moveToEnd(of: &ordered)
         services.outrunReaders.moveToEnd(of: &ordered)

@@ -316,23 +316,22 @@ final class WriteRound {
 
 // The end of a conditional write whose offer a replica has accepted.
 extension WriteRound {
-    /// Sends the item only to this node's replica. The caller passes on the answers of the `offered` ones.
-    func start(afterOfferTo offered: MemberMask, sentAtNanoseconds: UInt64) {
-        guard let own = context.roster.selfIndex else { preconditionFailure("a node without a replica has offered") }
+    /// Sends the item only to the grantor. The caller passes on the answers of the `offered` replicas.
+    func start(afterOfferTo offered: MemberMask, grantor: MemberIndex, sentAtNanoseconds: UInt64) {
         precondition(pending.isEmpty && undecided == 0, "a write round was started twice")
         sentAt = sentAtNanoseconds
         pending = offered
-        pending.insert(own)
-        // [Without this node: it and C refuse the row for a higher fence, and the attempt that B holds is forgotten.]
+        pending.insert(grantor)
+        // [Without the grantor: it and C refuse the row for a higher fence, and the attempt that B holds is forgotten.]
         undecided = PlantedFault.acceptedOfferForgotten.isPlanted ? offered.count : pending.count
         precondition(
             undecided == replicas.members.count || PlantedFault.acceptedOfferForgotten.isPlanted,
             "a write after an offer has not counted every replica")
         holders.reserveCapacity(undecided)
-        context.services.offeredRows.insert(item, at: replicas.place)
-        context.call(own, .put(replicas.table, replicas.key, item), over: .writes) { [self] in
+        context.services.offeredRows.insert(item, at: replicas.place, grantor: grantor)
+        context.call(grantor, .put(replicas.table, replicas.key, item), over: .writes) { [self] in
             context.services.offeredRows.remove(item.version, at: replicas.place)
-            answered($0, by: own)
+            answered($0, by: grantor)
         }
     }
 

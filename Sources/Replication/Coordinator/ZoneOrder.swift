@@ -2,16 +2,28 @@
 /// the cycle of their names. So a node sends most calls over few links, where they share messages, and values do not
 /// cross zones. Each zone follows exactly one other, so the load stays even.
 final class ZoneOrder {
-    /// The record for which `distances` holds.
+    /// The record for which `distances` and `roles` hold.
     private var epoch: UInt32?
     /// The distance of each member. It is empty if the order of the preference lists stays.
     private var distances: [Int] = []
+    private var roles: IndexRoles?
+
+    /// Returns nil without zones, if each member holds everything, and while the members change.
+    func indexRoles(in roster: any Roster) -> IndexRoles? {
+        refresh(roster)
+        return roles
+    }
+
+    private func refresh(_ roster: any Roster) {
+        let record = roster.record
+        guard exchange(&epoch, with: record.epoch) != record.epoch else { return }
+        distances = Self.distances(from: roster.selfIndex, in: record)
+        let zones = Set(distances).sorted().map { zone in record.memberIndexes.filter { distances[$0] == zone } }
+        roles = record.next == nil ? IndexRoles(zones: zones, in: roster) : nil
+    }
 
     func sorted(_ replicas: [MemberIndex], in roster: any Roster) -> [MemberIndex] {
-        let record = roster.record
-        if exchange(&epoch, with: record.epoch) != record.epoch {
-            distances = Self.distances(from: roster.selfIndex, in: record)
-        }
+        refresh(roster)
         guard !distances.isEmpty else { return replicas }
         var ordered = replicas
         // The lists are short, and those of one zone keep their order.

@@ -17,7 +17,7 @@ package final class MemberRoster: Roster {
     /// is refreshed whenever a member's liveness may have changed or its disk may have been replaced.
     private var livenesses: [Liveness] = []
     private var stores: [StoreID] = []
-    private var bootNonces: [UInt64?] = []
+    private var processes: [UInt64?] = []
     private var replacements: [Envelope.Replacement] = []
     private var knownChange = -1
     private var shared: [MemberIndex: [PartitionID]] = [:]
@@ -97,9 +97,15 @@ package final class MemberRoster: Roster {
         return stores[member]
     }
 
-    package func bootNonce(of member: MemberIndex) -> UInt64? {
+    package var bootNonces: [UInt64?] {
         refresh()
-        return bootNonces[member]
+        return processes
+    }
+
+    /// Whether the grantor of an offer still runs with the store and the process that have granted the fence.
+    package func confirms(_ grantor: Offer.Grantor) -> Bool {
+        guard record.memberIndexes.contains(grantor.member) else { return false }
+        return membership.confirms(nodeID(of: grantor.member), storeID: grantor.storeID, bootNonce: grantor.bootNonce)
     }
 
     private func refresh() {
@@ -107,7 +113,7 @@ package final class MemberRoster: Roster {
         knownChange = membership.changes
         livenesses = record.members.map { membership.liveness(of: $0.nodeID) }
         stores = record.members.map(membership.storeID)
-        bootNonces = record.members.map { membership.description(of: $0.nodeID)?.bootNonce }
+        processes = record.members.map { membership.description(of: $0.nodeID)?.bootNonce }
         replacements = record.memberIndexes.filter { stores[$0] != record.members[$0].storeID }
             .map { Envelope.Replacement(member: $0, storeID: stores[$0]) }
     }

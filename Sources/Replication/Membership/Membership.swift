@@ -14,6 +14,8 @@ package final class Membership {
         /// Whether this node has detected that the peer's disk was rolled back to an older state, while the peer's own
         /// heartbeats do not report the rollback yet.
         var hasRolledBack = false
+        /// Whether this process has the peer's store and process from a heartbeat of the peer itself.
+        var isFirsthand = false
         /// The new id of the peer's data directory, if another node has reported that the peer's disk was replaced;
         /// otherwise nil.
         var replacedBy: StoreID?
@@ -111,6 +113,8 @@ package final class Membership {
             .sorted { $0.nodeID < $1.nodeID }
     }
 
+    package var hasSuspects: Bool { peers.values.contains { $0.state == .suspect } }
+
     package func address(of nodeID: NodeID) -> String? { peers[nodeID]?.description.address }
 
     func description(of nodeID: NodeID) -> NodeDescription? {
@@ -165,6 +169,15 @@ extension Membership {
         return peer.replacedBy ?? peer.description.storeID
     }
 
+    /// Whether the member's own heartbeats name this store and process, and it has not lost writes since. What a third
+    /// node reports does not count, because that node may have been paused.
+    func confirms(_ nodeID: NodeID, storeID: StoreID, bootNonce: UInt64) -> Bool {
+        guard let peer = peers[nodeID], peer.isFirsthand || PlantedFault.relayedGrantorTrusted.isPlanted else {
+            return false
+        }
+        return peer.description.storeID == storeID && peer.description.bootNonce == bootNonce && !peer.isRecovering
+    }
+
     /// Notes that `member` now uses another data directory, with the id `storeID`, as a third node has reported.
     func learn(of member: ClusterRecord.Member, storeID: StoreID) {
         guard var peer = peers[member.nodeID], peer.description.storeID != storeID, peer.replacedBy != storeID,
@@ -206,7 +219,7 @@ extension Membership {
                 return .conflict("more than \(MembershipLimits.nodes) nodes are known")
             }
             peers[description.nodeID] = Peer(
-                persisted: PersistedMember(description: description), metAt: nowMilliseconds)
+                persisted: PersistedMember(description: description), metAt: nowMilliseconds, isFirsthand: isDirect)
             changes += 1
             persist(description.nodeID)
             return .accepted
@@ -262,6 +275,8 @@ extension Membership {
 
     private func adopt(_ new: NodeDescription, of peer: Peer, isDirect: Bool) {
         var peer = peer
+        let isSameProcess = peer.description.storeID == new.storeID && peer.description.bootNonce == new.bootNonce
+        peer.isFirsthand = isDirect || peer.isFirsthand && isSameProcess
         if peer.description.storeID != new.storeID { peer.displaced.append(peer.description.storeID) }
         peer.displaced.removeAll { $0 == new.storeID }
         if isDirect || canOrderStores || PlantedFault.outdatedRelayRetiresStore.isPlanted {

@@ -4,13 +4,14 @@ package enum OfferResult: String, CaseIterable, Sendable {
 
     // No offer was sent.
 
-    /// A replica is not alive, this node is behind or unsure of the time, or an offer has just failed for such a cause.
+    /// A replica is not alive, the grantor is behind, this node is unsure of the time, or an offer has just failed for
+    /// such a cause.
     case degraded
     /// Another coordinator has just competed for the item.
     case busyItem = "busy_item"
-    /// This node's disk is so slow that two rounds take less time.
+    /// The grantor is so slow that two rounds take less time.
     case slowDisk = "slow_disk"
-    /// This node's replica has not granted the fence.
+    /// The grantor has not granted the fence.
     case ownFence = "own_fence"
 
     // The offer has failed.

@@ -1,8 +1,8 @@
-/// Offers a row to the other replicas of its key, until the first of them accepts or refuses it. An acceptance
-/// completes the quorum of the fence, and a `WriteRound` then takes over the answers.
+/// Offers a row to the replicas of its key that have not granted its fence, until the first of them accepts or refuses
+/// it. An acceptance completes the quorum of the fence, and a `WriteRound` then takes over the answers.
 ///
-/// Before that, this node stores neither the row nor a hint of it. [Otherwise: both replicas refuse it, and repair
-/// spreads a result that was computed from a stale row.]
+/// Before that, the grantor does not get the row, and no hint of it is stored. [Otherwise: both replicas refuse it, and
+/// repair spreads a result that was computed from a stale row.]
 final class OfferRound {
     typealias Answer = Result<PeerAnswer, PeerFailure>
 
@@ -17,6 +17,7 @@ final class OfferRound {
     }
 
     private let row: StoredItem
+    private let plan: OfferPlan
     private let replicas: ReplicaSet
     private let context: OperationContext
     private var offered: MemberMask = MemberMask()
@@ -29,33 +30,34 @@ final class OfferRound {
     private var completion: ((Outcome) -> Void)?
 
     init(
-        _ row: StoredItem, _ replicas: ReplicaSet, _ context: OperationContext, completion: @escaping (Outcome) -> Void
+        _ row: StoredItem, _ plan: OfferPlan, _ replicas: ReplicaSet, _ context: OperationContext,
+        completion: @escaping (Outcome) -> Void
     ) {
         self.row = row
+        self.plan = plan
         self.replicas = replicas
         self.context = context
         self.completion = completion
     }
 
-    /// Requires: this node's replica has synced the fence of the row's version, and then reported `base`. The row was
-    /// computed from that, with the options of `table`, and no earlier than `clusterMilliseconds`.
+    /// Requires: the grantor has synced the fence of the row's version, and then reported `base`. The row was computed
+    /// from that, with the options of `table`, and no earlier than `clusterMilliseconds`.
     func start(base: Version, table: TableState, clusterMilliseconds: UInt64) {
         precondition(offered.isEmpty, "a row was offered twice")
-        // One acceptance completes the fence, together with the grant of this node's replica.
+        // One acceptance completes the fence, together with the grant.
         precondition(
             replicas.size(of: .fence) == 2 || PlantedFault.offerAmongFive.isPlanted,
             "a row was offered although two replicas are no quorum")
         sentAtNanoseconds = context.services.nowNanoseconds
-        let own = context.roster.selfIndex
-        for member in replicas.members where member != own {
-            let bootNonce = context.roster.bootNonce(of: member) ?? 0
-            let offer = Offer(row, base: base, clusterMilliseconds: clusterMilliseconds, bootNonce: bootNonce)
+        let roster = context.roster
+        for member in replicas.members where member != plan.grantor {
+            let offer = plan.offer(row, base: base, clusterMilliseconds: clusterMilliseconds, to: member, in: roster)
             offered.insert(member)
             context.call(member, .offer(table, replicas.key, offer), over: .writes) { self.answered($0, by: member) }
         }
-        precondition(offered.count == replicas.members.count - 1, "a node has offered a row of which it is no replica")
-        if PlantedFault.offerStoredAtOnce.isPlanted, let own {
-            context.call(own, .put(table, replicas.key, row), over: .writes) { _ in }
+        precondition(offered.count == replicas.members.count - 1, "the grantor of an offer is no replica")
+        if PlantedFault.offerStoredAtOnce.isPlanted {
+            context.call(plan.grantor, .put(table, replicas.key, row), over: .writes) { _ in }
         }
     }
 
@@ -63,13 +65,13 @@ final class OfferRound {
 
     func cancel() { completion = nil }
 
-    /// Lets `write` store the accepted row on this node, and count the answers to the offer as its own.
+    /// Lets `write` store the accepted row on the grantor, and count the answers to the offer as its own.
     func proceed(with write: WriteRound) {
         guard self.write == nil, case .success(.stored)? = answers.last?.answer else {
             preconditionFailure("an offered row was to be stored without an acceptance, or twice")
         }
         self.write = write
-        write.start(afterOfferTo: offered, sentAtNanoseconds: sentAtNanoseconds)
+        write.start(afterOfferTo: offered, grantor: plan.grantor, sentAtNanoseconds: sentAtNanoseconds)
         for (member, answer) in answers { write.offerAnswered(answer, by: member) }
     }
 

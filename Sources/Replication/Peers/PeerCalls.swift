@@ -38,8 +38,8 @@ package protocol Roster: AnyObject {
     /// Returns the id of the member's current data directory, as far as this node knows. A replaced disk has a new id,
     /// so the caller can recognise answers that the member gave before its disk was replaced.
     func storeID(of member: MemberIndex) -> StoreID
-    /// Returns the boot nonce of the member's latest process whose heartbeat was accepted; nil if there is none.
-    func bootNonce(of member: MemberIndex) -> UInt64?
+    /// For each member, the boot nonce of its latest process whose heartbeat was accepted; nil if there is none.
+    var bootNonces: [UInt64?] { get }
     /// Whether a peer has confirmed that this node's disk was not rolled back, for example to an old snapshot. While
     /// this is false, this node's own replica does not count in quorums.
     var ownIsConfirmed: Bool { get }
@@ -50,6 +50,8 @@ package protocol Roster: AnyObject {
 
 extension Roster {
     package var partitions: Int { record.partitions }
+
+    package func bootNonce(of member: MemberIndex) -> UInt64? { bootNonces[member] }
 
     package func nextPreferenceList(partition: PartitionID) -> [MemberIndex]? { nil }
 }

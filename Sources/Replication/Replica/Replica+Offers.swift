@@ -1,4 +1,4 @@
-// Until a replica has stored an offer, its only fence is on the coordinator's disk. Recoveries and changes of the
+// Until a replica has stored an offer, its only fence is on the grantor's disk. Recoveries and changes of the
 // members therefore wait for queued offers as they wait for fences. [Otherwise: A loses its disk, recovers, and
 // acknowledges a lower write with C. Then B stores A's offer, which overwrites that write.]
 extension Replica {

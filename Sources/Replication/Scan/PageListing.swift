@@ -4,9 +4,11 @@
 /// first: this node if it is one, and otherwise the nearest. Then only as many others are asked as a quorum needs, and
 /// only for the keys and versions up to the end of that page. The rest are asked if one of these fails or is slow, and
 /// at once if the request `asksAllReplicas`. If the source is late, all others are asked for their whole rows.
+///
+/// For a page of a global index, the members have the `IndexRoles` of their zones, and are asked at the same time.
 final class PageListing {
-    /// `valueHolder` is the only member whose rows have values; nil if those of all have them.
-    typealias Completion = (MemberRound<Page>.Outcome, [Page?], _ valueHolder: MemberIndex?) -> Void
+    /// `valueHolders` are the only members whose rows have values; nil if those of all have them.
+    typealias Completion = (MemberRound<Page>.Outcome, [Page?], _ valueHolders: MemberMask?) -> Void
 
     /// The replicas of all rows in the range; nil if these may differ from row to row.
     let commonReplicas: ReplicaSet?
@@ -30,10 +32,15 @@ final class PageListing {
         commonReplicas = key.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
     }
 
-    private var lane: PeerLane { request.neighbour != nil && request.after == nil ? .reads : .bulk }
+    private var lane: PeerLane {
+        let isSmall = request.neighbour != nil || request.index != nil && request.limit <= ScanLimits.rowsOfLookup
+        return isSmall && request.after == nil ? .reads : .bulk
+    }
+
     private var quorum: Quorum { PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence }
 
     func start() {
+        if let roles = indexRoles { return makeRound(with: roles).start() }
         guard let replicas = commonReplicas, replicas.members.count > 1, let source = chooseSource(among: replicas)
         else { return makeRound(after: nil).start() }
         self.source = source
@@ -47,6 +54,15 @@ final class PageListing {
             return context.call(source, .page(share), over: lane, completion: take)
         }
         context.services.ownPages.read(.page(share), at: source, over: lane, context, completion: take)
+    }
+
+    /// Nil if all members had better send their values.
+    private var indexRoles: IndexRoles? {
+        guard request.index != nil, commonReplicas == nil, !context.services.ownPages.areStalled,
+            !request.asksAllReplicas || PlantedFault.eventualIndexSparesZone.isPlanted,
+            let roles = context.services.zoneOrder.indexRoles(in: context.roster)
+        else { return nil }
+        return roles.values.allSatisfy(isPrompt) && roles.versions.allSatisfy(isPrompt) ? roles : nil
     }
 
     /// Returns nil if all replicas had better send their values.
@@ -103,14 +119,28 @@ final class PageListing {
     private func makeRound(after first: Page?) -> MemberRound<Page> {
         let asked: PageRequest = first.map { share.versions(upTo: $0.next) } ?? share
         let allHaveValues: Bool = first == nil || PlantedFault.rowWithoutValueReturned.isPlanted
-        let valueHolder: MemberIndex? = allHaveValues ? nil : source
-        let page = { [share, last = first?.next] (answer: PeerAnswer) -> Page? in
+        return makeRound(asking: asked, upTo: first?.next, allHaveValues ? nil : source.map { MemberMask([$0]) })
+    }
+
+    /// The spares send values, because they may stand in for a member of this node's zone.
+    private func makeRound(with roles: IndexRoles) -> MemberRound<Page> {
+        let holders = PlantedFault.rowWithoutValueReturned.isPlanted ? nil : MemberMask(roles.values + roles.spares)
+        let round = makeRound(asking: share, upTo: nil, holders)
+        for member in roles.versions { round.ownOperations[member] = .page(share.versions(upTo: nil)) }
+        round.spares = roles.spares
+        return round
+    }
+
+    private func makeRound(
+        asking asked: PageRequest, upTo last: ItemKey?, _ valueHolders: MemberMask?
+    ) -> MemberRound<Page> {
+        let page = { [share] (answer: PeerAnswer) -> Page? in
             share.page(in: answer)?.narrowed(upTo: last)
         }
         let round = MemberRound(.page(asked), context, isAllOrNothing: true, quorum: quorum, value: page) {
             [self] outcome, pages in
             self.round = nil
-            completion.take()?(outcome, pages, valueHolder)
+            completion.take()?(outcome, pages, valueHolders)
         }
         round.replicas = commonReplicas
         round.lane = lane

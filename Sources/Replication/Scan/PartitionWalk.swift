@@ -26,8 +26,7 @@ final class PartitionWalk {
 
     /// Whether a page of this request would otherwise ask members that hold none of its rows.
     static func suits(_ request: PageRequest, in record: ClusterRecord) -> Bool {
-        request.table.options.keySchema != nil && request.index == nil && request.neighbour == nil
-            && record.memberIndexes.count > record.quorums.replicas
+        request.index == nil && request.neighbour == nil && record.walksPartitions(of: request.table)
     }
 
     init(
@@ -51,17 +50,8 @@ final class PartitionWalk {
         readRound(of: estimatedPartitions, isEstimated: true)
     }
 
-    /// The number of partitions whose rows would fill the page, if all are like those of this node's own replica.
     private var estimatedPartitions: Int {
-        let sums = services.store.sums(request.table.id)
-        let rows = sums.reduce(0.0) { $0 + Double($1.live) + Double($1.tombstones) }
-        let bytes = sums.reduce(0.0) { $0 + Double($1.bytes) }
-        guard rows > 0 else { return unread.count }
-        let record = services.roster.record
-        let held = Double(record.partitions * record.quorums.replicas) / Double(record.memberIndexes.count)
-        var share = Double(rowsLeft) / rows
-        if !request.keysOnly { share = min(share, Double(bytesLeft) / max(bytes, 1)) }
-        return max(Int(share * held), 1)
+        services.partitions(filledBy: request, rows: rowsLeft, bytes: bytesLeft)
     }
 
     private func readRound(of count: Int, isEstimated: Bool) {
@@ -156,5 +146,27 @@ final class PartitionWalk {
     private func finish(_ answer: Coordinator.PageAnswer) {
         guard let completion = completion.take() else { preconditionFailure("a walk was answered twice") }
         completion(answer)
+    }
+}
+
+extension ClusterRecord {
+    /// Whether neighbouring keys of the table lie in one partition, which only some of the members hold.
+    package func walksPartitions(of table: TableState) -> Bool {
+        table.options.keySchema != nil && memberIndexes.count > quorums.replicas
+    }
+}
+
+extension OperationServices {
+    /// Returns the number of partitions whose rows would fill a page, if all are like those of this node's replica.
+    package func partitions(filledBy request: PageRequest, rows wantedRows: Int, bytes wantedBytes: Int) -> Int {
+        let record = roster.record
+        let sums = store.sums(request.table.id)
+        let rows = sums.reduce(0.0) { $0 + Double($1.live) + Double($1.tombstones) }
+        let bytes = sums.reduce(0.0) { $0 + Double($1.bytes) }
+        guard rows > 0 else { return record.partitions }
+        let held = Double(record.partitions * record.quorums.replicas) / Double(record.memberIndexes.count)
+        var share = Double(wantedRows) / rows
+        if !request.keysOnly { share = min(share, Double(wantedBytes) / max(bytes, 1)) }
+        return max(Int(share * held), 1)
     }
 }

@@ -77,7 +77,7 @@ final class QuorumScan: Operation {
         finish()
     }
 
-    private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?], valueHolder: MemberIndex?) {
+    private func listed(_ outcome: MemberRound<Page>.Outcome, _ pages: [Page?], valueHolders: MemberMask?) {
         precondition(!isFinished && rows.isEmpty && reading == 0, "the rows of a page were listed twice")
         let commonReplicas = listing.take()?.commonReplicas
         switch outcome {
@@ -86,13 +86,13 @@ final class QuorumScan: Operation {
         case .covered:
             if context.scheduler.expire(self, ifPast: deadline) { return }
             context.countDeleted(in: pages)
-            compare(pages, commonReplicas.map { Witnesses($0, pages) }, valueHolder)
+            compare(pages, commonReplicas.map { Witnesses($0, pages) }, valueHolders)
             unvisited = rows.indices
             readOpenRows()
         }
     }
 
-    private func compare(_ pages: [Page?], _ common: Witnesses?, _ valueHolder: MemberIndex?) {
+    private func compare(_ pages: [Page?], _ common: Witnesses?, _ valueHolders: MemberMask?) {
         let merged = PageMerge.newestRows(of: pages.compactMap(\.self), WalkOrder(reverse: request.reverse))
         let lists: [[Page.Entry]] = pages.map { $0?.entries ?? [] }
         var taken: [Int] = lists.map { _ in 0 }
@@ -111,7 +111,7 @@ final class QuorumScan: Operation {
             }
             let witnesses =
                 common ?? Witnesses(ReplicaSet(table: request.table, key: key(at: position), in: context.roster), pages)
-            let row = judge(position, listed, witnesses, valueHolder)
+            let row = judge(position, listed, witnesses, valueHolders)
             if case .absent = row { continue }
             rows.append((position, row))
         }
@@ -126,7 +126,7 @@ final class QuorumScan: Operation {
     /// lists an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
     /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
     private func judge(
-        _ position: ItemKey, _ listed: [Page.Entry?], _ witnesses: Witnesses, _ valueHolder: MemberIndex?
+        _ position: ItemKey, _ listed: [Page.Entry?], _ witnesses: Witnesses, _ valueHolders: MemberMask?
     ) -> Row {
         func version(at member: MemberIndex) -> Version? { listed[member]?.item.version }
         let holder = witnesses.members.max { version(at: $0) ?? .zero < version(at: $1) ?? .zero }
@@ -136,9 +136,14 @@ final class QuorumScan: Operation {
         guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return open }
         if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return open }
         if item.isTombstone { return .absent }
-        let source = valueHolder ?? witnesses.members.first { listed[$0]?.examination != nil } ?? holder
-        // The listing of the member with the values does not count if its disk has got another id since.
-        guard let whole = listed[source], whole.item.version == item.version else { return open }
+        let source: MemberIndex? =
+            if let valueHolders {
+                witnesses.members.first(where: valueHolders.contains)
+            } else {
+                witnesses.members.first { listed[$0]?.examination != nil } ?? holder
+            }
+        // The member with the values is no witness if it has failed, or if its disk has got another id since.
+        guard let source, let whole = listed[source], whole.item.version == item.version else { return open }
         guard context.services.time.isDue(item.expiry) else { return .item(whole) }
         return !request.showsHeldItems && context.services.time.hides(item, in: request.table.id) ? .absent : open
     }

@@ -102,21 +102,31 @@ extension Roster {
 
 extension PageRequest {
     /// The request for a scan page as it is sent to each member. With 10 members and N = 3, a member holds about 3/10
-    /// of all keys. So it is asked for that share of the page, plus a quarter because keys are not spread evenly. If
-    /// that is not enough, the merged page is shorter than the limit.
+    /// of all keys. So it is asked for that share of the page, plus a quarter because partitions are not spread
+    /// evenly, plus three standard deviations of its rows. If that is not enough, the merged page is shorter than the
+    /// limit.
     package func share(of record: ClusterRecord) -> PageRequest {
         var share = self
         share.neighbour = nil
         share.partitionStart = nil
         share.asksAllReplicas = false
         share.showsHeldItems = false
-        share.limit = self.share(min(max(limit, 1), WireLimits.pageEntries), of: record, atLeast: 16)
-        share.maximumBytes = self.share(min(max(maximumBytes, 1), WireLimits.pageBytes), of: record, atLeast: 4096)
+        share.limit = min(max(limit, 1), WireLimits.pageEntries)
+        share.maximumBytes = min(max(maximumBytes, 1), WireLimits.pageBytes)
+        guard neighbour == nil, partitionStart == nil, !mayLieInOnePartition else { return share }
+        let part = min(1.25 * Double(record.quorums.replicas) / Double(record.current.members.count), 1)
+        let rows = Double(share.limit) * part
+        share.limit = min(share.limit, Int(rows + 3 * (rows * (1 - part)).squareRoot()) + 2)
+        share.maximumBytes = min(share.maximumBytes, Int(Double(share.maximumBytes) * part) + 4_096)
         return share
     }
 
-    private func share(_ whole: Int, of record: ClusterRecord, atLeast least: Int) -> Int {
-        guard neighbour == nil, partitionStart == nil else { return whole }
-        return min(whole, whole * record.quorums.replicas * 5 / (record.current.members.count * 4) + least)
+    /// An index without a sort key lists its matches in the order of their keys. A small page of many matches then lies
+    /// in one partition, and shares would take several rounds to read it.
+    private var mayLieInOnePartition: Bool {
+        guard limit <= ScanLimits.rowsOfLookup, let key = index.flatMap(table.options.index)?.attributes?.key else {
+            return false
+        }
+        return key.attributes.count == key.partitionCount
     }
 }

@@ -98,8 +98,13 @@ struct Mutants {
         .outdatedDefaultUsed: .optionRemovedWhileAway, .scanOfOneReplica: .scanOfStaleReplica,
         .scanTrustsNewest: .scanOfOneCopy, .scanSkipsFailedRead: .scanWithFailedRead,
         .narrowedPageEndsScan: .scanOfVersions, .rowWithoutValueReturned: .scanOfVersions,
-        .spareNotAsked: .scanNeedsSpare, .walkEndsAtBoundary: .walkOfFive, .reverseWalkAscends: .walkOfFive,
-        .walkSkipsFailedPartition: .walkOfNine, .walkJudgesAllPartitions: .walkOfNine,
+        .spareNotAsked: .scanNeedsSpare, .walkEndsAtBoundary: .walk, .reverseWalkAscends: .walk,
+        .walkSkipsFailedPartition: .walk, .walkJudgesAllPartitions: .walk,
+        .snapshotAsksTwoSources: .walkOfSnapshot,
+        .snapshotEndsAtBoundary: .walkOfSnapshot,
+        .idleSourceNotAsked: .walkOfSnapshot,
+        .eventualIndexSparesZone: .indexOfZones,
+        .digestIgnoresMembers: .briefHeartbeats,
         .movedItemReturned: .queryOfMovedItem, .halfIndexAnswers: .queryDuringBackfill,
         .indexIDOfName: .queryAfterRedefinition, .tombstoneAtExpiry: .expiryBesideNewerWrite,
         .expiryDropsLineage: .expiryOfConditionalItem, .expiryByOwnClock: .expiryWithWrongClock,
@@ -149,6 +154,11 @@ struct Mutants {
         .offerIgnoresTable: .offerBesideNewStream,
         .offerIgnoresSeal: .offerInSealedTable,
         .offerDeniesNewTable: .offerInNewTable,
+        .grantorNotChecked: .offerAfterGrantorLostDisk,
+        .relayedGrantorTrusted: .offerOfRelayedGrantor,
+        .processesNotedLate: .offerAfterLongDecision,
+        .offerUnderLaterRecord: .offerDecidedInRemoval,
+        .nearOfferBelowLevel: .offerAtEarlierLevel,
         .logNeverTrusted: .feedThroughFailures,
         .brokenLogTrusted: .feedOfLostLogs,
         .unequalLogTrusted: .feedBesideHiddenRow,
@@ -259,6 +269,9 @@ struct Mutants {
         (.offerIgnoresBase, .offerBesideExpiry),
         (.offerIgnoresBase, .offerBesideIntent),
         (.offerIgnoresBase, .offers),
+        (.rowWithoutValueReturned, .indexOfZones),
+        (.rowWithoutValueReturned, .walk),
+        (.spareNotAsked, .indexOfZones),
         (.ackOfReplacedStore, .failedSetsShareAcceptor), (.ackOfReplacedStore, .failedSetsForgetDisk),
         (.outboxUnbounded, .streamBacklog), (.shardNotRestarted, .streams), (.throttledWriteGoesOn, .streams),
     ]
@@ -282,18 +295,36 @@ struct Mutants {
         for (index, (fault, situation)) in mutants.enumerated() {
             let isRandom = Scenario(seed: 1, situation: situation).script == nil
             if isRandom, let sample, index % 4 != sample & 3 { continue }
-            let allowed = isRandom ? Self.seedsAllowed : Self.seedsPerSituation
-            if try !isDetected(fault, in: situation, withinSeeds: allowed) { allCaught = false }
-            fflush(nil)
+            for seeds in Self.seeds(for: fault, in: situation, isRandom: isRandom) {
+                if try !isDetected(fault, in: situation, within: seeds) { allCaught = false }
+                fflush(nil)
+            }
         }
         return allCaught
     }
 
+    /// Each list of ranges must expose the fault. A script with several sizes has one list for each size.
+    private static func seeds(for fault: PlantedFault, in situation: Situation?, isRandom: Bool) -> [[Range<UInt64>]] {
+        guard let sizes = situation?.sizes else {
+            let first = situation == nil ? firstSeeds[fault] ?? 1 : 1
+            return [[first..<first + UInt64(isRandom ? seedsAllowed : seedsPerSituation)]]
+        }
+        return (1...UInt64(sizes.count)).map { first in
+            stride(from: first, through: UInt64(seedsPerSituation), by: sizes.count).map { $0..<$0 + 1 }
+        }
+    }
+
     /// Prints the row of one fault. A seed that fails with it must pass without it, or its failure proves nothing.
-    private func isDetected(_ fault: PlantedFault, in situation: Situation?, withinSeeds allowed: Int) throws -> Bool {
-        let first = situation == nil ? Self.firstSeeds[fault] ?? 1 : 1
-        let planted = pool(from: first, seeds: allowed, fault: fault.rawValue, situation: situation)
-        guard let caught = try planted.run().failures.first else {
+    private func isDetected(
+        _ fault: PlantedFault, in situation: Situation?, within seeds: [Range<UInt64>]
+    ) throws -> Bool {
+        let allowed = seeds.joined().count
+        var failures: [Totals.Failure] = []
+        for range in seeds where failures.isEmpty {
+            let planted = pool(from: range.lowerBound, seeds: range.count, fault: fault.rawValue, situation: situation)
+            failures = try planted.run().failures
+        }
+        guard let caught = failures.first else {
             print(Self.row(fault.rawValue, "\(allowed)", "-", "NOT DETECTED"))
             return false
         }

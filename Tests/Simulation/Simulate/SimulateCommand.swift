@@ -35,7 +35,7 @@ struct SimulateCommand: ParsableCommand {
     @Option(help: "Produce this situation in every run instead of random faults.")
     var situation: Situation?
 
-    @Flag(help: "Run the seeds once for each situation.")
+    @Flag(help: "Run the seeds once for each situation, and for each of its sizes.")
     var situations = false
 
     @Flag(help: "Offer every edit for which an offer is safe, also while faults would make offers pause.")
@@ -93,7 +93,8 @@ struct SimulateCommand: ParsableCommand {
 
     private func runSeeds(of situation: Situation?) throws {
         let variant = Variant(fault: fault, situation: situation, pausesOffers: !withoutPauses)
-        let pool = WorkerPool(first: first, seeds: seeds, jobs: jobs, variant: variant, stopsAtFailure: !keepGoing)
+        let count = situations ? seeds * (situation?.sizes?.count ?? 1) : seeds
+        let pool = WorkerPool(first: first, seeds: count, jobs: jobs, variant: variant, stopsAtFailure: !keepGoing)
         let totals = try pool.run()
         for failure in totals.failures { try report(failure, of: variant) }
         print(totals.line)

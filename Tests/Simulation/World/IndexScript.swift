@@ -25,7 +25,10 @@ struct IndexScript {
         case .scanBesideFrozenMember: scanBesideFrozenMember
         case .scanOfVersions: scanOfVersions
         case .scanNeedsSpare: scanNeedsSpare
-        case .walkOfFive, .walkOfNine: { base in { WalkScript(base).play() } }
+        case .walk: { base in { WalkScript(base).play() } }
+        case .walkOfSnapshot: { base in { WalkScript(base).playSnapshots() } }
+        case .indexOfZones: { base in { IndexZoneScript(base).play() } }
+        case .briefHeartbeats: { base in { HeartbeatScript(run: base.run).play() } }
         case .queryOfMovedItem: queryOfMovedItem
         case .queryDuringBackfill: queryDuringBackfill
         case .queryAfterRedefinition: queryAfterRedefinition
@@ -66,7 +69,8 @@ struct IndexScript {
         case .feedOfUnreadItem: feedOfUnreadItem
         case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
-        case _ where OfferScript.steps(of: situation) != nil: { script in { OfferScript(script).play(situation) } }
+        case _ where OfferScript.steps(of: situation) != nil:
+            { script in { OfferScript(script, for: situation).play(situation) } }
         case _ where StreamScript.steps(of: situation) != nil: { script in { StreamScript(script).play(situation) } }
         case _ where ArchiveScript.steps(of: situation) != nil: { script in { ArchiveScript(script).play(situation) } }
         case _ where LineageScript.steps(of: situation) != nil: { base in { LineageScript(base).play(situation) } }
@@ -93,7 +97,8 @@ struct IndexScript {
         run.network.holds = nil
         reconnect()
         for node in run.nodes { node.disk.delaysBackgroundWork = false }
-        _ = ask(members[0]) { $0.deleteTable($1.name, trace: .none, completion: $2) }
+        guard let running = members.first(where: { $0.process != nil }) else { return }
+        _ = ask(running) { $0.deleteTable($1.name, trace: .none, completion: $2) }
     }
 
     func expect(_ condition: Bool, otherwise complaint: @autoclosure () -> String) {

@@ -1,8 +1,9 @@
 internal import Cluster
 
-// The scripts in which the only fence of an offer may be lost with its coordinator. C alone holds an older put, which a
+// The scripts in which the only fence of an offer may be lost with its grantor. C alone holds an older put, which a
 // client may then read. The offer was computed without that put, so it must not appear on B afterwards.
 extension OfferScript {
+    /// A crashes as soon as it has sent an offer, which arrives after its restart.
     func restartCoordinator() {
         prepareOlderPut()
         // The hold keeps the fence in the commit queue, which no crash survives.
@@ -22,6 +23,7 @@ extension OfferScript {
         expectKept(value(of: read))
     }
 
+    /// A loses its disk while the offer waits in a commit queue.
     func loseDiskBesideQueuedOffer() {
         prepareOlderPut()
         stallOffer()
@@ -33,11 +35,12 @@ extension OfferScript {
         expectKept(seen ?? readWithoutB())
     }
 
+    /// A is removed as failed, and the offer waits in a commit queue behind the cluster record.
     func removeBesideQueuedOffer() {
         prepareOlderPut()
         holdOffers()
         let sentAt = run.world.now
-        failCoordinator()
+        failGrantor()
         turnClocksBack(to: sentAt)
         slowDown(b, syncMilliseconds: 20)
         run.request(.remove(a.id), at: b) { _ in }
@@ -58,6 +61,7 @@ extension OfferScript {
         expectSchedule(b.store?.isWriting(item.subject.key) == true, "the offer stays in the commit queue")
     }
 
+    /// An offer arrives after A's recovery, at a replica that has restarted without the new store id.
     func loseDiskBesideLateOffer() {
         prepareOlderPut()
         holdOffers()
@@ -67,7 +71,7 @@ extension OfferScript {
         waitUntilVotes(a)
         expectSchedule(readWithoutB() == "w", "a client reads the older put")
         // C relays the new store id only while A is alive.
-        failCoordinator()
+        failGrantor()
         turnClocksBack(to: sentAt)
         b.kill()
         b.disk.health = .good
@@ -79,11 +83,12 @@ extension OfferScript {
         expectKept("w")
     }
 
+    /// A is removed as failed. The offer reaches a replica from which the others have copied already.
     func removeBesideLateOffer() {
         prepareOlderPut()
         holdOffers()
         let sentAt = run.world.now
-        failCoordinator()
+        failGrantor()
         network.holds = { $0.isComparison && $0.from == b.index }
         run.begin(.remove(a.id), at: b)
         run.wait(until: "the others have copied from B") {
@@ -98,6 +103,7 @@ extension OfferScript {
         expectKept(readWithoutB())
     }
 
+    /// The commit of an offer fails, A loses its disk, and the row appears when the store is reopened.
     func loseDiskBesideFailedCommit() {
         plant("w", on: c)
         stallOffer()
@@ -107,6 +113,7 @@ extension OfferScript {
         readAndReopen()
     }
 
+    /// The same, but the commit fails only after the recovery has asked for unsettled fences.
     func failCommitDuringRecovery() {
         plant("w", on: c)
         stallOffer()
@@ -147,7 +154,7 @@ extension OfferScript {
         speedUp(b)
     }
 
-    private func prepareOlderPut() {
+    func prepareOlderPut() {
         run.putEverywhere("a", item)
         plant("w", on: c)
     }
@@ -169,30 +176,28 @@ extension OfferScript {
         run.wait(until: "B is asked to settle its fences") { isAsked }
     }
 
-    private func failCoordinator() {
+    func failGrantor() {
         a.kill()
-        run.wait(until: "A counts as dead") {
-            run.others(than: a).allSatisfy { $0.member?.members.contains { $0.state == .dead } == true }
-        }
+        for node in run.others(than: a) where node.process?.state == .running { run.waitUntilDead(a, for: node) }
     }
 
-    private func waitForRemoval() {
+    func waitForRemoval() {
         run.wait(until: "A is removed") { run.others(than: a).allSatisfy { run.isStable($0, epoch: 3) } }
     }
 
     /// Lets all clocks show an earlier time again, so that the age of an offer does not hide the rule under test.
-    private func turnClocksBack(to microseconds: UInt64) {
+    func turnClocksBack(to microseconds: UInt64) {
         let measuringMilliseconds: UInt64 = 1_000
         let milliseconds = (run.world.now - microseconds) / 1_000 + measuringMilliseconds
         for node in run.nodes { node.clock.jump(byMilliseconds: -Int64(milliseconds)) }
         run.run(milliseconds: measuringMilliseconds)
     }
 
-    private func correctClocks() {
+    func correctClocks() {
         for node in run.nodes { node.clock.setToTrueTime() }
     }
 
-    private func expectKept(_ seen: String?) {
+    func expectKept(_ seen: String?) {
         guard let seen else { return expectSchedule(false, "a client reads without B") }
         releaseAll()
         run.run(milliseconds: 500)

@@ -2,20 +2,23 @@ internal import Cluster
 
 // The scripts in which an offer meets other requests for its item.
 extension OfferScript {
+    /// A has missed a write that the other two replicas have acknowledged.
     func offerStaleBase() {
         run.putEverywhere("a", item)
         put(missing: a)
-        finish(item.append("x", at: a))
+        finish(item.append("x", at: coordinator))
         expectValue("w+x")
         expectResult(.conflict)
     }
 
+    /// Two of five replicas have missed a write, and one of them coordinates an edit.
     func editAmongFive() {
         run.putEverywhere("a", item)
         put(missing: a, b)
         edit(reachingFirst: b)
     }
 
+    /// A replica that has missed a write coordinates an edit, which first reaches an empty future replica.
     func editDuringChange() {
         guard let future = run.nodes.first(where: { $0 !== a && $0 !== b && $0 !== c }) else { return }
         run.putEverywhere("a", item)
@@ -29,6 +32,7 @@ extension OfferScript {
         run.wait(until: "C has left") { c.member?.hasLeft == true }
     }
 
+    /// A replica that has missed a write grants a fence before the coordinator's own replica does.
     func editOnSlowDisk() {
         run.putEverywhere("a", item)
         put(missing: b)
@@ -43,9 +47,9 @@ extension OfferScript {
         var isAsked = false
         holdAlso { message in
             if message.isFence, message.to == stale.index { isAsked = true }
-            return message.isFence && message.to != stale.index
+            return message.isFence && message.to != stale.index && message.to != a.index
         }
-        let edit = item.append("x", at: a)
+        let edit = item.append("x", at: coordinator)
         run.wait(until: "the stale replica is asked") { isAsked }
         drain()
         releaseAll()
@@ -53,6 +57,7 @@ extension OfferScript {
         expectValue("w+x")
     }
 
+    /// An offer arrives between the fence and the write of a later edit.
     func offerBehindFence() {
         run.putEverywhere("a", item)
         let offered = holdOffers()
@@ -69,6 +74,7 @@ extension OfferScript {
         expectResult(.conflict)
     }
 
+    /// One replica accepts an offer. The other one and A refuse its row for a higher fence.
     func fenceAcceptedOffer() {
         run.putEverywhere("a", item)
         let edit = holdOffers()
@@ -89,6 +95,7 @@ extension OfferScript {
         expectResult(.accepted)
     }
 
+    /// A replica stores an offer and a newer put, and then receives an older put.
     func offerBetweenPuts() {
         run.putEverywhere("a", item)
         let older = run.holdPut(at: c)
@@ -110,17 +117,19 @@ extension OfferScript {
         run.putEverywhere("a", item)
         plant("w", on: c)
         let edit = holdOffers()
-        network.cut(from: b.index, to: a.index)
+        network.cut(from: b.index, to: coordinator.index)
         releaseOffer(to: b)
         network.reconnectAll()
         expectRow("a+x", on: b)
         network.holds = \.isFence
         releaseOffer(to: c)
         network.holds = nil
-        expectSchedule(network.held.count == 2, "a fence follows the offer")
+        expectSchedule(network.held.count == (coordinator === a ? 2 : 3), "a fence follows the offer")
+        release { $0.to == a.index }
         return edit
     }
 
+    /// One replica refuses an offer. The other accepts it unnoticed, and grants the next fence.
     func findSplitOffer() {
         let edit = splitOffer()
         release { $0.to == b.index }
@@ -128,6 +137,7 @@ extension OfferScript {
         expectValue("a+x")
     }
 
+    /// The same, but the replica that has refused it grants the next fence.
     func replaceSplitOffer() {
         let edit = splitOffer()
         release { $0.to == c.index }
@@ -135,6 +145,7 @@ extension OfferScript {
         expectValue("w+x")
     }
 
+    /// The same, but the next fence reaches neither.
     func abandonSplitOffer() {
         let edit = splitOffer()
         run.wait(for: edit)
@@ -146,6 +157,7 @@ extension OfferScript {
         if case .unavailable(let failure)? = edit.answer { failure.outcome } else { nil }
     }
 
+    /// A request is repeated at the replica that has missed it, and the other two have just died.
     func offerRepeatedRequest() {
         run.putEverywhere("a", item)
         network.holds = { $0.isPut && $0.to == a.index }
@@ -154,7 +166,7 @@ extension OfferScript {
         var isUnused = false
         item.onIdentityUnused = { isUnused = true }
         network.holds = \.isOffer
-        let repetition = item.appendAlso("x", at: a)
+        let repetition = item.appendAlso("x", at: coordinator)
         drain()
         for node in [b, c] { node.kill() }
         release { $0.from == a.index }
@@ -165,6 +177,7 @@ extension OfferScript {
         for node in [b, c] { node.start() }
     }
 
+    /// A client reads through the coordinator of its edit, whose replica has yet to store the row.
     func readBeforeOwnWrite() {
         run.putEverywhere("a", item)
         let edit = holdOffers()
@@ -172,7 +185,7 @@ extension OfferScript {
         releaseAll()
         finish(edit)
         for level in [Consistency.eventual, .strong] {
-            let answer: Coordinator.ReadAnswer? = base.ask(a) { coordinator, _, done in
+            let answer: Coordinator.ReadAnswer? = base.ask(coordinator) { coordinator, _, done in
                 coordinator.get(item.subject.key, in: item.subject.table, level, trace: .none, completion: done)
                     .map(done)
             }
@@ -182,9 +195,10 @@ extension OfferScript {
         speedUp(a)
     }
 
+    /// Edits go on while the members are upgraded to the feature level for offers.
     func upgrade() {
         for (node, text) in zip([a, b, c], ["a", "b", "c"]) {
-            finish(item.append(text, at: a))
+            finish(item.append(text, at: coordinator))
             drain()
             node.kill()
             node.settings.allowedLevel = .latest
@@ -192,7 +206,7 @@ extension OfferScript {
             run.run(milliseconds: 3_000)
         }
         run.wait(until: "the level has risen") { run.nodes.allSatisfy { $0.member?.record?.level == .latest } }
-        finish(item.append("x", at: a))
+        finish(item.append("x", at: coordinator))
         expectValue("a+b+c+x")
         expectResult(.accepted)
     }

@@ -3,6 +3,7 @@ internal import Cluster
 // The scripts in which B and C acknowledge a put that A misses, and B's disk then goes back to before it. So B holds
 // the base of A's offer again.
 extension OfferScript {
+    /// An offer reaches a replica that has restarted on an earlier copy of its disk, and has not noticed that.
     func offerToRolledBackDisk() {
         putAfterCopy(seenBy: a)
         let edit = holdOffers()
@@ -16,6 +17,7 @@ extension OfferScript {
         expectValue("w+x")
     }
 
+    /// A replica notices the rollback of its disk while an offer is on its way to it.
     func offerToRecoveringReplica() {
         putAfterCopy(seenBy: c)
         rollBack(confirmedBy: a)

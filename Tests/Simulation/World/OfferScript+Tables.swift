@@ -4,6 +4,7 @@ internal import Cluster
 extension OfferScript {
     private var writes: TransactionScript { TransactionScript(base: base) }
 
+    /// A deleted item is edited during its purge, after it, and when the coordinator's disk has silently gone back.
     func offerBesidePurge() {
         run.putEverywhere("a", item)
         var earlier = SimulatedBatch()
@@ -32,7 +33,7 @@ extension OfferScript {
 
     /// Also waits until the item no longer counts as busy after a conflict.
     private func offerNewItem(_ text: String) {
-        let edit = holdOffers { item.append(text, at: a) }
+        let edit = holdOffers { item.append(text, at: coordinator) }
         release(where: \.isOffer)
         finish(edit)
         expectValue(text)
@@ -40,6 +41,7 @@ extension OfferScript {
         run.run(milliseconds: 3_000)
     }
 
+    /// An item becomes due while the offer that extends it is under way.
     func offerBesideExpiry() {
         createNumber(.seconds(1))
         run.run(milliseconds: 700)
@@ -53,6 +55,7 @@ extension OfferScript {
         expectResult(.conflict)
     }
 
+    /// A machine is paused with both its clocks, and then offers the renewal of an item.
     func offerAfterPause() {
         createNumber(.seconds(600))
         network.holds = { $0.involves(a) && !$0.isFence && !$0.isPut }
@@ -69,6 +72,7 @@ extension OfferScript {
         a.clock.catchUp()
     }
 
+    /// A has missed the intent of a transaction that is about to commit.
     func offerBesideIntent() {
         createNumber()
         network.holds = { $0.isFence && $0.to == a.index }
@@ -86,6 +90,7 @@ extension OfferScript {
         expectResult(.conflict)
     }
 
+    /// An offer arrives during the hold of a snapshot. The next snapshot begins before A has the row.
     func offerBesideSnapshot() {
         createNumber()
         let edit = holdOffers { increment() }
@@ -108,6 +113,7 @@ extension OfferScript {
         base.expect(second??.map(\.item.text) == ["7"], otherwise: "a snapshot lacks an acknowledged edit")
     }
 
+    /// A has missed the enabling of a stream.
     func offerBesideNewStream() {
         base.create()
         a.disk.refusesTable = IndexedTable.name
@@ -124,6 +130,7 @@ extension OfferScript {
         expectResult(.table)
     }
 
+    /// An offer arrives between the seal and the deletion of an empty table.
     func offerInSealedTable() {
         base.create()
         let edit = holdOffers { increment() }
@@ -138,6 +145,7 @@ extension OfferScript {
         expectResult(.refused)
     }
 
+    /// The first replica to answer an offer lacks the table.
     func offerInNewTable() {
         c.disk.refusesTable = IndexedTable.name
         base.create()
@@ -162,6 +170,6 @@ extension OfferScript {
         var change = ItemChange(
             identity: .withoutKey(run.world.random.next()), lifetime: lifetime, decide: writes.adding(1).decision)
         change.start = .fence
-        return base.begin(a) { $0.change(IndexedTable.key(0), in: $1, change, trace: .none, completion: $2) }
+        return base.begin(coordinator) { $0.change(IndexedTable.key(0), in: $1, change, trace: .none, completion: $2) }
     }
 }

@@ -1,7 +1,8 @@
 internal import Cluster
 
-/// The means of the scripts for offers, which `Situation` describes. Replica A coordinates, B is the one that may
-/// accept, and C is the third. Most scripts store "a", then put "w", and let A append "x".
+/// The means of the scripts for offers. Replica A grants the fence, B is the one that may accept, and C is the third.
+/// A also coordinates, unless the script runs with five or nine members. Most scripts store "a", then put "w", and let
+/// the coordinator append "x".
 ///
 /// A check of the schedule must also hold with the script's planted fault, so that only its harm fails the run.
 struct OfferScript {
@@ -14,18 +15,34 @@ struct OfferScript {
     let a: SimulatedNode
     let b: SimulatedNode
     let c: SimulatedNode
+    let coordinator: SimulatedNode
 
     var run: ScriptedRun { base.run }
     var network: SimulatedNetwork { run.network }
     var item: ScriptedRequests { run.item }
 
     /// B has the lowest number, so a recovery copies from it first.
-    init(_ base: IndexScript) {
-        let replicas = base.run.replicas.sorted { $0.index < $1.index }
+    init(_ base: IndexScript, for situation: Situation) {
+        let run = base.run
+        let hasOutsider = situation.sizes != nil && run.nodes.count > 3
+        let sorted = run.replicas.sorted { $0.index < $1.index }
+        // Without zones, the primary is the nearest replica of every other member.
+        let grantor = hasOutsider && run.nodes[0].zone == nil ? run.replicas[0] : sorted[2]
+        let others = sorted.filter { $0 !== grantor }
         self.base = base
-        b = replicas[0]
-        c = replicas[1]
-        a = replicas[2]
+        a = grantor
+        b = others[0]
+        c = others[1]
+        coordinator = hasOutsider ? Self.outsider(near: grantor, in: run) : grantor
+    }
+
+    /// Returns a member of A's zone that is no replica, and does not become one if A is removed.
+    private static func outsider(near grantor: SimulatedNode, in run: ScriptedRun) -> SimulatedNode {
+        guard let record = grantor.member?.record else { preconditionFailure("a script runs without a cluster") }
+        let staying = record.current.members.filter { $0.rawValue != grantor.index }
+        let next = PreferenceLists(record: record, on: .init(members: staying, quorums: record.quorums))
+        let replicas = run.replicas.map(\.index) + next.preferenceList(partition: 0).map(\.rawValue)
+        return run.nodes.filter { $0.zone == grantor.zone && !replicas.contains($0.index) }[0]
     }
 
     static func steps(of situation: Situation) -> ((OfferScript) -> () -> Void)? {
@@ -60,6 +77,11 @@ struct OfferScript {
         case .offerBesideNewStream: offerBesideNewStream
         case .offerInSealedTable: offerInSealedTable
         case .offerInNewTable: offerInNewTable
+        case .offerAfterGrantorLostDisk: loseDiskOfGrantor
+        case .offerOfRelayedGrantor: relayLostStoreOfGrantor
+        case .offerAfterLongDecision: restartReplicaDuringDecision
+        case .offerDecidedInRemoval: removeGrantorDuringDecision
+        case .offerAtEarlierLevel: editAtEarlierLevel
         default: nil
         }
     }
@@ -98,7 +120,7 @@ struct OfferScript {
 
     func speedUp(_ node: SimulatedNode) { node.disk.syncMicroseconds = Self.quickSyncMicroseconds }
 
-    /// Begins a request at A, and returns when the network holds both of its offers.
+    /// Begins a request, and returns when the network holds both of its offers.
     func holdOffers<Request>(of begin: () -> Request) -> Request {
         let earlier = network.holds
         holdAlso(\.isOffer)
@@ -109,7 +131,7 @@ struct OfferScript {
     }
 
     @discardableResult
-    func holdOffers() -> Edit { holdOffers { item.append("x", at: a) } }
+    func holdOffers() -> Edit { holdOffers { item.append("x", at: coordinator) } }
 
     /// Makes a strong put of "w" through C, whose messages to the `missed` replicas stay in the network.
     func put(missing missed: SimulatedNode...) {

@@ -69,8 +69,9 @@ extension Scenario {
             // The script lets minutes pass by moving the clocks.
             leapHoldMilliseconds = 0
         case _ where OfferScript.steps(of: situation) != nil: configureOfferScript(situation)
-        case .walkOfFive: (members, partitions, queueLimit) = (5, 100, 1_000)
-        case .walkOfNine: (members, zones, partitions, queueLimit) = (9, 3, 64, 1_000)
+        case .walk, .walkOfSnapshot: (partitions, queueLimit) = (members == 5 ? 100 : 64, 1_000)
+        case .indexOfZones: (zones, partitions, queueLimit) = (3, 64, 1_000)
+        case .briefHeartbeats: (timing, faults.losesDisks) = (Timing(), true)
         case .damageBehindFence: readQuorum = 3
         case .creationsByClaim: allowedLevel = .keySchemas
         case .tableDeletedInSplit: (members, partitions) = (5, 16)

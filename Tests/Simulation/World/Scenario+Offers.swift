@@ -53,7 +53,12 @@ extension Scenario {
             members = 4
             // The removal begins while the time of the offer is still valid.
             timing = Timing(heartbeatMilliseconds: 100, failureMilliseconds: 400)
-        case .offerQueuedAtDiskLoss, .offerLateAfterDiskLoss, .offerInFailedCommit, .offerFailsDuringRecovery:
+        case .offerDecidedInRemoval:
+            timing.heartbeatMilliseconds = 100
+            timing.failureMilliseconds = 400
+        case .offerAtEarlierLevel: allowedLevel = .offers
+        case .offerQueuedAtDiskLoss, .offerLateAfterDiskLoss, .offerInFailedCommit, .offerFailsDuringRecovery,
+            .offerAfterGrantorLostDisk, .offerOfRelayedGrantor, .offerAfterLongDecision:
             faults.losesDisks = true
             timing = Timing()
         case .offerToRolledBackDisk, .offerToRecoveringReplica: faults.losesDisks = true

@@ -62,6 +62,7 @@ extension Scenario {
             self.init()
             script = situation
             (members, partitions, keys, tables) = (3, 1, 2, 1)
+            chooseSize(for: situation, seed: seed)
             clockErrorMilliseconds = 0
             memoryMissPercent = 0
             networkConditions.delayMicroseconds = 50...500

@@ -18,6 +18,7 @@ final class ScriptedRequests {
     /// Only an append that skips the read can be offered.
     var start = ItemChange.Start.read
     var onIdentityUnused: (() -> Void)?
+    var preparation: (any DecisionPreparation)?
     /// The puts and reads of the item that this test has sent, with their results as far as they are known. They are
     /// recorded for the consistency check.
     private var operations: [HistoryOperation] = []
@@ -101,6 +102,7 @@ final class ScriptedRequests {
             return .put(Array(AppendedText.appending(text, to: base).utf8))
         }
         change.start = start
+        change.preparation = preparation
         change.onIdentityUnused = onIdentityUnused
         return change
     }

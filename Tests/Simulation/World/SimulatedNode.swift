@@ -16,7 +16,7 @@ final class SimulatedNode {
     /// Checks that the node's running process ends every span that it begins; nil while no process runs.
     private(set) var spanChecker: SpanChecker?
     private var address: String
-    private let zone: Zone?
+    let zone: Zone?
     var settings: MemberSettings
     private let world: World
     private let network: SimulatedNetwork

@@ -289,8 +289,13 @@ package enum Situation: String, CaseIterable, Sendable {
     /// Simulated situation: the replica that a strong scan asks first is frozen.
     case scanNeedsSpare = "scan-needs-spare"
     /// A table with a key schema is scanned on five or nine members, also while some are cut off or frozen.
-    case walkOfFive = "walk-of-five"
-    case walkOfNine = "walk-of-nine"
+    case walk
+    /// Snapshots of such a table equal the model, also if a member is stale or fails.
+    case walkOfSnapshot = "walk-of-snapshot"
+    /// Queries of a global index, which spare a zone, equal a model beside stale and frozen members.
+    case indexOfZones = "index-of-zones"
+    /// Heartbeats are brief while the members agree, and still bring the new address of a member.
+    case briefHeartbeats = "brief-heartbeats"
     /// Simulated situation: one replica still lists an item at its former position.
     case queryOfMovedItem = "query-of-moved-item"
     /// Simulated situation: an index is queried, and nodes restart, before it is built.
@@ -325,66 +330,42 @@ package enum Situation: String, CaseIterable, Sendable {
     case attemptBehindGroups = "attempt-behind-groups"
     /// Most edits can be offered, beside transactions, streams, indexes or restore points, under random faults.
     case offers = "offers"
-    /// The coordinator of an offer has missed a write that the other two replicas have acknowledged.
+    // `OfferScript` describes these schedules.
     case offerOfStaleBase = "offer-of-stale-base"
-    /// Two of five replicas have missed a write, and one of them coordinates an edit.
     case offerWithFiveReplicas = "offer-with-five-replicas"
-    /// A replica that has missed a write coordinates an edit, which first reaches an empty future replica.
     case offerToFutureReplica = "offer-to-future-replica"
-    /// A replica that has missed a write grants a fence before the coordinator's own replica does.
     case offerOnSlowDisk = "offer-on-slow-disk"
-    /// An offer arrives between the fence and the write of a later edit.
     case offerBehindFence = "offer-behind-fence"
-    /// One replica accepts an offer. The other one and the coordinator refuse its row for a higher fence.
     case offerAcceptedAndFenced = "offer-accepted-and-fenced"
-    /// A replica stores an offer and a newer put, and then receives an older put.
     case offerBetweenPuts = "offer-between-puts"
-    /// One replica refuses an offer. The other accepts it unnoticed, and grants the next fence.
     case offerSplitAndFound = "offer-split-and-found"
-    /// The same, but the replica that has refused it grants the next fence.
     case offerSplitAndReplaced = "offer-split-and-replaced"
-    /// The same, but the next fence reaches neither.
     case offerSplitAndAbandoned = "offer-split-and-abandoned"
-    /// A request is repeated at the replica that has missed it, and the other two have just died.
     case offerOfRepeatedRequest = "offer-of-repeated-request"
-    /// A client reads through the coordinator of its edit, whose replica has yet to store the row.
     case offerReadAtOnce = "offer-read-at-once"
-    /// Edits go on while the members are upgraded to the feature level for offers.
     case offerAfterUpgrade = "offer-after-upgrade"
-    /// The coordinator crashes as soon as it has sent an offer, which arrives after its restart.
     case offerOutlivesProcess = "offer-outlives-process"
-    /// The coordinator loses its disk while its offer waits in a commit queue.
     case offerQueuedAtDiskLoss = "offer-queued-at-disk-loss"
-    /// The coordinator is removed as failed, and its offer waits in a commit queue behind the cluster record.
     case offerQueuedAtRemoval = "offer-queued-at-removal"
-    /// An offer arrives after its coordinator's recovery, at a replica that has restarted without the new store id.
     case offerLateAfterDiskLoss = "offer-late-after-disk-loss"
-    /// The coordinator is removed as failed. Its offer reaches a replica from which the others have copied already.
     case offerLateInRemoval = "offer-late-in-removal"
-    /// The commit of an offer fails, its coordinator loses its disk, and the row appears when the store is reopened.
     case offerInFailedCommit = "offer-in-failed-commit"
-    /// The same, but the commit fails only after the recovery has asked for unsettled fences.
     case offerFailsDuringRecovery = "offer-fails-during-recovery"
-    /// An offer reaches a replica that has restarted on an earlier copy of its disk, and has not noticed that.
     case offerToRolledBackDisk = "offer-to-rolled-back-disk"
-    /// A replica notices the rollback of its disk while an offer is on its way to it.
     case offerToRecoveringReplica = "offer-to-recovering-replica"
-    /// A deleted item is edited during its purge, after it, and when the coordinator's disk has silently gone back.
     case offerBesidePurge = "offer-beside-purge"
-    /// An item becomes due while the offer that extends it is under way.
     case offerBesideExpiry = "offer-beside-expiry"
-    /// A machine is paused with both its clocks, and then offers the renewal of an item.
     case offerOfPausedMachine = "offer-of-paused-machine"
-    /// The coordinator of an offer has missed the intent of a transaction that is about to commit.
     case offerBesideIntent = "offer-beside-intent"
-    /// An offer arrives during the hold of a snapshot. The next snapshot begins before its coordinator has the row.
     case offerBesideSnapshot = "offer-beside-snapshot"
-    /// The coordinator of an offer has missed the enabling of a stream.
     case offerBesideNewStream = "offer-beside-new-stream"
-    /// An offer arrives between the seal and the deletion of an empty table.
     case offerInSealedTable = "offer-in-sealed-table"
-    /// The first replica to answer an offer lacks the table.
     case offerInNewTable = "offer-in-new-table"
+    case offerAfterGrantorLostDisk = "offer-after-grantor-lost-disk"
+    case offerOfRelayedGrantor = "offer-of-relayed-grantor"
+    case offerAfterLongDecision = "offer-after-long-decision"
+    case offerDecidedInRemoval = "offer-decided-in-removal"
+    case offerAtEarlierLevel = "offer-at-earlier-level"
     /// A reader keeps up while a replica leaves, and the others lose their disks in turn.
     case feedThroughFailures = "feed-through-failures"
     /// A reader sleeps while all disks are replaced, and again while all logs are trimmed.

@@ -1,6 +1,6 @@
 internal import Cluster
 
-/// Compares the scans of a table with a key schema with a model, in a cluster with more members than replicas.
+/// Compares the scans and snapshots of a table with a key schema with a model, with more members than replicas.
 final class WalkScript {
     private struct Reading {
         var items: [ItemKey: [UInt8]] = [:]
@@ -9,17 +9,21 @@ final class WalkScript {
         var mayMissWrites = false
     }
 
-    private let base: IndexScript
-    private var model: [ItemKey: [UInt8]] = [:]
+    let base: IndexScript
+    private(set) var model: [ItemKey: [UInt8]] = [:]
     private var writes = 0
 
-    private var run: ScriptedRun { base.run }
+    var run: ScriptedRun { base.run }
 
     init(_ base: IndexScript) { self.base = base }
 
-    func play() {
+    func createTable() {
         base.create(.keySchema(KeySchema([KeyAttribute(ArraySlice("id".utf8), .string)])))
         run.run(milliseconds: 100)
+    }
+
+    func play() {
+        createTable()
         compareAll(at: base.a, limits: [10])
         // Most partitions are empty, and one has many rows.
         write((0..<3).map { Self.key($0) } + (0..<30).map { Self.key(3, sortedAt: $0) })
@@ -33,11 +37,11 @@ final class WalkScript {
         stopAtLostPartition()
     }
 
-    private static func key(_ number: Int, sortedAt place: UInt8 = 0) -> ItemKey {
+    static func key(_ number: Int, sortedAt place: UInt8 = 0) -> ItemKey {
         ItemKey(partitionKey: Array("item-\(number)".utf8), sortKey: [place])
     }
 
-    private func write(_ keys: [ItemKey], deletes: Bool = false) {
+    func write(_ keys: [ItemKey], deletes: Bool = false) {
         writes += 1
         let value = Array(IndexedTable.value("write-\(writes)", city: 1).utf8)
         let replies = keys.map { key in
