@@ -29,7 +29,8 @@ package struct MessageCensus {
         let script = IndexScript(run: run)
         run.run(milliseconds: 1_000)
         script.create(.index(IndexedTable.index()))
-        run.world.run(until: Self.idleSeconds * 500_000)
+        // The members need two rounds to find that they agree.
+        run.world.run(until: Self.idleSeconds * 1_500_000)
         countIdle(run)
         put = Self.mean(of: Self.puts, in: run) { Self.put($0, script) }
         query = Self.mean(of: Self.queries, in: run) { number in

@@ -2,7 +2,7 @@ internal import Cluster
 internal import Items
 
 /// Counts the rows that replicas read, and the bytes that members exchange, for each item that a client gets from
-/// pages. The table has a key schema and a global index, and its items have 1 KB.
+/// pages. The table has a key schema and items of 1 KB. Each has its own value in a global index, as with a sort key.
 package struct PageCensus {
     package struct Cost {
         package var rows: Double = 0
@@ -28,14 +28,17 @@ package struct PageCensus {
         script.run.run(milliseconds: 200)
         Self.fill(script)
         scan = Self.cost(of: Self.items, script) { PageRequest(table: $0) }
-        query = Self.cost(of: Self.queriedItems, script) { PageRequest(of: IndexedTable.index(), in: $0, 0..<10) }
+        query = Self.cost(of: Self.queriedItems, script) {
+            PageRequest(of: IndexedTable.index(), in: $0, 0..<Self.items)
+        }
     }
 
     private static func fill(_ script: IndexScript) {
-        let value = Array(IndexedTable.value(String(repeating: "x", count: itemBytes), city: 1).utf8)
+        let text = String(repeating: "x", count: itemBytes)
         for numbers in stride(from: 0, to: items, by: 100).map({ $0..<$0 + 100 }) {
             let replies = numbers.map { number in
                 let key = ItemKey(partitionKey: Array("item-\(number)".utf8), sortKey: [])
+                let value = Array(IndexedTable.value(text, city: number).utf8)
                 return script.begin(script.a) { $0.put(value, key, in: $1, .strong, trace: .none, completion: $2) }
             }
             script.expect(replies.allSatisfy { script.wait(for: $0)?.isDone == true }, otherwise: "a put has failed")
