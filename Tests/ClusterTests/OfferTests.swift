@@ -90,11 +90,11 @@ import Testing
         group.held = { $0.to == 0 }
         let first = group.edit("a")
         #expect(first.value == nil)
-        group.advance(OfferPolicy.ownFenceMilliseconds)
+        group.advance(FenceTimes.leastPatienceMilliseconds)
         #expect(first.value?.isWritten == true)
         for _ in 0..<20 {
             group.edit("a")
-            group.advance(OfferPolicy.ownFenceMilliseconds)
+            group.advance(FenceTimes.leastPatienceMilliseconds)
         }
         #expect(group.edit("b").value?.isWritten == true)
         #expect(Set(group.offerResults) == [.slowDisk])
@@ -141,29 +141,55 @@ import Testing
         #expect(offer.grantor == .init(member: 0, storeID: group.nodes[3].calls.storeID(of: 0), bootNonce: 1))
     }
 
-    @Test("Only the first edit waits for a frozen near replica, and offers return after two seconds")
+    @Test("A coordinator without a replica guesses from the nearest row whether a condition holds")
+    func conditionOfOutsider() throws {
+        let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
+        group.plant("a", clock: 2, on: [0, 1, 2])
+        #expect(group.deleteIfPresent(at: 3).value?.isWritten == true)
+        #expect(group.calls == ["0: get k", "0: fence k", "1: offer k", "2: offer k", "0: put k"])
+        #expect(group.deleteIfPresent(at: 3).value == .unchanged(nil, judged: nil))
+        #expect(!group.calls.dropFirst(5).contains { $0.contains("fence") })
+    }
+
+    @Test("A condition is not refused by the nearest row alone, and does not wait for it", arguments: [true, false])
+    func staleOrFrozenGuess(isFrozen: Bool) throws {
+        let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
+        group.plant("a", clock: 2, on: [1, 2])
+        group.held = { isFrozen && $0.to == 0 }
+        let answer = group.deleteIfPresent(at: 3)
+        for _ in 0..<2 { group.advance(FenceTimes.leastPatienceMilliseconds) }
+        #expect(answer.value?.isWritten == true)
+    }
+
+    @Test("Only the first edits wait for a frozen near replica, and offers return once it is quick")
     func frozenGrantor() throws {
         let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
         group.held = { $0.to == 0 }
-        let first = group.edit("a", at: 3)
-        #expect(first.value == nil)
-        group.advance(OfferPolicy.ownFenceMilliseconds)
-        #expect(first.value?.isWritten == true)
+        for _ in 0..<20 {
+            let edit = group.edit("a", at: 3)
+            group.advance(FenceTimes.leastPatienceMilliseconds)
+            #expect(edit.value?.isWritten == true)
+        }
         #expect(group.edit("b", at: 3).value?.isWritten == true)
+        #expect(Set(group.offerResults(at: 3)) == [.slowDisk])
         group.release()
-        group.advance(CoordinatorLimits.slowMilliseconds)
-        group.edit("c", at: 3)
-        #expect(group.offerResults(at: 3) == [.slowDisk, .slowDisk, .accepted])
+        for _ in 0..<100 { group.edit("c", at: 3) }
+        #expect(group.offerResults(at: 3).last == .accepted)
     }
 
-    @Test("A near replica gets more time for its grant while all peers take long")
-    func patience() {
-        let policy = OfferPolicy(clock: ManualTimeSource())
-        for _ in 0..<1_000 { policy.noteFastestPeer(nanoseconds: 30_000_000) }
-        #expect(policy.patienceMilliseconds(isOwn: true) == 10)
-        #expect((110...120).contains(policy.patienceMilliseconds(isOwn: false)))
-        for _ in 0..<1_000 { policy.noteFastestPeer(nanoseconds: 2_000_000_000) }
-        #expect(policy.patienceMilliseconds(isOwn: false) <= CoordinatorLimits.readerWaitMilliseconds)
+    @Test("While all replicas are busy, none is too slow, and a grant may take longer")
+    func busyReplicas() {
+        var times = FenceTimes()
+        for _ in 0..<1_000 {
+            times.note(0, nanoseconds: 20_000_000)
+            times.note(1, nanoseconds: 80_000_000)
+            times.note(2, nanoseconds: 300_000_000)
+            times.noteFastestPeer(nanoseconds: 60_000_000)
+        }
+        #expect(!times.isSlow(0, isOwn: true) && !times.isSlow(1, isOwn: false))
+        #expect(times.isSlow(1, isOwn: true) && times.isSlow(2, isOwn: false))
+        #expect((75...80).contains(times.patienceMilliseconds(with: 0)))
+        #expect(times.patienceMilliseconds(with: 2) == CoordinatorLimits.readerWaitMilliseconds)
     }
 
     @Test("An offer whose commit has failed holds up a recovery until its key is settled")
@@ -190,6 +216,16 @@ extension ReplicaGroup {
             .put(($0?.value ?? []) + text.utf8)
         }
         change.start = .fence
+        coordinator.change(Self.key, in: Self.table, change, trace: .none) { answer.set($0) }
+        settle()
+        return answer
+    }
+
+    fileprivate func deleteIfPresent(at node: MemberIndex) -> Answer<Coordinator.ChangeAnswer> {
+        let answer = Answer<Coordinator.ChangeAnswer>()
+        let coordinator = nodes[node].coordinator
+        var change = ItemChange(identity: coordinator.services.stamper.newIdentity()) { $0 == nil ? .nothing : .delete }
+        change.start = .guess
         coordinator.change(Self.key, in: Self.table, change, trace: .none) { answer.set($0) }
         settle()
         return answer

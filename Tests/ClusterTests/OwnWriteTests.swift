@@ -81,6 +81,19 @@ import Testing
         #expect(last.value?.version != nil)
     }
 
+    @Test("[Two replicas are slow, and the third refuses the hedge] The read waits for the slow ones")
+    func refusedHedge() {
+        #expect(group.put("a", at: 3, .strong).value?.version != nil)
+        group.advance(2_000)
+        group.held = { $0.to != 2 }
+        group.lost = { $0.to == 2 ? .refused : nil }
+        let answer = read(at: 3)
+        for _ in 0..<3 { group.advance(CoordinatorLimits.hedgeMilliseconds) }
+        #expect(answer.value == nil)
+        group.release()
+        #expect(isFound(answer, "a"))
+    }
+
     @Test("[The replica asked first is slow; another one lacks the write] A read after an own write is hedged later")
     func slowRead() {
         group.held = { $0.isWrite && $0.to != 0 }

@@ -17,6 +17,8 @@ final class EventualRead: Operation {
     private let context: OperationContext
     private var state: State = .asking
     private var unasked: [MemberIndex] = []
+    /// The calls that have no answer yet, also those from before a change of the members.
+    private var pendingCalls = 0
     /// The replica that holds the latest write of the item that this node acknowledged. An eventual read waits a
     /// limited time for this replica before asking others, so that the client sees its write. Nil if there was no
     /// recent write, or once the wait has ended.
@@ -71,7 +73,9 @@ final class EventualRead: Operation {
     private func askNext() {
         guard let member = unasked.popLast() else {
             return context.enqueue { [self] in
-                if !isFinished, case .asking = state { fail(replicas.tooFewReplicas(failures.text)) }
+                // A replica that a hedge has overtaken may still answer.
+                guard !isFinished, pendingCalls == 0, case .asking = state else { return }
+                fail(replicas.tooFewReplicas(failures.text))
             }
         }
         ask(member)
@@ -81,6 +85,7 @@ final class EventualRead: Operation {
     /// Until a peer has confirmed its disk, a replica refuses all calls, because their answers count in quorums. A node
     /// that starts alone still serves eventual reads.
     private func ask(_ member: MemberIndex) {
+        pendingCalls += 1
         guard member == context.roster.selfIndex, !context.roster.ownIsConfirmed else {
             return context.call(member, .get(replicas.table, replicas.key), over: .reads) {
                 self.answered($0, by: member)
@@ -95,6 +100,7 @@ final class EventualRead: Operation {
     }
 
     private func answered(_ answer: Result<PeerAnswer, PeerFailure>, by member: MemberIndex) {
+        pendingCalls -= 1
         guard !isFinished else { return }
         awaited = nil
         switch (answer, state) {

@@ -47,9 +47,9 @@ final class FenceRound {
     private var completion: ((Outcome) -> Void)?
     /// Set while only the grantor has been asked. It receives the reason why the others are asked, too.
     private var onWidened: ((OfferResult) -> Void)?
-    /// Nil once this node's replica has been timed.
-    private var ownAskedAtNanoseconds: UInt64?
-    /// Nil once another member has granted the fence.
+    /// The replicas that were asked when the round began, and have not been timed yet.
+    private var untimed = MemberMask()
+    /// Nil while only the grantor has been asked, and once another member has granted the fence.
     private var peersAskedAtNanoseconds: UInt64?
 
     init(
@@ -65,7 +65,7 @@ final class FenceRound {
     }
 
     func start() {
-        ownAskedAtNanoseconds = beganAtNanoseconds
+        untimed = MemberMask(replicas.members)
         ask(liveOf: replicas.members)
     }
 
@@ -73,24 +73,18 @@ final class FenceRound {
     /// write with C. Then B accepts the offer, which overwrites that write.]
     func start(at grantor: MemberIndex, onWidened: @escaping (OfferResult) -> Void) {
         self.onWidened = onWidened
-        let isOwn = grantor == context.roster.selfIndex
-        if isOwn { ownAskedAtNanoseconds = beganAtNanoseconds }
+        untimed.insert(grantor)
         pending = [grantor]
         ask(grantor)
         if PlantedFault.offerBeforeOwnFence.isPlanted { context.enqueue { self.finish(.grantedByOne(self.known)) } }
-        context.scheduler.resume(afterMilliseconds: context.services.offerPolicy.patienceMilliseconds(isOwn: isOwn)) {
-            self.endWaitForGrantor()
-        }
+        let patience = context.services.offerPolicy.times.patienceMilliseconds(with: grantor)
+        context.scheduler.resume(afterMilliseconds: patience) { self.endWaitForGrantor() }
     }
 
     private func endWaitForGrantor() {
         guard onWidened != nil, let grantor = pending.first else { return }
-        if grantor == context.roster.selfIndex {
-            // A disk that hangs gives no answer by which it could be timed.
-            timeOwnReplica()
-        } else {
-            context.services.offerPolicy.noteLate(grantor, at: replicas.place)
-        }
+        // A replica that hangs gives no answer by which it could be timed.
+        time(grantor)
         widen(beyond: grantor, because: .slowDisk)
     }
 
@@ -142,7 +136,8 @@ final class FenceRound {
         case .success(.granted(let grant)):
             let item = if case .item(let item) = grant.held { item } else { known }
             grants.append(Grant(holder: context.holder(member), item: item, isRecovering: grant.isRecovering))
-            if member == context.roster.selfIndex { timeOwnReplica() } else { timeFastestPeer() }
+            time(member)
+            if member != context.roster.selfIndex { timeFastestPeer() }
             if onWidened != nil, !grant.isRecovering {
                 precondition(
                     pending.isEmpty && grants.count == 1 || PlantedFault.offerAfterAskingOthers.isPlanted,
@@ -166,10 +161,11 @@ final class FenceRound {
         finish(.granted(newest))
     }
 
-    private func timeOwnReplica() {
-        guard let askedAt = ownAskedAtNanoseconds.take() else { return }
-        let services = context.services
-        services.offerPolicy.noteOwnFence(nanoseconds: services.nowNanoseconds - askedAt, at: replicas.place)
+    private func time(_ member: MemberIndex) {
+        guard untimed.contains(member) else { return }
+        untimed.remove(member)
+        let nanoseconds = context.services.nowNanoseconds - beganAtNanoseconds
+        context.services.offerPolicy.noteFence(of: member, nanoseconds: nanoseconds, at: replicas.place)
     }
 
     private func timeFastestPeer() {

@@ -3,6 +3,8 @@ extension FencedWrite {
     enum Phase {
         /// Before the first attempt, between two attempts, and after the last one.
         case idle
+        /// The nearest replica has been asked for its row, from which to guess.
+        case peeking
         case reading(StrongRead)
         /// Admission control has not admitted the write yet.
         case awaitingRoom
@@ -15,7 +17,7 @@ extension FencedWrite {
         /// Whether a round has yet to report its outcome.
         var isRunning: Bool {
             switch self {
-            case .idle, .awaitingRoom, .deciding: false
+            case .idle, .peeking, .awaitingRoom, .deciding: false
             case .reading(let read): !read.isFinished
             case .fencing(let round): !round.isFinished
             case .offering(let round): !round.isFinished
@@ -25,7 +27,7 @@ extension FencedWrite {
 
         func cancel() {
             switch self {
-            case .idle, .awaitingRoom, .deciding: break
+            case .idle, .peeking, .awaitingRoom, .deciding: break
             case .reading(let read): read.cancel()
             case .fencing(let round): round.cancel()
             case .offering(let round): round.cancel()
@@ -36,7 +38,7 @@ extension FencedWrite {
 
     /// The reason for a fence.
     enum FenceCause {
-        /// This node's row suggests that the change has something to write. Only this fence may lead to an offer.
+        /// One replica's row suggests that the change has something to write. Only this fence may lead to an offer.
         case guess
         /// The offer that followed a guess was not made, or has failed.
         case failedOffer

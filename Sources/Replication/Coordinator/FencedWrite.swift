@@ -64,25 +64,47 @@ extension FencedWrite {
         // A fence that cannot get its quorum would stay until somebody settles it.
         guard let first = changes.first, replicas.isQuorum(.fence, where: { context.roster.liveness(of: $0) == .alive })
         else { return look() }
-        var own: StoredItem?
         switch peekOwnRow() {
-        case .found(let item): own = item
-        case .absent: break
-        case .needsDisk, .failed: if first.goal.start != .fence { return look() }
+        case .found(let row): guess(from: row)
+        case .absent: guess(from: nil)
+        case .needsDisk, .failed: if first.goal.start == .fence { guess(from: nil) } else { peekAtGrantor() }
         }
-        guard first.isReady(for: own), first.earlierRequest(in: own) == nil, receipts.due(in: own).isEmpty,
-            !first.mustReadFirst, let edit = first.goal.rule.guess(from: own).edit
+    }
+
+    private func guess(from row: StoredItem?) {
+        guard let first = changes.first, first.isReady(for: row), first.earlierRequest(in: row) == nil,
+            receipts.due(in: row).isEmpty, !first.mustReadFirst, let edit = first.goal.rule.guess(from: row).edit
         else { return look() }
         valueBytes = edit.valueBytes
-        highest = own?.version ?? .zero
-        fence(knowing: own, for: .guess)
+        highest = row?.version ?? .zero
+        fence(knowing: row, for: .guess)
+    }
+
+    /// A coordinator that is no replica guesses from the row of the replica that would grant the fence of an offer.
+    private func peekAtGrantor() {
+        guard context.ownReplica(in: replicas) == nil, let grantor = planOffer()?.grantor else { return look() }
+        enter(.peeking)
+        countRound()
+        let isAwaited = { [self, turn] in if case .peeking = phase { turn == self.turn } else { false } }
+        context.call(grantor, .get(replicas.table, replicas.key), over: .reads) { [self] answer in
+            guard isAwaited(), hasTimeLeft() else { return }
+            if case .success(.item(let row)) = answer { guess(from: row) } else { look() }
+        }
+        let policy = context.services.offerPolicy
+        let patience = policy.times.patienceMilliseconds(with: grantor)
+        context.scheduler.resume(afterMilliseconds: patience) { [self] in
+            guard isAwaited() else { return }
+            policy.noteFence(of: grantor, nanoseconds: patience * 1_000_000, at: replicas.place)
+            note(.slowDisk)
+            look()
+        }
     }
 
     /// A fence would queue behind an offered row. [With the stored one: a client's next edit names the version that it
     /// has just written, seems to fail its condition, and takes three rounds.]
     private func peekOwnRow() -> MemoryLookup {
-        guard context.ownReplicaVotes(in: replicas) else { return .needsDisk }
         if let offered = context.services.offeredRows[replicas.place] { return .found(offered) }
+        guard context.ownReplicaVotes(in: replicas) else { return .needsDisk }
         return context.services.store.peek(replicas.tableID, replicas.key)
     }
 

@@ -12,7 +12,7 @@ package struct ItemChange {
     /// its condition is false.
     package enum Start: CaseIterable, Sendable {
         case read
-        /// The fence comes first if this node's replica suggests that there is something to write.
+        /// The fence comes first if this node's replica, or the nearest, suggests that there is something to write.
         case guess
         case fence
     }

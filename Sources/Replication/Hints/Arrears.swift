@@ -15,11 +15,13 @@ package final class Arrears {
         package fileprivate(set) var rows: UInt64 = 0
         /// Nil while the rows do not become fewer.
         package fileprivate(set) var millisecondsLeft: UInt64?
+        fileprivate var isInDoubt = false
         fileprivate var peakRows: UInt64 = 0
         fileprivate var peakAt: UInt64 = 0
     }
 
     private static let refreshMilliseconds: UInt64 = 50
+    private static let fewRows: UInt64 = 100
 
     /// Has only the members that are behind.
     package private(set) var standings: [MemberIndex: Standing] = [:]
@@ -53,6 +55,12 @@ package final class Arrears {
         if !standings.isEmpty, standings[member] != nil { return true }
         // The requests that have waited during a stall are read before the next tick.
         return !reports.isEmpty && member == roster?.selfIndex && hasStalled
+    }
+
+    /// Whether the member may lack more than the few writes that competing coordinators leave behind all the time.
+    func isFarBehind(_ member: MemberIndex) -> Bool {
+        guard let standing = standings.isEmpty ? nil : standings[member] else { return isBehind(member) }
+        return standing.isInDoubt || standing.rows > Self.fewRows
     }
 
     package var isOwnBehind: Bool { roster?.selfIndex.map(isBehind) ?? false }
@@ -102,6 +110,7 @@ package final class Arrears {
             guard rows > 0 || all[nodeID]?.isInDoubt == true else { continue }
             var standing = earlier[member] ?? Standing()
             standing.update(rows: rows, answers: roster.liveness(of: member).answers, at: refreshedAt)
+            standing.isInDoubt = all[nodeID]?.isInDoubt == true
             standings[member] = standing
         }
     }

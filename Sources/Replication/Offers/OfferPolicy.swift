@@ -1,27 +1,6 @@
 /// Decides whether a conditional write is offered in one round. Only `grantor` matters for correctness. The rest
 /// avoids offers that would probably fail, or take longer than two rounds.
 final class OfferPolicy {
-    /// The moving average of how long a replica takes to sync a fence or an offer.
-    private struct Latency {
-        /// The fences of one batch all take the same time, so the average must span many batches.
-        private static let samples: UInt64 = 128
-        private let longestNanoseconds: UInt64
-        private(set) var nanoseconds: UInt64 = 0
-
-        init(longestMilliseconds: UInt64) { longestNanoseconds = longestMilliseconds * 1_000_000 }
-
-        /// A long stall counts no more than a short one.
-        mutating func add(_ sample: UInt64) {
-            nanoseconds = ((Self.samples - 1) * nanoseconds + min(sample, longestNanoseconds)) / Self.samples
-        }
-    }
-
-    /// After this time without the grant of its own replica, a coordinator asks the others for the fence, too.
-    static let ownFenceMilliseconds: UInt64 = 10
-    /// Another member gets at least as long, and this multiple of the time in which peers usually answer.
-    private static let patienceFactor: UInt64 = 4
-    /// A disk that grants fences within this time is never too slow.
-    private static let quickNanoseconds: UInt64 = 1_000_000
     /// The pause after an offer has failed for a cause that would make the next ones fail, too.
     private static let pauseMilliseconds: UInt64 = 2_000
     private static let busyItemSlots: Int = 2_048
@@ -29,18 +8,11 @@ final class OfferPolicy {
     private let clock: any TimeSource
     private let busyItems: RecentWrites
     private var pausedUntilMilliseconds: UInt64 = 0
-    private var own = Latency(longestMilliseconds: 2 * OfferPolicy.ownFenceMilliseconds)
-    private var fastestPeer = Latency(longestMilliseconds: 2 * OfferPolicy.ownFenceMilliseconds)
-    /// Like `fastestPeer`, but it also follows the long times of a cluster that is busy or far apart.
-    private var usualPeer = Latency(
-        longestMilliseconds: CoordinatorLimits.readerWaitMilliseconds / OfferPolicy.patienceFactor)
-    /// The other members whose grants have lately come too late.
-    private let slowGrantors: SlowReaders
+    private(set) var times = FenceTimes()
 
     init(clock: any TimeSource) {
         self.clock = clock
         busyItems = RecentWrites(clock: clock, slots: Self.busyItemSlots)
-        slowGrantors = SlowReaders(clock: clock)
     }
 
     /// Returns the replica that alone may be asked for the fence of an offer; nil if no offer is safe.
@@ -67,43 +39,21 @@ final class OfferPolicy {
         let roster = services.roster
         let isOwn = grantor == roster.selfIndex
         guard replicas.members.allSatisfy({ roster.liveness(of: $0) == .alive && roster.bootNonce(of: $0) != nil }),
-            !services.arrears.isBehind(grantor), !isOwn || services.store.refusal == nil,
+            !services.arrears.isFarBehind(grantor), !isOwn || services.store.refusal == nil,
             services.time.confirmedMilliseconds != nil, clock.monotonicMilliseconds >= pausedUntilMilliseconds
         else { return .degraded }
         let place = replicas.place
         if services.store.fences[place] != nil, services.offeredRows[place] == nil { noteCompetition(at: place) }
         if busyItems.contains(place) { return .busyItem }
-        let isSlow = isOwn ? isOwnDiskSlow : slowGrantors.contains(grantor)
-        return isSlow ? .slowDisk : nil
+        return times.isSlow(grantor, isOwn: isOwn) ? .slowDisk : nil
     }
 
-    /// Returns the time after which a coordinator without a grant asks the other replicas for the fence, too.
-    func patienceMilliseconds(isOwn: Bool) -> UInt64 {
-        max(Self.ownFenceMilliseconds, isOwn ? 0 : Self.patienceFactor * usualPeer.nanoseconds / 1_000_000)
+    /// The fence of a busy item also waits for its turn, which says nothing about the replica.
+    func noteFence(of member: MemberIndex, nanoseconds: UInt64, at place: RowPlace) {
+        if !busyItems.contains(place) { times.note(member, nanoseconds: nanoseconds) }
     }
 
-    /// [Otherwise: each write waits for a frozen member, until that counts as suspect.]
-    func noteLate(_ grantor: MemberIndex, at place: RowPlace) {
-        if !busyItems.contains(place) { slowGrantors.note(grantor) }
-    }
-
-    /// An offer waits for this node's disk in place of a peer, and the next fence may wait for its row. That pays only
-    /// while the disk answers clearly sooner than a peer does.
-    private var isOwnDiskSlow: Bool {
-        guard own.nanoseconds > Self.quickNanoseconds else { return false }
-        return own.nanoseconds >= Self.ownFenceMilliseconds * 1_000_000
-            || own.nanoseconds > fastestPeer.nanoseconds / 4 * 3
-    }
-
-    /// The fence of a busy item also waits for its turn, which says nothing about the disk.
-    func noteOwnFence(nanoseconds: UInt64, at place: RowPlace) {
-        if !busyItems.contains(place) { own.add(nanoseconds) }
-    }
-
-    func noteFastestPeer(nanoseconds: UInt64) {
-        fastestPeer.add(nanoseconds)
-        usualPeer.add(nanoseconds)
-    }
+    func noteFastestPeer(nanoseconds: UInt64) { times.noteFastestPeer(nanoseconds: nanoseconds) }
 
     /// Fences let competing coordinators take turns, and offers do not.
     func noteCompetition(at place: RowPlace) { busyItems.note(place) }

@@ -63,7 +63,8 @@ def test_an_accepted_offer_is_counted_and_traced(cluster: Any, name: str, api: s
     before = metric(node, OFFERS, result="accepted")
     trace, *_ = wait_until(accepted_traces, "a trace has an accepted offer to two replicas")
     cluster.settle()
-    assert trace.named("replicate fence") == []
+    # A node that is no replica asks one of them for the fence.
+    assert len(trace.named("replicate fence")) <= (len(cluster.nodes) > 3)
     assert metric(node, OFFERS, result="accepted") > before
 
 
