@@ -19,6 +19,33 @@ struct HeartbeatScript {
         expectBrief("after a removal")
     }
 
+    /// Only C can tell B how far A's disk has come. The link is cut too briefly for B to suspect A.
+    func rollBackBehindCutLink() {
+        let c = run.nodes[2]
+        run.putEverywhere("a", run.item)
+        run.run(milliseconds: 1_000)
+        run.cut(a, from: b)
+        run.run(milliseconds: 5)
+        a.copyDisk()
+        run.network.holds = { !$0.isHeartbeat && $0.involves(b) && $0.involves(c) }
+        run.wait(for: run.item.put("b", at: a))
+        run.run(milliseconds: 600)
+
+        a.kill()
+        a.rollBackDisk()
+        run.network.reconnectAll()
+        run.cut(a, from: c)
+        a.start()
+        run.run(milliseconds: 500)
+        let read = run.item.get(at: b)
+        run.wait(for: read)
+        if case .found(let row)? = read.answer, row.text != "b" {
+            run.checker.fail("a strong read misses a write, because B has not noticed the rollback")
+        }
+        run.network.holds = nil
+        run.network.release()
+    }
+
     /// A returns at another address, and its heartbeats do not reach B. Only the others can tell B where it is.
     private func moveUnheardMember() {
         a.kill()

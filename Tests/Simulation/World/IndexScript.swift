@@ -29,6 +29,9 @@ struct IndexScript {
         case .walkOfSnapshot: { base in { WalkScript(base).playSnapshots() } }
         case .indexOfZones: { base in { IndexZoneScript(base).play() } }
         case .briefHeartbeats: { base in { HeartbeatScript(run: base.run).play() } }
+        case .rollbackBehindCutLink: { base in { HeartbeatScript(run: base.run).rollBackBehindCutLink() } }
+        case .walkOfSnapshotInChange: { base in { WalkScript(base).playSnapshotsInChange() } }
+        case .indexOfZonesInOutages: { base in { IndexZoneScript(base).playOutages() } }
         case .queryOfMovedItem: queryOfMovedItem
         case .queryDuringBackfill: queryDuringBackfill
         case .queryAfterRedefinition: queryAfterRedefinition

@@ -27,6 +27,48 @@ final class IndexZoneScript {
         findEventualWrite()
     }
 
+    /// Each outage hits the zone of values, that of versions and the spare one in turn.
+    func playOutages() {
+        base.create(.index(IndexedTable.index()))
+        run.run(milliseconds: 500)
+        write(0..<120, shift: 0)
+        for node in run.nodes.suffix(3) {
+            node.kill()
+            compare(at: base.a)
+            node.start()
+            compare(at: base.a)
+            run.run(milliseconds: 1_000)
+            run.network.cut(from: node.index, to: base.a.index)
+            compare(at: base.a)
+            base.reconnect()
+        }
+        for node in run.nodes.suffix(3) { loseDisk(of: node) }
+        removeLastMember()
+    }
+
+    private func loseDisk(of node: SimulatedNode) {
+        run.replaceDisk(of: node)
+        run.wait(until: "the disk is recovered") {
+            compare(at: base.a)
+            run.run(milliseconds: 300)
+            return node.member.map { $0.record != nil && !$0.isRecovering } ?? false
+        }
+        run.run(milliseconds: 1_000)
+        compare(at: node)
+    }
+
+    private func removeLastMember() {
+        guard let last = run.nodes.last else { return }
+        run.begin(.remove(last.id), at: base.b)
+        run.wait(until: "the member has left") {
+            compare(at: base.a)
+            return last.member?.hasLeft == true
+        }
+        run.run(milliseconds: 500)
+        write(0..<60, shift: 1)
+        for node in base.members { compare(at: node) }
+    }
+
     private static func key(_ number: Int) -> ItemKey { ItemKey(stored: Array("item-\(number)".utf8)) }
 
     private static func value(city: Int) -> [UInt8] { Array(IndexedTable.value("s", city: city).utf8) }

@@ -57,13 +57,35 @@ extension OfferScript {
         deliverOfferToB()
     }
 
+    /// B has never seen the store that grants the fence. A loses that store while the coordinator is paused, and then
+    /// a late heartbeat of A itself names the store to B.
+    func deliverLateHeartbeatOfLostStore() {
+        run.putEverywhere("a", item)
+        b.disk.health = .full
+        run.replaceDisk(of: a)
+        waitUntilVotes(a)
+        holdHeartbeatOfGrantor()
+        restartBUnawareOfGrantor()
+        plant("w", on: c)
+        let gate = editUntilDecision()
+        coordinator.pause()
+
+        run.replaceDisk(of: a)
+        run.run(milliseconds: 1_500)
+        for node in run.others(than: coordinator) { network.reconnect(from: node.index, to: b.index) }
+        waitUntilVotes(a)
+        expectSchedule(readWithoutB() == "w", "a client reads the older put")
+        failGrantor()
+        network.reconnectAll()
+        network.holds = { !$0.isHeartbeat }
+        resumeAfterLateHeartbeat(gate)
+    }
+
     /// The coordinator is paused between the grant and the offer. A loses its disk meanwhile, and B restarts without
     /// A's new store. Then B receives a late heartbeat of A's old one.
     func restartReplicaDuringDecision() {
         prepareOlderPut()
-        network.holds = { $0.isHeartbeat && $0.from == a.index && $0.to == b.index }
-        run.wait(until: "a heartbeat of A is under way") { !network.held.isEmpty }
-        network.holds = nil
+        holdHeartbeatOfGrantor()
         let gate = editUntilDecision()
         coordinator.pause()
         recoverGrantorAndReadOlderPut()
@@ -73,6 +95,16 @@ extension OfferScript {
         b.kill()
         b.start()
         waitUntilVotes(b)
+        resumeAfterLateHeartbeat(gate)
+    }
+
+    private func holdHeartbeatOfGrantor() {
+        network.holds = { $0.isHeartbeat && $0.from == a.index && $0.to == b.index }
+        run.wait(until: "a heartbeat of A is under way") { !network.held.isEmpty }
+        network.holds = nil
+    }
+
+    private func resumeAfterLateHeartbeat(_ gate: Gate) {
         release(where: \.isHeartbeat)
         coordinator.thaw()
         coordinator.clock.catchUp()
@@ -113,6 +145,30 @@ extension OfferScript {
         releaseAll()
         waitForRemoval()
         expectKept(readWithoutB())
+    }
+
+    /// A client edits twice in a row. The second fence reaches A before the first row, over the other connection.
+    func overtakePutOfGrantor() {
+        run.putEverywhere("a", item)
+        network.holds = { $0.isPut && $0.to == a.index }
+        finish(item.append("x", at: coordinator))
+        network.holds = nil
+        let edit = item.append("y", at: coordinator)
+        run.run(milliseconds: 3)
+        releaseAll()
+        finish(edit)
+        expectValue("a+x+y")
+        base.expect(run.checker.offers[.conflict] == 0, otherwise: "an offer conflicts with its coordinator's last one")
+    }
+
+    /// A's disk is many times slower than those of B and C, but its grants are never late.
+    func editBesideSlowGrantor() {
+        slowDown(a, syncMilliseconds: 5)
+        for number in 0..<200 {
+            finish(item.append("x\(number)", at: coordinator))
+            drain()
+        }
+        base.expect(run.checker.offers[.accepted] < 150, otherwise: "nearly all edits wait for the slow replica")
     }
 
     /// The members of an earlier release cannot decode the offer of a coordinator that is no replica.

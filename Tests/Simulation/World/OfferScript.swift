@@ -79,6 +79,9 @@ struct OfferScript {
         case .offerInNewTable: offerInNewTable
         case .offerAfterGrantorLostDisk: loseDiskOfGrantor
         case .offerOfRelayedGrantor: relayLostStoreOfGrantor
+        case .offerAfterLateHeartbeat: deliverLateHeartbeatOfLostStore
+        case .offerBeforeOwnPut: overtakePutOfGrantor
+        case .offerOfSlowGrantor: editBesideSlowGrantor
         case .offerAfterLongDecision: restartReplicaDuringDecision
         case .offerDecidedInRemoval: removeGrantorDuringDecision
         case .offerAtEarlierLevel: editAtEarlierLevel

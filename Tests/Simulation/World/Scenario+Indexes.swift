@@ -71,7 +71,9 @@ extension Scenario {
         case _ where OfferScript.steps(of: situation) != nil: configureOfferScript(situation)
         case .walk, .walkOfSnapshot: (partitions, queueLimit) = (members == 5 ? 100 : 64, 1_000)
         case .indexOfZones: (zones, partitions, queueLimit) = (3, 64, 1_000)
-        case .briefHeartbeats: (timing, faults.losesDisks) = (Timing(), true)
+        case .walkOfSnapshotInChange: (partitions, queueLimit) = (64, 1_000)
+        case .indexOfZonesInOutages: (zones, partitions, queueLimit, faults.losesDisks) = (3, 64, 1_000, true)
+        case .briefHeartbeats, .rollbackBehindCutLink: (timing, faults.losesDisks) = (Timing(), true)
         case .damageBehindFence: readQuorum = 3
         case .creationsByClaim: allowedLevel = .keySchemas
         case .tableDeletedInSplit: (members, partitions) = (5, 16)

@@ -58,7 +58,7 @@ extension Scenario {
             timing.failureMilliseconds = 400
         case .offerAtEarlierLevel: allowedLevel = .offers
         case .offerQueuedAtDiskLoss, .offerLateAfterDiskLoss, .offerInFailedCommit, .offerFailsDuringRecovery,
-            .offerAfterGrantorLostDisk, .offerOfRelayedGrantor, .offerAfterLongDecision:
+            .offerAfterGrantorLostDisk, .offerOfRelayedGrantor, .offerAfterLongDecision, .offerAfterLateHeartbeat:
             faults.losesDisks = true
             timing = Timing()
         case .offerToRolledBackDisk, .offerToRecoveringReplica: faults.losesDisks = true

@@ -3,7 +3,9 @@ extension Situation {
     package var sizes: [Int]? {
         switch self {
         case .walk, .walkOfSnapshot, .indexOfZones, .briefHeartbeats, .offerAfterGrantorLostDisk,
-            .offerOfRelayedGrantor, .offerAfterLongDecision, .offerDecidedInRemoval, .offerAtEarlierLevel:
+            .offerOfRelayedGrantor, .offerAfterLongDecision, .offerDecidedInRemoval, .offerAtEarlierLevel,
+            .offerAfterLateHeartbeat, .offerBeforeOwnPut, .offerOfSlowGrantor, .walkOfSnapshotInChange,
+            .indexOfZonesInOutages:
             [5, 9]
         case .offerOfStaleBase, .offerOnSlowDisk, .offerBehindFence, .offerAcceptedAndFenced, .offerBetweenPuts,
             .offerSplitAndFound, .offerSplitAndReplaced, .offerSplitAndAbandoned, .offerReadAtOnce,

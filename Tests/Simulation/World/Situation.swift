@@ -296,6 +296,12 @@ package enum Situation: String, CaseIterable, Sendable {
     case indexOfZones = "index-of-zones"
     /// Heartbeats are brief while the members agree, and still bring the new address of a member.
     case briefHeartbeats = "brief-heartbeats"
+    /// A disk is rolled back, and its node then reaches only a member to which its link was cut for a moment.
+    case rollbackBehindCutLink = "rollback-behind-cut-link"
+    /// A snapshot of a table with a key schema is read while a member leaves. Another one is taken meanwhile.
+    case walkOfSnapshotInChange = "walk-of-snapshot-in-change"
+    /// The queries of a global index equal a model while members of each zone are down, recover or leave.
+    case indexOfZonesInOutages = "index-of-zones-in-outages"
     /// Simulated situation: one replica still lists an item at its former position.
     case queryOfMovedItem = "query-of-moved-item"
     /// Simulated situation: an index is queried, and nodes restart, before it is built.
@@ -363,6 +369,9 @@ package enum Situation: String, CaseIterable, Sendable {
     case offerInNewTable = "offer-in-new-table"
     case offerAfterGrantorLostDisk = "offer-after-grantor-lost-disk"
     case offerOfRelayedGrantor = "offer-of-relayed-grantor"
+    case offerAfterLateHeartbeat = "offer-after-late-heartbeat"
+    case offerBeforeOwnPut = "offer-before-own-put"
+    case offerOfSlowGrantor = "offer-of-slow-grantor"
     case offerAfterLongDecision = "offer-after-long-decision"
     case offerDecidedInRemoval = "offer-decided-in-removal"
     case offerAtEarlierLevel = "offer-at-earlier-level"

@@ -14,6 +14,26 @@ extension WalkScript {
         loseSourceBesideStaleOne()
     }
 
+    /// Former replicas still hold rows, and future ones have none yet.
+    func playSnapshotsInChange() {
+        createTable()
+        write((0..<300).map { Self.key($0) })
+        guard let leaving = run.nodes.last, let before = takeSnapshot(at: base.a) else { return }
+        run.network.holds = \.isComparison
+        run.begin(.remove(leaving.id), at: base.b)
+        run.wait(until: "all members use the record") { run.nodes.allSatisfy { $0.member?.record?.next != nil } }
+        run.run(milliseconds: 500)
+        guard let during = takeSnapshot(at: base.b) else { return }
+        compareSnapshot(at: leaving)
+        run.network.holds = nil
+        run.wait(until: "the member has left") { leaving.member?.hasLeft == true }
+        run.run(milliseconds: 500)
+        compare(before, at: base.a)
+        compare(during, at: base.b)
+        write(stride(from: 0, to: 300, by: 2).map { Self.key($0) }, deletes: true)
+        compareSnapshot(at: base.c)
+    }
+
     /// A page within one partition asks its replicas, but the others still keep their snapshots.
     private func countAskedMembers() {
         guard let snapshot = takeSnapshot(at: base.a) else { return }
