@@ -161,6 +161,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     case reverseWalkAscends = "reverse-walk-ascends"
     case walkJudgesAllPartitions = "walk-judges-all-partitions"
     case eventualIndexSparesZone = "eventual-index-spares-zone"
+    case silenceKeepsHeartbeatsBrief = "silence-keeps-heartbeats-brief"
     case digestIgnoresMembers = "digest-ignores-members"
     case movedItemReturned = "moved-item-returned"
     case halfIndexAnswers = "half-index-answers"
@@ -411,6 +412,7 @@ package enum PlantedFault: String, CaseIterable, Sendable {
     private var companion: PlantedFault? {
         switch self {
         case .outdatedCallExecuted: .fencesNotMoved
+        case .processesNotedLate: .relayedGrantorTrusted
         case .ballotReusedAfterRestart: .acceptanceForgotten
         default: nil
         }

@@ -140,8 +140,7 @@ final class Gossip {
         let allowsEarlier = heartbeat.bootstrap.record?.level ?? .first == .first
         if allowsEarlier, earlierPeers.contains(address) { heartbeat.properties = nil }
         let record = bootstrap.bootstrapped
-        // The others may know a later state of a member that does not answer this node.
-        if !membership.hasSuspects { heartbeat = peerDigests.shortened(heartbeat, for: address) }
+        if hearsAllPeers { heartbeat = peerDigests.shortened(heartbeat, for: address) }
         let digest = heartbeat.bootstrap.digest
         transport.send(heartbeat.encoded, over: .gossip, to: address, timeoutMilliseconds: timeout) { [self] result in
             inFlight.remove(address)
@@ -159,6 +158,13 @@ final class Gossip {
             let isOutdated = outdated.remove(address) != nil
             if isOutdated || isFailure && arrivedMeanwhile.contains(address) { send(to: address, target: target) }
         }
+    }
+
+    /// Only the others know how far the disk of a silent peer has come. [Otherwise: the link from A to B is cut, and A
+    /// acknowledges a write with C. A restarts on an earlier copy of its disk, and B confirms it.]
+    private var hearsAllPeers: Bool {
+        let since = clock.monotonicMilliseconds.subtractingToZero(settings.heartbeatIntervalMilliseconds * 3 / 2)
+        return !membership.hasSilentPeer(sinceMilliseconds: since) || PlantedFault.silenceKeepsHeartbeatsBrief.isPlanted
     }
 
     private var allMembersAnswer: Bool {

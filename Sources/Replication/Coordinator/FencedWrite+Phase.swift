@@ -3,8 +3,8 @@ extension FencedWrite {
     enum Phase {
         /// Before the first attempt, between two attempts, and after the last one.
         case idle
-        /// The nearest replica has been asked for its row, from which to guess.
-        case peeking
+        /// The guess waits for the row of the nearest replica, or until that has stored the key's last offer.
+        case awaitingGrantor
         case reading(StrongRead)
         /// Admission control has not admitted the write yet.
         case awaitingRoom
@@ -17,7 +17,7 @@ extension FencedWrite {
         /// Whether a round has yet to report its outcome.
         var isRunning: Bool {
             switch self {
-            case .idle, .peeking, .awaitingRoom, .deciding: false
+            case .idle, .awaitingGrantor, .awaitingRoom, .deciding: false
             case .reading(let read): !read.isFinished
             case .fencing(let round): !round.isFinished
             case .offering(let round): !round.isFinished
@@ -27,7 +27,7 @@ extension FencedWrite {
 
         func cancel() {
             switch self {
-            case .idle, .peeking, .awaitingRoom, .deciding: break
+            case .idle, .awaitingGrantor, .awaitingRoom, .deciding: break
             case .reading(let read): read.cancel()
             case .fencing(let round): round.cancel()
             case .offering(let round): round.cancel()

@@ -64,6 +64,7 @@ extension FencedWrite {
         // A fence that cannot get its quorum would stay until somebody settles it.
         guard let first = changes.first, replicas.isQuorum(.fence, where: { context.roster.liveness(of: $0) == .alive })
         else { return look() }
+        if awaitsOfferedRow() { return }
         switch peekOwnRow() {
         case .found(let row): guess(from: row)
         case .absent: guess(from: nil)
@@ -83,13 +84,32 @@ extension FencedWrite {
     /// A coordinator that is no replica guesses from the row of the replica that would grant the fence of an offer.
     private func peekAtGrantor() {
         guard context.ownReplica(in: replicas) == nil, let grantor = planOffer()?.grantor else { return look() }
-        enter(.peeking)
+        let isAwaited = beginWait(for: grantor)
         countRound()
-        let isAwaited = { [self, turn] in if case .peeking = phase { turn == self.turn } else { false } }
         context.call(grantor, .get(replicas.table, replicas.key), over: .reads) { [self] answer in
             guard isAwaited(), hasTimeLeft() else { return }
             if case .success(.item(let row)) = answer { guess(from: row) } else { look() }
         }
+    }
+
+    /// Waits while another member has yet to store the row of the key's last offer, and returns whether it does.
+    /// [Otherwise: the next fence overtakes that row on another connection, and its offer has a stale base.]
+    private func awaitsOfferedRow() -> Bool {
+        let offered = context.services.offeredRows
+        guard let grantor = offered.grantor(at: replicas.place), grantor != context.roster.selfIndex else {
+            return false
+        }
+        let isAwaited = beginWait(for: grantor)
+        offered.whenStored(at: replicas.place) { [self] row in
+            context.enqueue { if isAwaited(), self.hasTimeLeft() { self.guess(from: row) } }
+        }
+        return true
+    }
+
+    /// Goes on with a strong read if the grantor is late. Returns a test of whether the write still waits for it.
+    private func beginWait(for grantor: MemberIndex) -> () -> Bool {
+        enter(.awaitingGrantor)
+        let isAwaited = { [self, turn] in if case .awaitingGrantor = phase { turn == self.turn } else { false } }
         let policy = context.services.offerPolicy
         let patience = policy.times.patienceMilliseconds(with: grantor)
         context.scheduler.resume(afterMilliseconds: patience) { [self] in
@@ -98,13 +118,14 @@ extension FencedWrite {
             note(.slowDisk)
             look()
         }
+        return isAwaited
     }
 
     /// A fence would queue behind an offered row. [With the stored one: a client's next edit names the version that it
     /// has just written, seems to fail its condition, and takes three rounds.]
     private func peekOwnRow() -> MemoryLookup {
-        if let offered = context.services.offeredRows[replicas.place] { return .found(offered) }
         guard context.ownReplicaVotes(in: replicas) else { return .needsDisk }
+        if let offered = context.services.offeredRows[replicas.place] { return .found(offered) }
         return context.services.store.peek(replicas.tableID, replicas.key)
     }
 
@@ -390,7 +411,7 @@ extension FencedWrite {
     }
 
     private func note(_ result: OfferResult) {
-        context.services.offerPolicy.note(result, at: replicas.place)
+        if let plan { context.services.offerPolicy.note(result, of: plan.grantor, at: replicas.place) }
         context.observer.noted(.fencing(.offer(result)))
         for change in changes { change.context.note(.offer(result)) }
     }

@@ -14,8 +14,8 @@ package final class Membership {
         /// Whether this node has detected that the peer's disk was rolled back to an older state, while the peer's own
         /// heartbeats do not report the rollback yet.
         var hasRolledBack = false
-        /// Whether this process has the peer's store and process from a heartbeat of the peer itself.
-        var isFirsthand = false
+        /// The description of the peer when it last answered a heartbeat of this process.
+        var lastAnswer: NodeDescription?
         /// The new id of the peer's data directory, if another node has reported that the peer's disk was replaced;
         /// otherwise nil.
         var replacedBy: StoreID?
@@ -113,7 +113,10 @@ package final class Membership {
             .sorted { $0.nodeID < $1.nodeID }
     }
 
-    package var hasSuspects: Bool { peers.values.contains { $0.state == .suspect } }
+    /// Whether a peer is suspect, or has not answered since this time although it counts as alive.
+    package func hasSilentPeer(sinceMilliseconds time: UInt64) -> Bool {
+        peers.values.contains { $0.state == .suspect || $0.state == .alive && $0.lastResponse < time }
+    }
 
     package func address(of nodeID: NodeID) -> String? { peers[nodeID]?.description.address }
 
@@ -169,13 +172,12 @@ extension Membership {
         return peer.replacedBy ?? peer.description.storeID
     }
 
-    /// Whether the member's own heartbeats name this store and process, and it has not lost writes since. What a third
-    /// node reports does not count, because that node may have been paused.
+    /// Whether this store and process have answered the last heartbeat to the member, and no later ones are known.
+    /// Other reports do not suffice: a third node may have been paused, and the member's own heartbeat may be late.
     func confirms(_ nodeID: NodeID, storeID: StoreID, bootNonce: UInt64) -> Bool {
-        guard let peer = peers[nodeID], peer.isFirsthand || PlantedFault.relayedGrantorTrusted.isPlanted else {
-            return false
-        }
-        return peer.description.storeID == storeID && peer.description.bootNonce == bootNonce && !peer.isRecovering
+        guard let peer = peers[nodeID], !peer.isRecovering else { return false }
+        let isNamed = { (node: NodeDescription?) in node?.storeID == storeID && node?.bootNonce == bootNonce }
+        return isNamed(peer.description) && (isNamed(peer.lastAnswer) || PlantedFault.relayedGrantorTrusted.isPlanted)
     }
 
     /// Notes that `member` now uses another data directory, with the id `storeID`, as a third node has reported.
@@ -219,7 +221,7 @@ extension Membership {
                 return .conflict("more than \(MembershipLimits.nodes) nodes are known")
             }
             peers[description.nodeID] = Peer(
-                persisted: PersistedMember(description: description), metAt: nowMilliseconds, isFirsthand: isDirect)
+                persisted: PersistedMember(description: description), metAt: nowMilliseconds)
             changes += 1
             persist(description.nodeID)
             return .accepted
@@ -275,8 +277,6 @@ extension Membership {
 
     private func adopt(_ new: NodeDescription, of peer: Peer, isDirect: Bool) {
         var peer = peer
-        let isSameProcess = peer.description.storeID == new.storeID && peer.description.bootNonce == new.bootNonce
-        peer.isFirsthand = isDirect || peer.isFirsthand && isSameProcess
         if peer.description.storeID != new.storeID { peer.displaced.append(peer.description.storeID) }
         peer.displaced.removeAll { $0 == new.storeID }
         if isDirect || canOrderStores || PlantedFault.outdatedRelayRetiresStore.isPlanted {
@@ -334,6 +334,7 @@ extension Membership {
         guard var peer = peers[nodeID] else { return }
         peer.answeredAt = nowMilliseconds
         peer.answeredBy = process ?? peer.description.bootNonce
+        if let process { peer.lastAnswer = process == peer.description.bootNonce ? peer.description : nil }
         peers[nodeID] = peer
         if peer.state != .alive { change(nodeID, to: .alive) }
     }

@@ -7,7 +7,8 @@ final class OfferPolicy {
 
     private let clock: any TimeSource
     private let busyItems: RecentWrites
-    private var pausedUntilMilliseconds: UInt64 = 0
+    /// The end of the pause for each grantor.
+    private var pausedUntilMilliseconds: [MemberIndex: UInt64] = [:]
     private(set) var times = FenceTimes()
 
     init(clock: any TimeSource) {
@@ -40,7 +41,8 @@ final class OfferPolicy {
         let isOwn = grantor == roster.selfIndex
         guard replicas.members.allSatisfy({ roster.liveness(of: $0) == .alive && roster.bootNonce(of: $0) != nil }),
             !services.arrears.isFarBehind(grantor), !isOwn || services.store.refusal == nil,
-            services.time.confirmedMilliseconds != nil, clock.monotonicMilliseconds >= pausedUntilMilliseconds
+            services.time.confirmedMilliseconds != nil,
+            clock.monotonicMilliseconds >= pausedUntilMilliseconds[grantor] ?? 0
         else { return .degraded }
         let place = replicas.place
         if services.store.fences[place] != nil, services.offeredRows[place] == nil { noteCompetition(at: place) }
@@ -58,14 +60,14 @@ final class OfferPolicy {
     /// Fences let competing coordinators take turns, and offers do not.
     func noteCompetition(at place: RowPlace) { busyItems.note(place) }
 
-    func note(_ result: OfferResult, at place: @autoclosure () -> RowPlace) {
+    func note(_ result: OfferResult, of grantor: MemberIndex, at place: @autoclosure () -> RowPlace) {
         switch result {
         case .accepted, .degraded, .busyItem, .slowDisk: break
         // The fence that follows brings the table up to date on both sides.
         case .table: break
         case .conflict, .ownFence: noteCompetition(at: place())
         case .time, .restart, .refused, .noAnswer:
-            pausedUntilMilliseconds = clock.monotonicMilliseconds + Self.pauseMilliseconds
+            pausedUntilMilliseconds[grantor] = clock.monotonicMilliseconds + Self.pauseMilliseconds
         }
     }
 }

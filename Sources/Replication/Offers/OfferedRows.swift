@@ -2,7 +2,14 @@
 /// after the client has its answer. So reads through this node do not rely on it meanwhile. [Otherwise: a client edits
 /// an item, and its next eventual read returns the old one.]
 final class OfferedRows {
-    private var rows: [RowPlace: (row: StoredItem, grantor: MemberIndex)] = [:]
+    private struct Entry {
+        let row: StoredItem
+        let grantor: MemberIndex
+        /// The next write of the key, if it waits for the grantor.
+        var onStored: ((StoredItem) -> Void)?
+    }
+
+    private var rows: [RowPlace: Entry] = [:]
 
     subscript(place: RowPlace) -> StoredItem? { rows.isEmpty ? nil : rows[place]?.row }
 
@@ -11,11 +18,17 @@ final class OfferedRows {
         rows.isEmpty || PlantedFault.offeredRowNotRead.isPlanted ? nil : rows[place()]?.grantor
     }
 
-    func insert(_ row: StoredItem, at place: RowPlace, grantor: MemberIndex) { rows[place] = (row, grantor) }
+    func insert(_ row: StoredItem, at place: RowPlace, grantor: MemberIndex) {
+        rows[place] = Entry(row: row, grantor: grantor)
+    }
+
+    /// Calls `proceed` with the row when the grantor has answered its put. A later caller or row cancels that.
+    func whenStored(at place: RowPlace, _ proceed: @escaping (StoredItem) -> Void) { rows[place]?.onStored = proceed }
 
     /// A later offer of the key stays.
     func remove(_ version: Version, at place: RowPlace) {
         guard let index = rows.index(forKey: place), rows.values[index].row.version == version else { return }
-        rows.remove(at: index)
+        let entry = rows.remove(at: index).value
+        entry.onStored?(entry.row)
     }
 }

@@ -32,11 +32,8 @@ final class PageListing {
         commonReplicas = key.map { ReplicaSet(table: request.table, key: $0, in: context.roster) }
     }
 
-    private var lane: PeerLane {
-        let isSmall = request.neighbour != nil || request.index != nil && request.limit <= ScanLimits.rowsOfLookup
-        return isSmall && request.after == nil ? .reads : .bulk
-    }
-
+    /// Even a small page of a global index goes to most members, where a slow one would hold up the reads of items.
+    private var lane: PeerLane { request.neighbour != nil && request.after == nil ? .reads : .bulk }
     private var quorum: Quorum { PlantedFault.scanOfOneReplica.isPlanted ? .anyReader : .fence }
 
     func start() {

@@ -105,6 +105,7 @@ struct Mutants {
         .idleSourceNotAsked: .walkOfSnapshot,
         .eventualIndexSparesZone: .indexOfZones,
         .digestIgnoresMembers: .briefHeartbeats,
+        .silenceKeepsHeartbeatsBrief: .rollbackBehindCutLink,
         .movedItemReturned: .queryOfMovedItem, .halfIndexAnswers: .queryDuringBackfill,
         .indexIDOfName: .queryAfterRedefinition, .tombstoneAtExpiry: .expiryBesideNewerWrite,
         .expiryDropsLineage: .expiryOfConditionalItem, .expiryByOwnClock: .expiryWithWrongClock,
@@ -272,6 +273,7 @@ struct Mutants {
         (.rowWithoutValueReturned, .indexOfZones),
         (.rowWithoutValueReturned, .walk),
         (.spareNotAsked, .indexOfZones),
+        (.relayedGrantorTrusted, .offerAfterLateHeartbeat),
         (.ackOfReplacedStore, .failedSetsShareAcceptor), (.ackOfReplacedStore, .failedSetsForgetDisk),
         (.outboxUnbounded, .streamBacklog), (.shardNotRestarted, .streams), (.throttledWriteGoesOn, .streams),
     ]
