@@ -273,6 +273,7 @@ struct Mutants {
         (.rowWithoutValueReturned, .indexOfZones),
         (.rowWithoutValueReturned, .walk),
         (.spareNotAsked, .indexOfZones),
+        (.ackBeforeReader, .nearReplicaIsSlow),
         (.relayedGrantorTrusted, .offerAfterLateHeartbeat),
         (.ackOfReplacedStore, .failedSetsShareAcceptor), (.ackOfReplacedStore, .failedSetsForgetDisk),
         (.outboxUnbounded, .streamBacklog), (.shardNotRestarted, .streams), (.throttledWriteGoesOn, .streams),

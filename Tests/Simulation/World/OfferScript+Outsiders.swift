@@ -178,6 +178,21 @@ extension OfferScript {
         expectValue("x")
     }
 
+    /// Eventual reads prefer the same replica as offers do, so an eventual write waits for it.
+    func readEventualWriteAtNearReplica() {
+        run.putEverywhere("a", item)
+        slowDown(a, syncMilliseconds: 50)
+        run.wait(for: item.put("w", at: coordinator, .eventual))
+        network.holds = { $0.from == coordinator.index && $0.to != a.index && !$0.isHeartbeat }
+        let answer: Coordinator.ReadAnswer? = base.ask(coordinator) { coordinator, _, done in
+            coordinator.get(item.subject.key, in: item.subject.table, .eventual, trace: .none, completion: done)
+                .map(done)
+        }
+        base.expect(answer == item.stored(on: b).map { .found($0) }, otherwise: "a client misses its own write")
+        base.expect(!network.held.contains { $0.message.calls.contains(where: isOfItem) }, otherwise: "a read goes far")
+        speedUp(a)
+    }
+
     private func isOfItem(_ call: PeerCall.Operation) -> Bool { call.table?.id == item.subject.table.id }
 
     private func editUntilDecision() -> Gate {

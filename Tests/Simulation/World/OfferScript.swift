@@ -82,6 +82,7 @@ struct OfferScript {
         case .offerAfterLateHeartbeat: deliverLateHeartbeatOfLostStore
         case .offerBeforeOwnPut: overtakePutOfGrantor
         case .offerOfSlowGrantor: editBesideSlowGrantor
+        case .nearReplicaIsSlow: readEventualWriteAtNearReplica
         case .offerAfterLongDecision: restartReplicaDuringDecision
         case .offerDecidedInRemoval: removeGrantorDuringDecision
         case .offerAtEarlierLevel: editAtEarlierLevel

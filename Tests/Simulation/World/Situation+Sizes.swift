@@ -5,7 +5,7 @@ extension Situation {
         case .walk, .walkOfSnapshot, .indexOfZones, .briefHeartbeats, .offerAfterGrantorLostDisk,
             .offerOfRelayedGrantor, .offerAfterLongDecision, .offerDecidedInRemoval, .offerAtEarlierLevel,
             .offerAfterLateHeartbeat, .offerBeforeOwnPut, .offerOfSlowGrantor, .walkOfSnapshotInChange,
-            .indexOfZonesInOutages:
+            .indexOfZonesInOutages, .nearReplicaIsSlow:
             [5, 9]
         case .offerOfStaleBase, .offerOnSlowDisk, .offerBehindFence, .offerAcceptedAndFenced, .offerBetweenPuts,
             .offerSplitAndFound, .offerSplitAndReplaced, .offerSplitAndAbandoned, .offerReadAtOnce,

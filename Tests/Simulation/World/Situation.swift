@@ -372,6 +372,7 @@ package enum Situation: String, CaseIterable, Sendable {
     case offerAfterLateHeartbeat = "offer-after-late-heartbeat"
     case offerBeforeOwnPut = "offer-before-own-put"
     case offerOfSlowGrantor = "offer-of-slow-grantor"
+    case nearReplicaIsSlow = "near-replica-is-slow"
     case offerAfterLongDecision = "offer-after-long-decision"
     case offerDecidedInRemoval = "offer-decided-in-removal"
     case offerAtEarlierLevel = "offer-at-earlier-level"
