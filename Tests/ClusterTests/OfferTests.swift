@@ -146,7 +146,7 @@ import Testing
         let group = try ReplicaGroup(4, replicas: 3, level: .nearOffers)
         group.plant("a", clock: 2, on: [0, 1, 2])
         #expect(group.deleteIfPresent(at: 3).value?.isWritten == true)
-        #expect(group.calls == ["0: get k", "0: fence k", "1: offer k", "2: offer k", "0: put k"])
+        #expect(group.calls == ["0: get k", "0: fence k", "1: offer k", "2: offer k", "0: delete k"])
         #expect(group.deleteIfPresent(at: 3).value == .unchanged(nil, judged: nil))
         #expect(!group.calls.dropFirst(5).contains { $0.contains("fence") })
     }
