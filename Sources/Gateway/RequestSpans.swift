@@ -6,6 +6,7 @@ package final class RequestSpans {
     let nodeID: NodeID
     package let showsKeys: Bool
     private let address: () -> SocketAddress
+    private var roots = RootCounts()
     private lazy var place = ServingNode(nodeID: nodeID, address: address(), showsKeys: settings.showsKeys)
 
     /// Creates the recorder of request spans. `address` returns the address at which clients reach this node, which
@@ -20,14 +21,36 @@ package final class RequestSpans {
     }
 
     /// Starts the span of an HTTP request, or returns nil if its trace is not recorded. Also returns nil for a request
-    /// from another node: that carries a batch of reads and writes, which get their own spans.
+    /// from another node: that carries a batch of reads and writes, which get their own spans. `identity` gets the
+    /// trace of the request's `X-Amzn-Trace-Id` if the request continues that.
     package func begin(
-        _ exchange: Exchange, _ trace: TraceContext, route: RouteDescription, operation: RequestOperation,
+        _ exchange: Exchange, _ identity: inout RequestIdentity, route: RouteDescription, operation: RequestOperation,
         arrivalNanoseconds: UInt64
     ) -> ActiveSpan? {
         guard records(operation) else { return nil }
-        return tracer.enter(
-            trace, name(exchange, route), .server, startNanoseconds: arrivalNanoseconds, client: exchange.clientHash)
+        let header = exchange.head.has(.xAmznTraceID) ? awsHeader(of: exchange.head, &identity) : nil
+        let span = tracer.enter(
+            identity.trace, name(exchange, route), .server, startNanoseconds: arrivalNanoseconds,
+            client: exchange.clientHash)
+        if let header, let span { note(header, in: span) }
+        return span
+    }
+
+    /// Returns the header unless it is malformed or another one has precedence, and lets `identity` join its trace.
+    @inline(never)
+    private func awsHeader(of head: RequestHead, _ identity: inout RequestIdentity) -> AWSTraceHeader? {
+        guard settings.readsAWSHeader, identity.hasNewTrace, case .single(let place) = head.values(of: .xAmznTraceID),
+            let header = AWSTraceHeader(head.bytes.span.extracting(place))
+        else { return nil }
+        if let parent = header.sampledParent, !roots.isFull(header.root) { identity.join(header.root, below: parent) }
+        return header
+    }
+
+    private func note(_ header: AWSTraceHeader, in span: ActiveSpan) {
+        guard span.traceID != header.root else { return roots.count(header.root) }
+        span.set("aws.xray.trace_id", .text(header.rootText))
+        guard let parent = header.sampledParent else { return }
+        span.addLink(SpanLink(traceID: header.root, spanID: parent, flags: .sampled))
     }
 
     func records(_ operation: RequestOperation) -> Bool {

@@ -4,7 +4,7 @@ package enum KnownHeader: UInt8, CaseIterable, Sendable {
     case accept, acceptEncoding, authorization, baggage, connection, contentEncoding, contentLength, contentType
     case expect, host, idempotencyKey, ifMatch, ifNoneMatch, origin
     case traceparent, tracestate, transferEncoding, userAgent
-    case xClusterBaggage, xClusterSecret, xClusterSignature, xClusterTracestate
+    case xAmznTraceID, xClusterBaggage, xClusterSecret, xClusterSignature, xClusterTracestate
     case xConsistency, xPrometheusScrapeTimeoutSeconds, xRequestID, xTraceID
 
     /// The name of the header field in lower case.
@@ -28,6 +28,7 @@ package enum KnownHeader: UInt8, CaseIterable, Sendable {
         case .tracestate: "tracestate"
         case .transferEncoding: "transfer-encoding"
         case .userAgent: "user-agent"
+        case .xAmznTraceID: "x-amzn-trace-id"
         case .xClusterBaggage: "x-cluster-baggage"
         case .xClusterSecret: "x-cluster-secret"
         case .xClusterSignature: "x-cluster-signature"
@@ -71,6 +72,7 @@ package enum KnownHeader: UInt8, CaseIterable, Sendable {
         case (14, UInt8(ascii: "c")): .contentLength
         case (15, UInt8(ascii: "a")): .acceptEncoding
         case (15, UInt8(ascii: "i")): .idempotencyKey
+        case (15, UInt8(ascii: "x")): .xAmznTraceID
         case (16, UInt8(ascii: "c")): .contentEncoding
         case (16, UInt8(ascii: "x")): .xClusterSecret
         case (17, UInt8(ascii: "t")): .transferEncoding

@@ -175,11 +175,11 @@ package struct RequestHead: Sendable {
 /// The positions of the values of header fields in a request head, one for each field that the server reads.
 private struct FieldRanges {
     private typealias Words = (
-        UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64
+        UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64, UInt64
     )
 
     /// Each field has 32 bits. Their low half is the start, and their high half the end.
-    private var words: Words = (0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
+    private var words: Words = (0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
 
     subscript(header: KnownHeader) -> Range<Int> {
         get {

@@ -64,11 +64,11 @@ struct TelemetryVariables {
         }
         add("OTEL_TRACES_SAMPLER", .word(sampler), fallback: settings.isDisabled ? "OTEL_SDK_DISABLED" : nil)
         add("OTEL_TRACES_SAMPLER_ARG", argument)
-        if settings.readsTraceContext {
-            add("OTEL_PROPAGATORS", .word(settings.readsBaggage ? "tracecontext,baggage" : "tracecontext"))
-        } else {
-            add("OTEL_PROPAGATORS", .word(settings.readsBaggage ? "baggage" : "none"))
-        }
+        var propagators: [String] = []
+        if settings.readsTraceContext { propagators.append("tracecontext") }
+        if settings.readsBaggage { propagators.append("baggage") }
+        if settings.readsAWSHeader { propagators.append("xray") }
+        add("OTEL_PROPAGATORS", propagators.isEmpty ? .word("none") : .names(propagators))
     }
 
     private mutating func addLimits() {

@@ -247,13 +247,12 @@ final class API: RequestHandler {
     private func begin(
         _ exchange: Exchange, _ route: consuming RouteDescription, _ operation: RequestOperation
     ) -> RequestContext {
-        let identity = RequestIdentity(
+        var identity = RequestIdentity(
             of: exchange.head, readsTrace: node.configuration.tracing.readsTraceContext,
             readsBaggage: node.configuration.tracing.readsBaggage, using: &random)
         let reception = Period(from: exchange.receivedAtNanoseconds, to: node.loop.nowMilliseconds * 1_000_000)
         let arrival = explainer.arrival(of: exchange, loopNanoseconds: reception.end)
-        let span = spans.begin(
-            exchange, identity.trace, route: route, operation: operation, arrivalNanoseconds: arrival)
+        let span = spans.begin(exchange, &identity, route: route, operation: operation, arrivalNanoseconds: arrival)
         let context = RequestContext(
             identity: consume identity, method: RequestMethod(of: exchange.head), route: consume route,
             operation: operation, arrivalNanoseconds: arrival, notebook: node.notebook)
@@ -456,7 +455,8 @@ final class API: RequestHandler {
             fields.append("Access-Control-Allow-Headers: Authorization, Content-Encoding, Content-Type, ")
             fields.append("Idempotency-Key, If-Match, If-None-Match, X-Consistency, X-Request-ID, X-Trace-ID, ")
             fields.append("Last-Event-ID, baggage, traceparent, tracestate, Amz-Sdk-Invocation-Id, Amz-Sdk-Request, ")
-            fields.append("X-Amz-Content-Sha256, X-Amz-Date, X-Amz-Security-Token, X-Amz-Target, X-Amz-User-Agent\r\n")
+            fields.append("X-Amz-Content-Sha256, X-Amz-Date, X-Amz-Security-Token, X-Amz-Target, X-Amz-User-Agent, ")
+            fields.append("X-Amzn-Trace-Id\r\n")
             fields.append("Access-Control-Max-Age: 86400\r\n")
         }
     }

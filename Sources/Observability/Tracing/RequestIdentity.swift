@@ -33,7 +33,7 @@ package struct IdentityFields: Sendable {
 /// `X-Request-ID`, or an `X-Trace-ID` that is a valid request id, or a new UUID.
 package struct RequestIdentity: Equatable, Sendable {
     package let requestID: RequestID
-    package let trace: TraceContext
+    package private(set) var trace: TraceContext
     /// Whether the `X-Request-ID` of the request is invalid or occurs twice. Such requests are counted in a metric.
     package let refusedRequestID: Bool
 
@@ -55,6 +55,16 @@ package struct RequestIdentity: Equatable, Sendable {
         trace = TraceContext(using: &generator)
         requestID = RequestID(using: &generator)
         refusedRequestID = false
+    }
+
+    /// Whether the request has named no trace, so that this node has made the id.
+    package var hasNewTrace: Bool { trace.parent == nil && trace.flags.contains(.random) }
+
+    /// Continues the recorded trace of a caller. The baggage of the request stays.
+    package mutating func join(_ traceID: TraceID, below parent: SpanID) {
+        let baggage = trace.baggage
+        trace = TraceContext(traceID: traceID, parent: parent, flags: .sampled)
+        trace.baggage = baggage
     }
 
     private static func trace(

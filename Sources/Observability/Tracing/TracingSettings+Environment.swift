@@ -47,8 +47,9 @@ extension TracingSettings {
         let names = Set(given.split(separator: ",").map { $0.trimmed.lowercased() })
         readsTraceContext = names.contains("tracecontext")
         readsBaggage = names.contains("baggage")
-        for name in names.sorted() where !["tracecontext", "baggage", "none"].contains(name) {
-            reader.warn("OTEL_PROPAGATORS: \(name.quoted) is not supported; use tracecontext, baggage or none")
+        readsAWSHeader = names.contains("xray")
+        for name in names.sorted() where !["tracecontext", "baggage", "xray", "none"].contains(name) {
+            reader.warn("OTEL_PROPAGATORS: \(name.quoted) is not supported; use tracecontext, baggage, xray or none")
         }
     }
 

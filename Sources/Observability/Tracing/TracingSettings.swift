@@ -72,6 +72,8 @@ package struct TracingSettings: Equatable, Sendable {
     package var readsTraceContext = true
     /// Whether the header `baggage` of requests is read, so that its entries become attributes of spans.
     package var readsBaggage = true
+    /// Whether the header `X-Amzn-Trace-Id` is read if a request names no trace otherwise.
+    package var readsAWSHeader = true
     /// The maximum number of new traces that this node records in a second; 0 means no limit.
     package var maximumTracesPerSecond = 100
     package var limits = SpanLimits()

@@ -209,7 +209,7 @@ import Testing
         #expect(read.settings.sampler == expected && read.warnings.count == warnings)
     }
 
-    @Test("Trace context and baggage are read by default; any other propagator gives a warning", arguments: [
+    @Test("Trace context and baggage are read by default; an unknown propagator gives a warning", arguments: [
         ("", [true, true], 0), ("tracecontext", [true, false], 0), ("none", [false, false], 0),
         ("tracecontext,baggage", [true, true], 0), ("baggage", [false, true], 0),
         ("tracecontext,tracecontext", [true, false], 0), (" TraceContext , none ", [true, false], 0),
@@ -219,6 +219,14 @@ import Testing
         let read = TracingSettings.read(["OTEL_PROPAGATORS": value])
         #expect([read.settings.readsTraceContext, read.settings.readsBaggage] == expected)
         #expect(read.warnings.count == warnings)
+    }
+
+    @Test("AWS's header is read by default, and with xray", arguments: [
+        ("", true), ("xray", true), ("tracecontext,XRay", true), ("tracecontext,baggage", false), ("none", false),
+    ])
+    func awsHeader(value: String, isRead: Bool) {
+        let read = TracingSettings.read(["OTEL_PROPAGATORS": value])
+        #expect(read.settings.readsAWSHeader == isRead && read.warnings.isEmpty)
     }
 
     static let numbers: [(String, WritableKeyPath<TracingSettings, Int> & Sendable)] = [
