@@ -42,6 +42,14 @@ def test_the_other_files_are_there(prefix):
     assert [file for file in FILES if not Path(prefix, "share", file).exists()] == []
 
 
+def test_each_link_of_the_installed_manual_leads_to_a_file(prefix):
+    pages = list(Path(prefix, "share/doc/hedgehogdb").rglob("*.md"))
+    link = re.compile(r"\]\((\.\./[^)#\s]*)")
+    targets = [page.parent / path for page in pages for path in link.findall(page.read_text(encoding="utf-8"))]
+    assert any("Sources" in target.parts for target in targets)
+    assert [target for target in targets if not target.exists()] == []
+
+
 @pytest.fixture(scope="module")
 def hosts():
     return [f"{host}:{free_port()}" for host in ("localhost", machine(2), machine(3), machine(4), machine(5))]
