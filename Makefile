@@ -208,6 +208,9 @@ access-document: ### generate the table of routes in docs/operations/access.md
 settings-document: ### generate the tables of docs/reference/configuration.md from the texts of --help
 	@scripts/document-settings write
 
+commands-document: build ### generate docs/reference/commands.md from the help of hedgehogctl
+	@scripts/document-commands write
+
 # A misspelled goal is refused before another one has run.
 unknown_goals := $(filter-out $(own_targets) $(system_tests) $(benchmarks),$(MAKECMDGOALS))
 ifneq ($(unknown_goals),)

@@ -11,6 +11,7 @@ import pytest
 
 from harness.manual import Page, Terminal
 from harness.node import ROOT
+from harness.shell import Shell
 
 SEPARATE_PAGES = ("README.md", "CHANGELOG.md", "docs/operations/*.md", "docs/alerts.md")
 PAGES_WITHOUT_CLUSTER = {"README.md", "CHANGELOG.md", "checklist.md", "install.md", "local-cluster.md",
@@ -38,6 +39,10 @@ def test_each_pattern_names_a_page():
 
 def test_the_contents_list_each_page_of_the_guide_once():
     assert sorted(guide_in_order()) == pages("docs/guide/*.md")
+
+
+def test_the_reference_of_commands_has_the_help_of_hedgehogctl(tmp_path):
+    Shell(tmp_path).check("scripts/document-commands check")
 
 
 def test_the_guide_works_in_one_shell(terminal):
