@@ -1,8 +1,8 @@
 /// Decides what a conditional write makes of a row. The write itself knows nothing else of its user, which may be a
 /// client's edit, a step of a transaction, or the mover of a stream.
 ///
-/// A rule sees the whole row, also a tombstone. It is asked on the event loop, and again whenever another write has
-/// come first, so a ruling may never be carried out.
+/// A `RowRule` sees the whole row, also a tombstone. It is asked on the event loop, and again whenever another write
+/// has come first, so a ruling may never be carried out.
 protocol RowRule {
     /// `row` is nil if the key has none.
     func ruling(on row: StoredItem?) -> Ruling
