@@ -108,7 +108,9 @@ package struct ArchiveRetention: Codable, Equatable, Sendable {
         return kept
     }
 
-    /// A witness of a wrong clock is kept like the last point of a day.
+    /// Returns whether thinning keeps the point of `link`. `isWitness` is true for a point right before or after a jump
+    /// of the clocks, such as both of 10:20 and 09:21 when they were set back by an hour. `PointDates` needs these
+    /// points to correct the moments of others, so they stay for as long as the last point of a day: `--keep-daily`.
     private func keeps(
         _ link: ArchiveLink, before next: ArchiveLink, isWitness: Bool, nowMilliseconds now: UInt64
     ) -> Bool {

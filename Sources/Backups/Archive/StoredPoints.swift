@@ -28,8 +28,9 @@ package struct StoredPoints: Codable, Equatable, Sendable {
     /// Whether so few points have passed since the last listing that the next one may need none.
     package var sparesListing: Bool { pointsUntilListing > 0 }
 
-    /// Whether new links follow the newest one, and need no listing. The first point of each hour does, because
-    /// thinning is due then, and because the agent may have been away.
+    /// Returns whether `links` can be added without listing the archive's files. They must continue the chain of the
+    /// newest point, and be of the same hour as the last listing. The first point of an hour always needs a listing,
+    /// because thinning is due then, and because the agent may have been away.
     func isContinued(by links: [ArchiveLink]) -> Bool {
         guard let newest, let listed = listedMoments.last, links.count <= pointsUntilListing else { return false }
         let hour = ArchiveRetention.hourMilliseconds

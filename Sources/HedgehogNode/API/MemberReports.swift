@@ -16,7 +16,8 @@ struct MemberReports: Sendable {
 
     var bodies: [[UInt8]] { answers.map(\.body) }
 
-    /// Writes the members that lack the history for an answer. `own` is the id of this node, if it does.
+    /// Writes the list `unrecorded`: the members whose history has nothing for the requested time. `own` is the id of
+    /// this node if it is one of them, and otherwise nil.
     func writeUnrecorded(own: String?, to json: inout JSONWriter) {
         json.member("unrecorded") { json in
             json.array { json in

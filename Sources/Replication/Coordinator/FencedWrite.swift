@@ -234,7 +234,9 @@ extension FencedWrite {
         }
     }
 
-    /// Writes or offers a row in place of `found`, once the changes can be decided on it at once.
+    /// Prepares the row `found`, to which the changes will be applied: treats it as absent if it has expired, and looks
+    /// for receipts of repeated requests. `awaitDecision` then writes or offers the new row. The write goes back to its
+    /// read instead if it must store receipts and has skipped that read, or if the version of its fence is stale.
     private func prepareBase(_ found: StoredItem?, under grant: Grant, for cause: FenceCause) {
         // Receipts may be stored only for an item that a strong read has found.
         guard cause == .read || cause == .settle || receipts.due(in: found).isEmpty, !isStale(grant.version) else {

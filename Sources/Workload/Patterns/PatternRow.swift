@@ -81,7 +81,8 @@ extension PatternRow {
         }
     }
 
-    /// Writes the form that can be added to others.
+    /// Writes the row with its sums and its whole distribution of durations, in place of quantiles. So a reader can add
+    /// up the rows of several members, or of several minutes of the history.
     func writeParts(to json: inout JSONWriter) {
         writeSums(to: &json)
         json.member("durations", durations.write)

@@ -20,8 +20,9 @@ struct GivenRetention: Sendable {
     var hourly: String?
     var daily: String?
 
-    /// Minutes make no sense below one period of the hourly or daily points, or below an hour where all points have
-    /// been kept for two days or more.
+    /// Returns the spans to store, and the reason to stop thinning if an `m` may mean months. `--keep-daily 12m` is in
+    /// doubt, because nobody keeps daily points for less than a day. So is less than an hour in `--keep-hourly`, and in
+    /// `--keep-all` if the archive has kept all points for two days or more.
     func resolved(against retention: ArchiveRetention) -> Resolution {
         let stored = retention.spans
         var resolution = Resolution()
