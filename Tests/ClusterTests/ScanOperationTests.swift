@@ -119,7 +119,7 @@ extension ReplicaGroup {
         #expect(group.underWay.map(\.to) == members(10))
         for message in group.underWay {
             guard case .page(let request) = message.call.operation else { return _ = Issue.record("no page") }
-            #expect((300...400).contains(request.limit))
+            #expect(request.limit == 422)
         }
     }
 
