@@ -12,11 +12,17 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 
-# The traces of this cluster have no cap.
-pytestmark = pytest.mark.clusters("three")
-
+TABLE = "orders"
 PARENT = "53995c3f42cd8ad8"
 REQUESTS_PER_ROOT = 100
+
+
+@pytest.fixture(scope="module")
+def traced(module_cluster):
+    """Unlike the shared clusters, this one records every request."""
+    cluster = module_cluster(sampler="parentbased_always_on")
+    cluster.create(TABLE, id="S")
+    return cluster
 
 
 @pytest.fixture
@@ -34,9 +40,9 @@ def root_of(trace_id):
     return f"1-{trace_id[:8]}-{trace_id[8:]}"
 
 
-def send(cluster, name, headers):
+def send(cluster, headers):
     """Returns the trace id of the answer."""
-    answer = cluster.caller(cluster.first).attempt("GetItem", {"TableName": name, "Key": item(id="a")}, headers)
+    answer = cluster.caller(cluster.first).attempt("GetItem", {"TableName": TABLE, "Key": item(id="a")}, headers)
     assert answer.status == 200
     return answer.header("X-Trace-ID")
 
@@ -45,47 +51,43 @@ def request_span(collector, trace_id):
     return wait_until(lambda: Trace(trace_id, collector.spans()).named("http.request"), "the span arrives")[0]
 
 
-def test_an_instrumented_application_and_the_replicas_make_one_trace(cluster, ctl, name, application_spans):
-    cluster.create(name, id="S")
-    collector = cluster.collector.from_now()
-    client(cluster.first).put_item(TableName=name, Item=item(id="a"))
+def test_an_instrumented_application_and_the_replicas_make_one_trace(traced, application_spans):
+    collector = traced.collector.from_now()
+    client(traced.first).put_item(TableName=TABLE, Item=item(id="a"))
     (span,) = application_spans.get_finished_spans()
     trace_id = f"{span.context.trace_id:032x}"
     wait_until(lambda: len(Trace(trace_id, collector.spans()).nodes()) == 3, "the trace has spans of three nodes")
     assert request_span(collector, trace_id)["parent_span_id"] == f"{span.context.span_id:016x}"
-    assert "DynamoDB.PutItem" in ctl("trace", trace_id, "--output", "json").out
+    assert "DynamoDB.PutItem" in traced.command("trace", trace_id, "--output", "json").out
 
 
 @pytest.mark.parametrize("rest", ["", ";Sampled=1", f";Parent={PARENT}", f";Parent={PARENT};Sampled=0"])
-def test_a_request_without_a_sampled_parent_keeps_its_own_trace(cluster, name, rest):
-    cluster.create(name, id="S")
-    collector = cluster.collector.from_now()
+def test_a_request_without_a_sampled_parent_keeps_its_own_trace(traced, rest):
+    collector = traced.collector.from_now()
     given = secrets.token_hex(16)
-    trace_id = send(cluster, name, {"X-Amzn-Trace-Id": f"Root={root_of(given)}{rest}"})
+    trace_id = send(traced, {"X-Amzn-Trace-Id": f"Root={root_of(given)}{rest}"})
     span = request_span(collector, trace_id)
     assert trace_id != given
     assert span["attributes"]["aws.xray.trace_id"] == root_of(given)
     assert not span["parent_span_id"]
 
 
-def test_the_other_headers_have_precedence_and_a_malformed_one_is_ignored(cluster, name):
-    cluster.create(name, id="S")
+def test_the_other_headers_have_precedence_and_a_malformed_one_is_ignored(traced):
     given, other = secrets.token_hex(16), secrets.token_hex(16)
     header = {"X-Amzn-Trace-Id": f"Root={root_of(given)};Parent={PARENT};Sampled=1"}
-    assert send(cluster, name, header) == given
-    assert send(cluster, name, header | {"traceparent": f"00-{other}-{PARENT}-01"}) == other
-    assert send(cluster, name, header | {"X-Trace-ID": other}) == other
-    assert send(cluster, name, header | {"traceparent": "00-nothing"}) == given
-    assert send(cluster, name, {"X-Amzn-Trace-Id": f"Root={root_of(given)};Parent=7;Sampled=1"}) != given
+    assert send(traced, header) == given
+    assert send(traced, header | {"traceparent": f"00-{other}-{PARENT}-01"}) == other
+    assert send(traced, header | {"X-Trace-ID": other}) == other
+    assert send(traced, header | {"traceparent": "00-nothing"}) == given
+    assert send(traced, {"X-Amzn-Trace-Id": f"Root={root_of(given)};Parent=7;Sampled=1"}) != given
 
 
-def test_a_long_job_gets_new_traces_that_link_to_its_own(cluster, name):
-    cluster.create(name, id="S")
-    collector = cluster.collector.from_now()
+def test_a_long_job_gets_new_traces_that_link_to_its_own(traced):
+    collector = traced.collector.from_now()
     given = secrets.token_hex(16)
     header = {"X-Amzn-Trace-Id": f"Root={root_of(given)};Parent={PARENT};Sampled=1"}
-    assert {send(cluster, name, header) for _ in range(REQUESTS_PER_ROOT)} == {given}
-    trace_id = send(cluster, name, header)
+    assert {send(traced, header) for _ in range(REQUESTS_PER_ROOT)} == {given}
+    trace_id = send(traced, header)
     assert trace_id != given
     assert [(link["trace_id"], link["span_id"]) for link in request_span(collector, trace_id)["links"]] == [
         (given, PARENT)]
