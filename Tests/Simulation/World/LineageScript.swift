@@ -46,7 +46,7 @@ struct LineageScript {
         case .trimHidesAttempt: hideAttempt
         case .trimHidesLostPut: hideLostPut
         case .trimHidesRepetition: hideRepetitions
-        case .trimAfterStaleVersion: editWithClockBehind
+        case .trimAfterStaleVersion, .trimAfterStaleOffer: editWithClockBehind
         case .trimBeforeUnreadRequest: readRequestLate
         case .trimAtLoneNode: stepClockOfLoneNode
         case .trimBesideUncertainPeer: resumeBesideUncertainPeer
@@ -177,7 +177,9 @@ extension Scenario {
         timing.replicaMilliseconds = 4_500
         switch situation {
         case .trimAfterUpgrade: allowedLevel = .directResolutions
-        case .trimHidesRepetition, .trimAfterStaleVersion: members = 4
+        case .trimHidesRepetition, .trimAfterStaleOffer: members = 4
+        // At later levels, every coordinator would try an offer, whose check of the time hides a stale version.
+        case .trimAfterStaleVersion: (members, allowedLevel) = (4, .offers)
         case .trimBesideTransaction: antiEntropyIntervalMilliseconds = 1_000
         case .trimAtLoneNode:
             members = 1

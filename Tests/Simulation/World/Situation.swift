@@ -442,6 +442,7 @@ package enum Situation: String, CaseIterable, Sendable {
     case trimHidesLostPut = "trim-hides-lost-put"
     case trimHidesRepetition = "trim-hides-repetition"
     case trimAfterStaleVersion = "trim-after-stale-version"
+    case trimAfterStaleOffer = "trim-after-stale-offer"
     case trimBeforeUnreadRequest = "trim-before-unread-request"
     case trimAtLoneNode = "trim-at-lone-node"
     case trimBesideUncertainPeer = "trim-beside-uncertain-peer"
