@@ -101,9 +101,11 @@ package final class RowRepair: BackgroundTask {
         }
     }
 
+    /// During a change of the members, a fence still needs its quorum of the present replicas, from which rows are
+    /// restored. [Otherwise: the row waits for the end of the change, and that waits for the fence.]
     private var fencesNeedAll: Bool {
-        let record = calls.roster.record
-        return record.next == nil && record.quorums.size(of: .fence) == record.quorums.replicas
+        let quorums = calls.roster.record.current.quorums
+        return quorums.size(of: .fence) == quorums.replicas
     }
 
     /// Whether the replicas in `answered` are enough to restore a damaged row from: every acknowledged write of the

@@ -273,6 +273,7 @@ struct Mutants {
         (.rowWithoutValueReturned, .indexOfZones),
         (.rowWithoutValueReturned, .walk),
         (.spareNotAsked, .indexOfZones),
+        (.damageAwaitsFence, .damageInChange),
         (.ackBeforeReader, .nearReplicaIsSlow),
         (.relayedGrantorTrusted, .offerAfterLateHeartbeat),
         (.ackOfReplacedStore, .failedSetsShareAcceptor), (.ackOfReplacedStore, .failedSetsForgetDisk),

@@ -58,6 +58,7 @@ struct IndexScript {
         case .attributeDisabledOnFullDisk: attributeDisabledOnFullDisk
         case .attributeOfIdleTable: attributeOfIdleTable
         case .damageBehindFence: damageBehindFence
+        case .damageInChange: damageBehindFenceInChange
         case .changesInOneWrite: changesInOneWrite
         case .repetitionBehindGroup: repetitionBehindGroup
         case .refusalInLostWrite: refusalInLostWrite

@@ -75,6 +75,7 @@ extension Scenario {
         case .indexOfZonesInOutages: (zones, partitions, queueLimit, faults.losesDisks) = (3, 64, 1_000, true)
         case .briefHeartbeats, .rollbackBehindCutLink: (timing, faults.losesDisks) = (Timing(), true)
         case .damageBehindFence: readQuorum = 3
+        case .damageInChange: (members, readQuorum, timing) = (4, 3, Timing())
         case .creationsByClaim: allowedLevel = .keySchemas
         case .tableDeletedInSplit: (members, partitions) = (5, 16)
         case .refusalInLostWrite, .attemptBehindGroups: timing.replicaMilliseconds = 4_500

@@ -326,6 +326,8 @@ package enum Situation: String, CaseIterable, Sendable {
     case receiptsAfterManyChanges = "receipts-after-many-changes"
     /// A row is damaged while its key has a fence, which only all replicas together can settle.
     case damageBehindFence = "damage-behind-fence"
+    /// The same, while a change of the members waits for that fence.
+    case damageInChange = "damage-in-change"
     /// Twenty changes and a repetition of one of them share a write.
     case changesInOneWrite = "changes-in-one-write"
     /// A request is repeated in the write that pushes its step out of the lineage.
