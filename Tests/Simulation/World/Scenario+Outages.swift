@@ -20,9 +20,14 @@ extension Scenario {
         if seed % 7 == 6 || seed % 14 == 4 { faults.hangsDisk = true }
         // A short gc grace needs clocks that differ little.
         guard seed % 7 == 0 || seed % 7 == 4, allowsOutages, gcGraceMilliseconds > 60_000 else { return }
-        // While most clocks are ahead, reads hide items and records. The checks take that for a loss.
-        let hasExpiry = indexesItems || hasStream || hasArchive
-        faults.startWithWrongClocks = hasExpiry ? [0] : Array(0..<members)
+        faults.startWithWrongClocks = Array(0..<members)
+        limitWrongStartsBesideExpiry()
+    }
+
+    /// While most clocks are ahead, reads hide items and records. The checks take that for a loss. A situation may add
+    /// expiry to the scenario of a seed, and then calls this again.
+    mutating func limitWrongStartsBesideExpiry() {
+        if indexesItems || hasStream || hasArchive { faults.startWithWrongClocks.removeAll { $0 > 0 } }
     }
 
     static func pausedMachines(seed: UInt64) -> Scenario {

@@ -6,6 +6,7 @@ extension Scenario {
     package init(seed: UInt64, situation: Situation?, pausesOffers: Bool = true) {
         self.init(seed: seed, situation: situation, offersNeedBriefFaults: pausesOffers)
         self.pausesOffers = pausesOffers
+        limitWrongStartsBesideExpiry()
     }
 
     private init(seed: UInt64, situation: Situation?, offersNeedBriefFaults: Bool) {
