@@ -25,13 +25,6 @@ struct IndexScript {
         case .scanBesideFrozenMember: scanBesideFrozenMember
         case .scanOfVersions: scanOfVersions
         case .scanNeedsSpare: scanNeedsSpare
-        case .walk: { base in { WalkScript(base).play() } }
-        case .walkOfSnapshot: { base in { WalkScript(base).playSnapshots() } }
-        case .indexOfZones: { base in { IndexZoneScript(base).play() } }
-        case .briefHeartbeats: { base in { HeartbeatScript(run: base.run).play() } }
-        case .rollbackBehindCutLink: { base in { HeartbeatScript(run: base.run).rollBackBehindCutLink() } }
-        case .walkOfSnapshotInChange: { base in { WalkScript(base).playSnapshotsInChange() } }
-        case .indexOfZonesInOutages: { base in { IndexZoneScript(base).playOutages() } }
         case .queryOfMovedItem: queryOfMovedItem
         case .queryDuringBackfill: queryDuringBackfill
         case .queryAfterRedefinition: queryAfterRedefinition
@@ -73,6 +66,7 @@ struct IndexScript {
         case .feedOfUnreadItem: feedOfUnreadItem
         case .feedBehindDamagedItem: feedBehindDamagedItem
         case .feedAtLoneNode: feedAtLoneNode
+        case _ where stepsOfManyMembers(of: situation) != nil: stepsOfManyMembers(of: situation)
         case _ where OfferScript.steps(of: situation) != nil:
             { script in { OfferScript(script, for: situation).play(situation) } }
         case _ where StreamScript.steps(of: situation) != nil: { script in { StreamScript(script).play(situation) } }
@@ -83,6 +77,19 @@ struct IndexScript {
         case _ where SickReplicaScript.steps(of: situation) != nil:
             { base in { SickReplicaScript(base).play(situation) } }
         default: TransactionScript.steps(of: situation).map { steps in { script in { script.transact(steps) } } }
+        }
+    }
+
+    private static func stepsOfManyMembers(of situation: Situation) -> ((IndexScript) -> () -> Void)? {
+        switch situation {
+        case .walk: { base in { WalkScript(base).play() } }
+        case .walkOfSnapshot: { base in { WalkScript(base).playSnapshots() } }
+        case .indexOfZones: { base in { IndexZoneScript(base).play() } }
+        case .briefHeartbeats: { base in { HeartbeatScript(run: base.run).play() } }
+        case .rollbackBehindCutLink: { base in { HeartbeatScript(run: base.run).rollBackBehindCutLink() } }
+        case .walkOfSnapshotInChange: { base in { WalkScript(base).playSnapshotsInChange() } }
+        case .indexOfZonesInOutages: { base in { IndexZoneScript(base).playOutages() } }
+        default: nil
         }
     }
 
