@@ -124,7 +124,7 @@ extension OperationContext {
     func strongReaders(of replicas: ReplicaSet) -> [MemberIndex] {
         var ordered = readers(of: replicas)
         // This saves the write-back of a row that the grantor of an offer is about to store.
-        if let index = services.offeredRows.grantor(at: replicas.place).flatMap(ordered.firstIndex) {
+        if let grantor = services.offeredRows.grantor(at: replicas.place), let index = ordered.firstIndex(of: grantor) {
             ordered.append(ordered.remove(at: index))
         }
         services.silentReplicas.moveToEnd(of: &ordered)

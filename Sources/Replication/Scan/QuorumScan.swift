@@ -13,9 +13,15 @@ final class QuorumScan: Operation {
     private struct Witnesses {
         let members: [MemberIndex]
         let areWriteQuorum: Bool
+        let allHaveValues: Bool
+        /// One that has listed values, unless all have. It is nil if those have failed, or their disks have got other
+        /// ids since.
+        let valueHolder: MemberIndex?
 
-        init(_ replicas: ReplicaSet, _ pages: [Page?]) {
+        init(_ replicas: ReplicaSet, _ pages: [Page?], _ valueHolders: MemberMask?) {
             members = replicas.members.filter { pages[$0] != nil }
+            allHaveValues = valueHolders == nil
+            valueHolder = members.first { valueHolders?.contains($0) == true }
             areWriteQuorum = replicas.isQuorum(.write, where: members.contains)
             precondition(
                 replicas.isQuorum(.fence, where: members.contains) || PlantedFault.scanOfOneReplica.isPlanted,
@@ -86,7 +92,7 @@ final class QuorumScan: Operation {
         case .covered:
             if context.scheduler.expire(self, ifPast: deadline) { return }
             context.countDeleted(in: pages)
-            compare(pages, commonReplicas.map { Witnesses($0, pages) }, valueHolders)
+            compare(pages, commonReplicas.map { Witnesses($0, pages, valueHolders) }, valueHolders)
             unvisited = rows.indices
             readOpenRows()
         }
@@ -109,12 +115,14 @@ final class QuorumScan: Operation {
                 listed[member] = isListed ? lists[member][taken[member]] : nil
                 if isListed { taken[member] += 1 }
             }
-            let witnesses =
-                common ?? Witnesses(ReplicaSet(table: request.table, key: key(at: position), in: context.roster), pages)
-            let row = judge(position, listed, witnesses, valueHolders)
+            let row = judge(position, listed, common ?? Witnesses(replicas(at: position), pages, valueHolders))
             if case .absent = row { continue }
             rows.append((position, row))
         }
+    }
+
+    private func replicas(at position: ItemKey) -> ReplicaSet {
+        ReplicaSet(table: request.table, key: key(at: position), in: context.roster)
     }
 
     private func key(at position: ItemKey) -> ItemKey {
@@ -125,9 +133,7 @@ final class QuorumScan: Operation {
     /// `listed` has each member's row at the position. Only the key's replicas count. [Otherwise: a former replica
     /// lists an item whose tombstone is purged.] One that lists nothing disagrees. [Otherwise: an item has moved on two
     /// replicas, and the third still lists it at its old position, which no tombstone contradicts.]
-    private func judge(
-        _ position: ItemKey, _ listed: [Page.Entry?], _ witnesses: Witnesses, _ valueHolders: MemberMask?
-    ) -> Row {
+    private func judge(_ position: ItemKey, _ listed: [Page.Entry?], _ witnesses: Witnesses) -> Row {
         func version(at member: MemberIndex) -> Version? { listed[member]?.item.version }
         let holder = witnesses.members.max { version(at: $0) ?? .zero < version(at: $1) ?? .zero }
         guard let holder, let item = listed[holder]?.item else { return .absent }
@@ -136,13 +142,8 @@ final class QuorumScan: Operation {
         guard isAgreed || PlantedFault.scanTrustsNewest.isPlanted else { return open }
         if item.intent != nil, !PlantedFault.scanIgnoresIntent.isPlanted { return open }
         if item.isTombstone { return .absent }
-        let source: MemberIndex? =
-            if let valueHolders {
-                witnesses.members.first(where: valueHolders.contains)
-            } else {
-                witnesses.members.first { listed[$0]?.examination != nil } ?? holder
-            }
-        // The member with the values is no witness if it has failed, or if its disk has got another id since.
+        var source = witnesses.valueHolder
+        if witnesses.allHaveValues { source = witnesses.members.first { listed[$0]?.examination != nil } ?? holder }
         guard let source, let whole = listed[source], whole.item.version == item.version else { return open }
         guard context.services.time.isDue(item.expiry) else { return .item(whole) }
         return !request.showsHeldItems && context.services.time.hides(item, in: request.table.id) ? .absent : open
