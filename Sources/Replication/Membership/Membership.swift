@@ -14,8 +14,8 @@ package final class Membership {
         /// Whether this node has detected that the peer's disk was rolled back to an older state, while the peer's own
         /// heartbeats do not report the rollback yet.
         var hasRolledBack = false
-        /// The description of the peer when it last answered a heartbeat of this process.
-        var lastAnswer: NodeDescription?
+        /// The store and the process of the peer that have last answered a heartbeat of this process.
+        var lastAnswer: (storeID: StoreID, bootNonce: UInt64)?
         /// The new id of the peer's data directory, if another node has reported that the peer's disk was replaced;
         /// otherwise nil.
         var replacedBy: StoreID?
@@ -176,8 +176,9 @@ extension Membership {
     /// Other reports do not suffice: a third node may have been paused, and the member's own heartbeat may be late.
     func confirms(_ nodeID: NodeID, storeID: StoreID, bootNonce: UInt64) -> Bool {
         guard let peer = peers[nodeID], !peer.isRecovering else { return false }
-        let isNamed = { (node: NodeDescription?) in node?.storeID == storeID && node?.bootNonce == bootNonce }
-        return isNamed(peer.description) && (isNamed(peer.lastAnswer) || PlantedFault.relayedGrantorTrusted.isPlanted)
+        guard peer.description.storeID == storeID, peer.description.bootNonce == bootNonce else { return false }
+        let hasAnswered = peer.lastAnswer?.storeID == storeID && peer.lastAnswer?.bootNonce == bootNonce
+        return hasAnswered || PlantedFault.relayedGrantorTrusted.isPlanted
     }
 
     /// Notes that `member` now uses another data directory, with the id `storeID`, as a third node has reported.
@@ -334,7 +335,9 @@ extension Membership {
         guard var peer = peers[nodeID] else { return }
         peer.answeredAt = nowMilliseconds
         peer.answeredBy = process ?? peer.description.bootNonce
-        if let process { peer.lastAnswer = process == peer.description.bootNonce ? peer.description : nil }
+        if let process {
+            peer.lastAnswer = process == peer.description.bootNonce ? (peer.description.storeID, process) : nil
+        }
         peers[nodeID] = peer
         if peer.state != .alive { change(nodeID, to: .alive) }
     }
