@@ -41,16 +41,7 @@ extension OfferScript {
         plant("w", on: c)
         holdOffers()
         let sentAt = run.world.now
-        coordinator.pause()
-
-        run.replaceDisk(of: a)
-        run.run(milliseconds: 1_500)
-        for node in run.others(than: coordinator) { network.reconnect(from: node.index, to: b.index) }
-        waitUntilVotes(a)
-        expectSchedule(readWithoutB() == "w", "a client reads the older put")
-        failGrantor()
-        network.reconnectAll()
-        network.holds = { !$0.isHeartbeat }
+        loseStoreUnseenByB()
         coordinator.thaw()
         coordinator.clock.catchUp()
         turnClocksBack(to: sentAt)
@@ -68,16 +59,7 @@ extension OfferScript {
         restartBUnawareOfGrantor()
         plant("w", on: c)
         let gate = editUntilDecision()
-        coordinator.pause()
-
-        run.replaceDisk(of: a)
-        run.run(milliseconds: 1_500)
-        for node in run.others(than: coordinator) { network.reconnect(from: node.index, to: b.index) }
-        waitUntilVotes(a)
-        expectSchedule(readWithoutB() == "w", "a client reads the older put")
-        failGrantor()
-        network.reconnectAll()
-        network.holds = { !$0.isHeartbeat }
+        loseStoreUnseenByB()
         resumeAfterLateHeartbeat(gate)
     }
 
@@ -210,6 +192,19 @@ extension OfferScript {
         run.replaceDisk(of: a)
         waitUntilVotes(a)
         expectSchedule(readWithoutB() == "w", "a client reads the older put")
+    }
+
+    /// While the coordinator is paused, A recovers on a third disk, and then fails. B learns only of that last store.
+    private func loseStoreUnseenByB() {
+        coordinator.pause()
+        run.replaceDisk(of: a)
+        run.run(milliseconds: 1_500)
+        for node in run.others(than: coordinator) { network.reconnect(from: node.index, to: b.index) }
+        waitUntilVotes(a)
+        expectSchedule(readWithoutB() == "w", "a client reads the older put")
+        failGrantor()
+        network.reconnectAll()
+        network.holds = { !$0.isHeartbeat }
     }
 
     /// The others learn of B's new process, but no message reaches B.
