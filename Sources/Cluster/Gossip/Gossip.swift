@@ -140,7 +140,7 @@ final class Gossip {
         let allowsEarlier = heartbeat.bootstrap.record?.level ?? .first == .first
         if allowsEarlier, earlierPeers.contains(address) { heartbeat.properties = nil }
         let record = bootstrap.bootstrapped
-        if hearsAllPeers { heartbeat = peerDigests.shortened(heartbeat, for: address) }
+        if allPeersAnswerInTime { heartbeat = peerDigests.shortened(heartbeat, for: address) }
         let digest = heartbeat.bootstrap.digest
         transport.send(heartbeat.encoded, over: .gossip, to: address, timeoutMilliseconds: timeout) { [self] result in
             inFlight.remove(address)
@@ -162,7 +162,7 @@ final class Gossip {
 
     /// Only the others know how far the disk of a silent peer has come. [Otherwise: the link from A to B is cut, and A
     /// acknowledges a write with C. A restarts on an earlier copy of its disk, and B confirms it.]
-    private var hearsAllPeers: Bool {
+    private var allPeersAnswerInTime: Bool {
         let since = clock.monotonicMilliseconds.subtractingToZero(settings.heartbeatIntervalMilliseconds * 3 / 2)
         return !membership.hasSilentPeer(sinceMilliseconds: since) || PlantedFault.silenceKeepsHeartbeatsBrief.isPlanted
     }
